@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ringside::base::time::Instant;
-use ringside::sim::{Options, PodGroup, Simulation, Span, Target};
+use ringside::sim::{Options, PodGroup, Simulation, GoDuration, Target};
 
 /// Options for `nodes` ingesters that all join through the first three.
 pub(crate) fn options(nodes: usize) -> Options {
@@ -12,8 +12,8 @@ pub(crate) fn options(nodes: usize) -> Options {
         PodGroup { name: "ingester".into(), count: nodes, target: Target::Ingester, ..PodGroup::default() };
     let mut options = Options { groups: vec![ingesters], ..Options::default() };
     options.lifecycler.rings.clear();
-    options.deployment.readiness_period = Span::ZERO;
-    options.deployment.start_spread = Span::secs(10);
+    options.deployment.readiness_period = GoDuration::ZERO;
+    options.deployment.start_spread = GoDuration::secs(10);
     options.memberlist.join_members = (10..13).map(|host| format!("10.244.0.{host}:7946")).collect();
     options
 }

@@ -6,7 +6,7 @@ mod logs;
 use std::fmt::Write as _;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use ringside::doctor::logs::LogDecoder;
+use ringside::doctor::logs::LogAnalyzer;
 
 /// The lines that members log about each other, and the errors that follow when one of them isn't responding.
 const RING_LINES: [&str; 6] = [
@@ -51,7 +51,7 @@ fn decode(c: &mut Criterion) {
         group.throughput(Throughput::Bytes(log.len() as u64));
         group.bench_function(name, |b| {
             b.iter(|| {
-                let mut decoder = LogDecoder::new();
+                let mut decoder = LogAnalyzer::new();
                 log.as_bytes().chunks(256 << 10).for_each(|chunk| decoder.feed(chunk));
                 decoder.finish().totals.lines
             });

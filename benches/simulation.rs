@@ -8,7 +8,7 @@ use std::time::Duration;
 use clusters::{options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
-use ringside::sim::{Options, Scenario, Simulation, Span, Timeline};
+use ringside::sim::{Options, Scenario, Simulation, GoDuration, Timeline};
 
 fn run(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
@@ -72,7 +72,7 @@ fn seek(c: &mut Criterion) {
         title: String::new(),
         about: String::new(),
         seed: 1,
-        until: Span::secs(600),
+        until: GoDuration::secs(600),
         options: options(100),
         steps: Vec::new(),
         watch: Vec::new(),

@@ -1,7 +1,8 @@
-//! The page: puts the application into the document. In a worker the same program reads logs.
+//! The entry point of the web UI's WASM module, which mounts the application in the document. In a web
+//! worker, the same module analyzes logs.
 
 fn main() {
-    // start.js listens, and tells the reader.
+    // start.js listens for this event, and tells the user that the application has stopped.
     ringside::web::stopped::install_panic_hook("application-stopped");
     ringside::web::start();
 }

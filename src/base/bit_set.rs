@@ -1,3 +1,5 @@
+//! A compact set of small integers.
+
 use super::prefetch::touch_cache_lines;
 
 /// A growable set of small integers, one bit each.
@@ -36,7 +38,7 @@ impl BitSet {
     /// `superset` must contain all of `numbers`. It bounds the size of the result, so the scan can stop
     /// early. The scan starts at the end, where the missing numbers usually are.
     #[inline(always)]
-    pub(crate) fn missing<'a>(
+    pub(crate) fn find_missing<'a>(
         &mut self,
         numbers: &[u32],
         superset: &Self,
@@ -54,16 +56,16 @@ impl BitSet {
         if buffer.len() < max_missing {
             buffer.resize(max_missing, 0);
         }
-        let missing = buffer.as_mut_slice().split_at_mut(max_missing).0;
-        let (mut index, mut next) = (numbers.len(), max_missing.wrapping_sub(1));
+        let result = buffer.as_mut_slice().split_at_mut(max_missing).0;
+        let (mut index, mut write_index) = (numbers.len(), max_missing.wrapping_sub(1));
         // Branchless, because the CPU can't predict whether a number is missing.
-        while index > 0 && next < missing.len() {
+        while index > 0 && write_index < result.len() {
             index -= 1;
             let number = numbers[index];
-            missing[next] = number;
-            next = next.wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
+            result[write_index] = number;
+            write_index = write_index.wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
         }
-        missing.split_at_mut(next.wrapping_add(1)).1
+        result.split_at_mut(write_index.wrapping_add(1)).1
     }
 
     /// Overwrites this set with `other`, reusing the allocation.
@@ -136,15 +138,15 @@ mod tests {
     }
 
     #[test]
-    fn missing_keeps_order_even_with_a_larger_superset() {
+    fn find_missing_keeps_order_even_with_a_larger_superset() {
         let set_of = |numbers: &[usize]| {
             let mut bits = BitSet::default();
             numbers.iter().for_each(|number| bits.insert(*number));
             bits
         };
         for superset in [set_of(&[3, 5, 70, 200]), set_of(&[3, 4, 5, 70, 200, 900])] {
-            assert_eq!(set_of(&[5]).missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [200, 3, 70]);
-            assert_eq!(superset.clone().missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [0; 0]);
+            assert_eq!(set_of(&[5]).find_missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [200, 3, 70]);
+            assert_eq!(superset.clone().find_missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [0; 0]);
         }
     }
 }

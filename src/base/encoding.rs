@@ -25,7 +25,8 @@ impl Encoding {
         }
     }
 
-    /// Logs and ring pages are mostly ASCII, so in UTF-16 every other byte is 0.
+    /// Guesses the encoding from the position of zero bytes. Logs and `/ring` responses are mostly ASCII, so
+    /// in UTF-16 every other byte is 0.
     fn detect_without_bom(prefix: &[u8]) -> Self {
         let pairs = prefix[..prefix.len().min(SAMPLE_LEN)].chunks_exact(2);
         let min_matches = (pairs.len() * 3).div_ceil(4).max(2);
@@ -61,14 +62,14 @@ impl Utf16Decoder {
     pub fn feed(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
         let mut text = String::with_capacity(bytes.len());
         for &byte in bytes {
-            let Some(first) = self.pending_byte.take() else {
+            let Some(first_byte) = self.pending_byte.take() else {
                 self.pending_byte = Some(byte);
                 continue;
             };
             let unit = if self.big_endian {
-                u16::from_be_bytes([first, byte])
+                u16::from_be_bytes([first_byte, byte])
             } else {
-                u16::from_le_bytes([first, byte])
+                u16::from_le_bytes([first_byte, byte])
             };
             let units = [self.high_surrogate.take(), Some(unit)];
             if units[0].is_none() && (0xd800..0xdc00).contains(&unit) {
@@ -144,23 +145,23 @@ mod tests {
     use super::*;
 
     fn to_utf16(text: &str, big_endian: bool) -> Vec<u8> {
-        let bytes = |unit: u16| if big_endian { unit.to_be_bytes() } else { unit.to_le_bytes() };
-        text.encode_utf16().flat_map(bytes).collect()
+        let to_bytes = |unit: u16| if big_endian { unit.to_be_bytes() } else { unit.to_le_bytes() };
+        text.encode_utf16().flat_map(to_bytes).collect()
     }
 
     #[test]
     fn decodes_every_encoding_with_and_without_bom() {
-        let page = "{\"id\": \"löki 😀\"}\r\n";
+        let json = "{\"id\": \"löki 😀\"}\r\n";
         for big_endian in [false, true] {
-            assert_eq!(*to_plain_utf8(&to_utf16(page, big_endian)), *page.as_bytes(), "{big_endian}");
-            assert_eq!(*to_plain_utf8(&to_utf16(&format!("\u{feff}{page}"), big_endian)), *page.as_bytes());
+            assert_eq!(*to_plain_utf8(&to_utf16(json, big_endian)), *json.as_bytes(), "{big_endian}");
+            assert_eq!(*to_plain_utf8(&to_utf16(&format!("\u{feff}{json}"), big_endian)), *json.as_bytes());
         }
-        assert_eq!(*to_plain_utf8(format!("\u{feff}{page}").as_bytes()), *page.as_bytes());
-        assert!(matches!(to_plain_utf8(page.as_bytes()), Cow::Borrowed(_)));
+        assert_eq!(*to_plain_utf8(format!("\u{feff}{json}").as_bytes()), *json.as_bytes());
+        assert!(matches!(to_plain_utf8(json.as_bytes()), Cow::Borrowed(_)));
     }
 
     #[test]
-    fn binary_data_stays_as_it_is() {
+    fn binary_data_is_unchanged() {
         for bytes in
             [&b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"[..], &[0; 600], b"a", b"", b"a\0", &[0x1f, 0x8b, 8, 0]]
         {

@@ -36,25 +36,25 @@ enum OpenContainer {
 /// The path of the field that the parser was reading at `line` and `column`. For a missing field or an
 /// unknown variant, this is the path of the enclosing object.
 fn path_at(text: &str, line: usize, column: usize, reason: &str) -> String {
-    let is_missing = reason.starts_with("missing field");
+    let is_missing_field = reason.starts_with("missing field");
     let line_start = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
     let end = (line_start + column).min(text.len());
     let (mut stack, mut offset) = (Vec::new(), 0);
     let bytes = text.as_bytes();
     while offset < end {
         let byte = bytes[offset];
-        if let Some(OpenContainer::Array { has_items: is_begun, .. }) = stack.last_mut()
+        if let Some(OpenContainer::Array { has_items: has_items, .. }) = stack.last_mut()
             && !byte.is_ascii_whitespace()
             && byte != b']'
         {
-            *is_begun = true;
+            *has_items = true;
         }
         match byte {
             b'{' => stack.push(OpenContainer::Object { key: String::new(), is_in_value: false }),
             b'[' => stack.push(OpenContainer::Array { index: 0, has_items: false }),
-            // The parser reports where it stopped. If the wrong value is the last one of an object, that is after the
-            // end of the object.
-            b'}' | b']' if offset + 1 == end && !is_missing => {}
+            // The parser reports where it stopped. If the invalid value is the last one in its container,
+            // that position is after the closing bracket, so the container must stay on the stack.
+            b'}' | b']' if offset + 1 == end && !is_missing_field => {}
             b'}' | b']' => {
                 stack.pop();
             }

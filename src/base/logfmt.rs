@@ -35,7 +35,7 @@ impl Level {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogLine {
     pub level: Level,
-    /// `file.go:line` of the call in the modelled version.
+    /// The `file.go:line` of the logging call in the modelled version of Loki.
     pub caller: &'static str,
     /// Fields before `msg`, such as `component` and `phase`.
     pub context: Vec<(&'static str, Cow<'static, str>)>,

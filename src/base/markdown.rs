@@ -6,7 +6,7 @@ pub fn escape(text: &str) -> String {
     for c in text.chars() {
         match c {
             '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '~' | '#' | '!' => out.extend(['\\', c]),
-            // Prevents mentions of users.
+            // A zero-width space prevents @-mentions.
             '@' => out.push_str("@\u{200b}"),
             '&' => out.push_str("&amp;"),
             c if c.is_control() => out.push(' '),
@@ -34,16 +34,14 @@ pub fn inline_code(text: &str) -> String {
 
 /// A run of at least `min_len` backticks that is longer than any run in `text`.
 fn fence(text: &str, min_len: usize) -> String {
-    let (mut longest, mut run) = (0, 0);
+    let (mut longest_run, mut current_run) = (0, 0);
     for c in text.chars() {
-        run = if c == '`' { run + 1 } else { 0 };
-        longest = longest.max(run);
+        current_run = if c == '`' { current_run + 1 } else { 0 };
+        longest_run = longest_run.max(current_run);
     }
-    "`".repeat(min_len.max(longest + 1))
+    "`".repeat(min_len.max(longest_run + 1))
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_markdown::*;
 
 /// A run of plain text or of code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +64,9 @@ pub fn parse_spans(text: &str) -> Vec<TextSpan<'_>> {
     spans.extend((!rest.is_empty()).then_some(TextSpan::Words(rest)));
     spans
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_base_markdown::*;
 
 #[cfg(test)]
 mod tests {

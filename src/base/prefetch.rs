@@ -1,4 +1,4 @@
-//! Loads memory into the CPU cache before it is needed. The simulation's event loop decides when.
+//! A helper that loads memory into the CPU cache before the simulation's event loop needs it.
 
 /// Reads one item from each cache line that `items` occupies. The caller must use the result, or the reads
 /// are optimized away.

@@ -1,8 +1,8 @@
 //! Named streams of random numbers. Every part of a simulation has its own stream, so a change in one part
 //! does not affect the numbers that another part draws.
 //!
-//! Integers only. Distributions are computed here, because those of the generator's crate may change between
-//! releases.
+//! All arithmetic uses integers. The distributions are implemented here, because those of the generator's
+//! crate may change between its releases.
 
 use std::time::Duration;
 
@@ -51,9 +51,10 @@ impl Prng {
         self.0.next_u64()
     }
 
-    /// Uniform in `0..bound`, or 0 if `bound` is 0. Uses one word per call.
+    /// Returns a uniformly distributed number in `0..bound`, or 0 if `bound` is 0. Always consumes one `u64`
+    /// of the stream.
     ///
-    /// Takes the high half of the product, which is biased by less than `bound` in 2^64.
+    /// The result is the high half of `next_u64() * bound`, which is biased by less than `bound` in 2^64.
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let word = self.next_u64();
@@ -64,19 +65,20 @@ impl Prng {
         ((u128::from(word) * u128::from(bound)) >> 64) as u64
     }
 
-    /// Uniform in `0..bound`, for indices.
+    /// Returns a uniformly distributed index in `0..bound`.
     #[inline]
     pub fn index(&mut self, bound: usize) -> usize {
         self.below(bound as u64) as usize
     }
 
-    /// Uniform in `low..high`, in nanoseconds; `low` if the range is empty.
+    /// Returns a uniformly distributed duration in `low..high`, with nanosecond resolution, or `low` if the
+    /// range is empty.
     pub fn between(&mut self, low: Duration, high: Duration) -> Duration {
-        let span = high.saturating_sub(low);
-        low + Duration::from_nanos(self.below(saturating_nanos(span)))
+        let width = high.saturating_sub(low);
+        low + Duration::from_nanos(self.below(saturating_nanos(width)))
     }
 
-    /// Whether an event with this probability happens. Always uses one word.
+    /// Returns true with the probability `ratio`. Always consumes one `u64` of the stream.
     #[inline]
     pub fn chance(&mut self, ratio: Ratio) -> bool {
         self.below(Ratio::SCALE.into()) < ratio.0.into()
@@ -96,11 +98,11 @@ mod tests {
 
     #[test]
     fn a_stream_depends_on_seed_name_and_index_alone() {
-        let first = |seed, name, index| Prng::stream(seed, name, index).next_u64();
-        assert_eq!(first(1, "gossip", 0), first(1, "gossip", 0));
-        assert_ne!(first(1, "gossip", 0), first(2, "gossip", 0));
-        assert_ne!(first(1, "gossip", 0), first(1, "probe", 0));
-        assert_ne!(first(1, "gossip", 0), first(1, "gossip", 1));
+        let first_draw = |seed, name, index| Prng::stream(seed, name, index).next_u64();
+        assert_eq!(first_draw(1, "gossip", 0), first_draw(1, "gossip", 0));
+        assert_ne!(first_draw(1, "gossip", 0), first_draw(2, "gossip", 0));
+        assert_ne!(first_draw(1, "gossip", 0), first_draw(1, "probe", 0));
+        assert_ne!(first_draw(1, "gossip", 0), first_draw(1, "gossip", 1));
     }
 
     #[test]

@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_escape_has_no_value_and_other_text_is_skipped() {
+    fn an_invalid_escape_yields_no_value_and_segments_without_equals_are_skipped() {
         let decoded: Vec<_> = decode("a=%zz&b=%e4&c&&d=%2&e=+").into_iter().collect();
         let values = decoded.iter().map(|(name, value)| (*name, value.as_deref()));
         assert_eq!(

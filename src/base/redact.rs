@@ -1,4 +1,4 @@
-//! Keeps credentials in URLs out of everything that is shown, saved or linked.
+//! Removes credentials from URLs before a text is displayed, saved or put into a link.
 
 use std::borrow::Cow;
 
@@ -9,48 +9,50 @@ const MASK: &str = "REDACTED";
 /// Removes the user info of all URLs in a text, and masks secret query parameters. The text may be JSON or logfmt, and stays
 /// valid.
 pub fn redact(text: &str) -> Cow<'_, str> {
-    // Log lines come through here, and few have either byte.
+    // Fast path: this runs on every log line, and few lines contain `@` or `?`.
     if memchr2(b'@', b'?', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
     let text = without_user_info(text).map_or(Cow::Borrowed(text), Cow::Owned);
-    without_secret_parameters(&text).map_or(text, Cow::Owned)
+    mask_secret_parameters(&text).map_or(text, Cow::Owned)
 }
 
-/// Splits the user info off a text that is a single address, with or without a scheme. The password may have any character.
+/// Splits a single address, with or without a scheme, into its user info and the address without it. The
+/// password may contain any character.
 pub fn split_user_info(address: &str) -> (Option<&str>, Cow<'_, str>) {
     let Some((before, host)) = address.rsplit_once('@') else { return (None, Cow::Borrowed(address)) };
-    let (scheme, user_info) = before.split_at(before.find("://").map_or(0, |index| index + 3));
+    let (scheme, user_info) = before.split_at(before.find("://").map_or(0, |offset| offset + 3));
     (Some(user_info), Cow::Owned(format!("{scheme}{host}")))
 }
 
-fn ends_url(c: char) -> bool {
+fn is_url_terminator(c: char) -> bool {
     c.is_whitespace() || matches!(c, '"' | '`' | '<' | '>')
 }
 
-/// The index after the next `://`. Some JSON encoders escape slashes.
-fn after_scheme(text: &str) -> Option<usize> {
-    text.match_indices(':').find_map(|(index, _)| {
-        let mark = ["://", r":\/\/"].into_iter().find(|mark| text[index..].starts_with(mark))?;
-        Some(index + mark.len())
+/// The offset just after the next `://`. Also matches `:\/\/`, because some JSON encoders escape slashes.
+fn find_scheme_end(text: &str) -> Option<usize> {
+    text.match_indices(':').find_map(|(offset, _)| {
+        let separator = ["://", r":\/\/"].into_iter().find(|mark| text[offset..].starts_with(mark))?;
+        Some(offset + separator.len())
     })
 }
 
+/// Removes the user info of all URLs in `text`. Returns `None` if there is none.
 fn without_user_info(text: &str) -> Option<String> {
-    let (mut clean, mut copied) = (String::new(), 0);
-    let mut next = after_scheme(text);
-    while let Some(start) = next {
-        next = after_scheme(&text[start..]).map(|index| start + index);
-        let url = &text[start..next.unwrap_or(text.len())];
-        if let Some(length) = user_info_length(url.split(ends_url).next().unwrap_or_default()) {
-            clean.push_str(&text[copied..start]);
-            copied = start + length;
+    let (mut redacted, mut copied_up_to) = (String::new(), 0);
+    let mut next_url_start = find_scheme_end(text);
+    while let Some(start) = next_url_start {
+        next_url_start = find_scheme_end(&text[start..]).map(|offset| start + offset);
+        let url = &text[start..next_url_start.unwrap_or(text.len())];
+        if let Some(length) = user_info_length(url.split(is_url_terminator).next().unwrap_or_default()) {
+            redacted.push_str(&text[copied_up_to..start]);
+            copied_up_to = start + length;
         }
     }
-    (copied > 0).then(|| without_quoted_port(&(clean + &text[copied..])))
+    (copied_up_to > 0).then(|| mask_quoted_port(&(redacted + &text[copied_up_to..])))
 }
 
-/// The length of the user info and its `@` in a URL without its scheme.
+/// The length of the user info, including its `@`, in a URL whose scheme has been stripped.
 fn user_info_length(url: &str) -> Option<usize> {
     let (before, after) = url.rsplit_once('@')?;
     let Some((authority, path)) = before.split_once(['/', '?', '#']) else { return Some(before.len() + 1) };
@@ -61,54 +63,56 @@ fn user_info_length(url: &str) -> Option<usize> {
     (!(is_port && (is_in_query || after.starts_with("sha256:")))).then_some(before.len() + 1)
 }
 
-/// Go takes a password with a slash for a port, and quotes its start: `invalid port ":abc" after host`.
-fn without_quoted_port(text: &str) -> String {
-    const ERROR: &str = "invalid port ";
+/// Masks the text in Go's error `invalid port ":abc" after host`. Go mistakes a password that contains a
+/// slash for a port, and quotes the part before the slash.
+fn mask_quoted_port(text: &str) -> String {
+    const ERROR_PREFIX: &str = "invalid port ";
 
-    let mut parts = text.split(ERROR);
-    let mut clean = parts.next().unwrap_or_default().to_owned();
+    let mut parts = text.split(ERROR_PREFIX);
+    let mut redacted = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         let (quote, rest) = part.split_at(part.len() - part.trim_start_matches(['\\', '"']).len());
         match rest.strip_prefix(':').and_then(|_| rest.find(['\\', '"'])) {
-            Some(end) => clean.extend([ERROR, quote, ":", MASK, &rest[end..]]),
-            None => clean.extend([ERROR, part]),
+            Some(end) => redacted.extend([ERROR_PREFIX, quote, ":", MASK, &rest[end..]]),
+            None => redacted.extend([ERROR_PREFIX, part]),
         }
     }
-    clean
+    redacted
 }
 
-fn without_secret_parameters(text: &str) -> Option<String> {
-    let (mut clean, mut copied) = (String::new(), 0);
-    let query = text.find('?')?;
-    for (index, _) in text.match_indices('=').filter(|(index, _)| *index > query) {
-        let before = text[..index].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || "-_.".contains(c));
+/// Masks the values of secret query parameters. Returns `None` if there is nothing to mask.
+fn mask_secret_parameters(text: &str) -> Option<String> {
+    let (mut redacted, mut copied_up_to) = (String::new(), 0);
+    let query_start = text.find('?')?;
+    for (offset, _) in text.match_indices('=').filter(|(offset, _)| *offset > query_start) {
+        let before = text[..offset].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || "-_.".contains(c));
         // Go’s JSON encoder writes `&` as `\u0026`.
-        let escaped = text[before.len()..index].strip_prefix("u0026").filter(|_| before.ends_with('\\'));
-        let is_parameter = escaped.is_some() || before.ends_with(['?', '&']) || before.ends_with("&amp;");
-        if index < copied || !is_parameter || !is_secret(escaped.unwrap_or(&text[before.len()..index])) {
+        let name_after_escape = text[before.len()..offset].strip_prefix("u0026").filter(|_| before.ends_with('\\'));
+        let is_parameter = name_after_escape.is_some() || before.ends_with(['?', '&']) || before.ends_with("&amp;");
+        if offset < copied_up_to || !is_parameter || !is_secret(name_after_escape.unwrap_or(&text[before.len()..offset])) {
             continue;
         }
-        let value = &text[index + 1..];
+        let value = &text[offset + 1..];
         let value = &value[..value_length(value)];
         if !value.is_empty() && value != MASK {
-            clean.extend([&text[copied..=index], MASK]);
-            copied = index + 1 + value.len();
+            redacted.extend([&text[copied_up_to..=offset], MASK]);
+            copied_up_to = offset + 1 + value.len();
         }
     }
-    (copied > 0).then(|| clean + &text[copied..])
+    (copied_up_to > 0).then(|| redacted + &text[copied_up_to..])
 }
 
 fn value_length(text: &str) -> usize {
-    let is_end = |(index, c): &(usize, char)| {
-        ends_url(*c) || "&#')]}".contains(*c) || *c == '\\' && !text[*index..].starts_with(r"\/")
+    let is_end = |(offset, c): &(usize, char)| {
+        is_url_terminator(*c) || "&#')]}".contains(*c) || *c == '\\' && !text[*offset..].starts_with(r"\/")
     };
-    text.char_indices().find(is_end).map_or(text.len(), |(index, _)| index)
+    text.char_indices().find(is_end).map_or(text.len(), |(offset, _)| offset)
 }
 
-/// Loki’s own `tokens` and `viewKey` are not secret.
+/// Whether a query parameter's name suggests a secret. Loki’s own `tokens` and `viewKey` are not secret.
 fn is_secret(parameter: &str) -> bool {
-    const NAMES: [&str; 8] = ["auth", "authorization", "code", "jwt", "key", "pass", "pwd", "sig"];
-    const PARTS: [&str; 9] = [
+    const SECRET_LAST_WORDS: [&str; 8] = ["auth", "authorization", "code", "jwt", "key", "pass", "pwd", "sig"];
+    const SECRET_SUBSTRINGS: [&str; 9] = [
         "accessid",
         "accesskey",
         "accountkey",
@@ -122,9 +126,9 @@ fn is_secret(parameter: &str) -> bool {
 
     let name = parameter.to_ascii_lowercase().replace(['-', '.'], "_");
     let joined = name.replace('_', "");
-    NAMES.contains(&name.rsplit('_').next().unwrap_or_default())
+    SECRET_LAST_WORDS.contains(&name.rsplit('_').next().unwrap_or_default())
         || name.ends_with("token")
-        || PARTS.iter().any(|part| joined.contains(part))
+        || SECRET_SUBSTRINGS.iter().any(|substring| joined.contains(substring))
 }
 
 #[cfg(test)]
@@ -132,8 +136,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn credentials_go_and_the_rest_of_the_url_stays() {
-        for (text, clean) in [
+    fn credentials_are_removed_and_the_rest_of_the_url_is_kept() {
+        for (text, expected) in [
             ("Put s3://key:a/b+c@s3.example/b: denied", "Put s3://s3.example/b: denied"),
             ("s3://key:12/ab@eu/b", "s3://eu/b"),
             ("redis://:p@s/s%2F'?#@r:6379", "redis://r:6379"),
@@ -150,8 +154,8 @@ mod tests {
                 "http://a?access_token=REDACTED&amp;apiKey=REDACTED",
             ),
         ] {
-            assert_eq!(redact(text), clean);
-            assert!(matches!(redact(clean), Cow::Borrowed(_)), "{clean}");
+            assert_eq!(redact(text), expected);
+            assert!(matches!(redact(expected), Cow::Borrowed(_)), "{expected}");
         }
     }
 

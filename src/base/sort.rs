@@ -43,7 +43,7 @@ mod tests {
     use crate::base::prng::Prng;
 
     #[test]
-    fn it_sorts_like_the_standard_sort_and_keeps_equal_items_in_order() {
+    fn matches_the_standard_stable_sort() {
         for len in 0..200 {
             let mut prng = Prng::stream(len, "sort", 0);
             let mut items: Vec<_> = (0..len).map(|index| (prng.next_u64() % 30, index)).collect();

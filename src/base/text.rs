@@ -99,8 +99,8 @@ pub(crate) fn parse_number(text: &str) -> Option<f64> {
     }
     // JSON requires a digit before the point and forbids extra leading zeros.
     let digits = digits.trim_start_matches('0');
-    let zero = if digits.starts_with(|first: char| first.is_ascii_digit()) { "" } else { "0" };
-    Some(sign * serde_json::from_str::<serde_json::Value>(&format!("{zero}{digits}")).ok()?.as_f64()?)
+    let leading_zero = if digits.starts_with(|first: char| first.is_ascii_digit()) { "" } else { "0" };
+    Some(sign * serde_json::from_str::<serde_json::Value>(&format!("{leading_zero}{digits}")).ok()?.as_f64()?)
 }
 
 /// Joins sentences with spaces, skipping empty ones.
@@ -127,15 +127,15 @@ pub fn format_list(names: &[impl AsRef<str>]) -> String {
     match names {
         [] => String::new(),
         [only] => only.as_ref().to_owned(),
-        [first @ .., last] => format!("{} and {}", join_with_commas(first), last.as_ref()),
+        [leading @ .., last] => format!("{} and {}", join_with_commas(leading), last.as_ref()),
     }
 }
 
 /// Lists up to `max_names` names and counts the rest: `a, b, c and 4 more`.
 pub fn format_short_list(names: &[impl AsRef<str>], max_names: usize) -> String {
     match names.split_at_checked(max_names) {
-        Some((first, rest)) if !rest.is_empty() => {
-            format!("{} and {} more", join_with_commas(first), rest.len())
+        Some((listed, rest)) if !rest.is_empty() => {
+            format!("{} and {} more", join_with_commas(listed), rest.len())
         }
         _ => format_list(names),
     }
@@ -148,14 +148,14 @@ fn join_with_commas(names: &[impl AsRef<str>]) -> String {
 /// A percentage with a sensible number of digits: `33.4 %`, `0.098 %`. Like every formatter of percentages
 /// here, it takes 0 to 100.
 pub fn format_percent(value: f64) -> String {
-    let digits = match value {
+    let decimals = match value {
         10.0.. => 1,
         1.0.. => 2,
         0.0005.. => 3,
         _ if value == 0.0 => 0,
         _ => 6,
     };
-    format!("{value:.digits$}\u{202f}%")
+    format!("{value:.decimals$}\u{202f}%")
 }
 
 /// A percentage for a sentence, without trailing zeros: `50 %`, `33.3 %`.
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_name_keeps_its_end_and_a_long_text_its_beginning() {
+    fn split_name_tail_keeps_the_end_and_ellipsize_keeps_the_start() {
         assert_eq!(split_name_tail("loki-ingester-zone-a-0"), ("loki-i", "ngester-zone-a-0"));
         assert_eq!(split_name_tail("loki-1"), ("", "loki-1"));
         assert_eq!(split_name_tail(&"ü".repeat(17)), ("ü", &*"ü".repeat(16)));
@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_listed_as_in_a_sentence_and_counted_when_they_are_many() {
+    fn lists_use_commas_and_short_lists_count_the_remaining_names() {
         let names = ["a", "b", "c", "d"];
         assert_eq!(
             [0, 1, 2, 3].map(|count| format_list(&names[..count])),

@@ -22,7 +22,7 @@ pub struct Instant {
 }
 
 impl Instant {
-    /// The start of a run.
+    /// The start of the simulation.
     pub const START: Self = Self { nanos: 0 };
 
     /// Later than any event (584 years).
@@ -254,7 +254,7 @@ impl WallTime {
             .unwrap_or_else(|| format!("@{}", self.unix_secs()))
     }
 
-    /// `03:12:41`, in UTC as in Loki's log.
+    /// Formats the time of day, such as `03:12:41`, in UTC as Loki's logs do.
     pub fn time_of_day(self) -> String {
         let text = self.to_rfc3339();
         text.get(11..19).map_or(text.clone(), str::to_owned)
@@ -271,7 +271,7 @@ impl WallTime {
     }
 
     /// Adds `nanos`, which may be negative.
-    pub const fn offset(self, nanos: i64) -> Self {
+    pub const fn add_nanos(self, nanos: i64) -> Self {
         Self { unix_nanos: self.unix_nanos + nanos as i128 }
     }
 

@@ -1,8 +1,9 @@
-//! Compares several processes' copies of one ring: which instances are missing, and whose heartbeats are behind.
+//! Compares several processes' copies of one ring: which instances are missing, and whose heartbeats are
+//! behind.
 //!
-//! `/ring` shows one process's copy. Once gossip has spread everything, all copies equal their merge, in which the
-//! newer entry of each instance wins (dskit ring/model.go:228-305). Each copy is compared with that merge. It is the
-//! newest information, not necessarily the truth.
+//! `/ring` shows one process's copy. Once gossip has spread everything, all copies equal their merge, in
+//! which the newer entry of each instance wins (dskit ring/model.go:228-305). Each copy is compared with that
+//! merge. The merge is the newest information available, but may itself be out of date.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -23,16 +24,16 @@ pub struct NewestEntry {
     pub id: Arc<str>,
     /// The newest heartbeat in any copy, in Unix seconds.
     pub heartbeat: i64,
-    /// The state on the page with that heartbeat.
+    /// The state in the `/ring` response that has this heartbeat.
     pub state: DisplayedState,
 }
 
 impl NewestEntry {
     /// Whether a copy with this state and heartbeat is up to date. UNHEALTHY with the same heartbeat only
-    /// means that the page was loaded later.
-    pub fn agrees_with(&self, shown_state: DisplayedState, heartbeat: i64) -> bool {
-        shown_state == self.state
-            || heartbeat == self.heartbeat && [shown_state, self.state].contains(&DisplayedState::Unhealthy)
+    /// means that the copy was fetched later.
+    pub fn agrees_with(&self, displayed_state: DisplayedState, heartbeat: i64) -> bool {
+        displayed_state == self.state
+            || heartbeat == self.heartbeat && [displayed_state, self.state].contains(&DisplayedState::Unhealthy)
     }
 }
 
@@ -42,7 +43,7 @@ pub fn newest_entries<'f>(frames: impl IntoIterator<Item = &'f RingFrame>) -> Ve
     for frame in frames {
         for (index, entry) in frame.roster.entries().iter().enumerate() {
             let state = frame.state(index);
-            // Within the same second the later lifecycle state wins, then the later page.
+            // Within the same second the later lifecycle state wins, then the copy that was fetched later.
             let candidate = (frame.heartbeat(index), state.assumed_state(), frame.at, state);
             let best = by_id.entry(&entry.id).or_insert(candidate);
             if (candidate.0, candidate.1, candidate.2) > (best.0, best.1, best.2) {
@@ -92,7 +93,7 @@ pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
     let present_frames = || frames.iter().copied().flatten();
     let mut disagreements: Vec<Disagreement> = Vec::new();
     for newest in newest_entries(present_frames()) {
-        let first = disagreements.len();
+        let instance_start = disagreements.len();
         let tokens = present_frames()
             .filter_map(|frame| Some((frame, frame.roster.index_of(&newest.id)?)))
             .max_by_key(|(frame, index)| frame.heartbeat(*index))
@@ -100,7 +101,7 @@ pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
         for (source, frame) in frames.iter().enumerate() {
             let Some(frame) = frame else { continue };
             for difference in entry_differences(frame, &newest, tokens) {
-                let existing = disagreements[first..].iter_mut().find(|other| other.difference == difference);
+                let existing = disagreements[instance_start..].iter_mut().find(|other| other.difference == difference);
                 match existing {
                     Some(existing) => existing.sources.push(source),
                     None => disagreements.push(Disagreement {
@@ -122,10 +123,10 @@ fn entry_differences(
 ) -> Vec<CopyDifference> {
     let Some(index) = frame.roster.index_of(&newest.id) else { return vec![CopyDifference::Unknown] };
     let mut differences = Vec::new();
-    let shown_state = frame.state(index);
+    let displayed_state = frame.state(index);
     let heartbeat = frame.heartbeat(index);
-    if !newest.agrees_with(shown_state, heartbeat) {
-        differences.push(CopyDifference::State { shows: shown_state, newest: newest.state });
+    if !newest.agrees_with(displayed_state, heartbeat) {
+        differences.push(CopyDifference::State { shows: displayed_state, newest: newest.state });
     }
     let lag = Duration::from_secs(newest.heartbeat.saturating_sub(heartbeat).max(0) as u64);
     if lag > HEARTBEAT_TOLERANCE {

@@ -1,5 +1,5 @@
-//! Access to a real cluster: finds and parses its status pages, keeps their history, and explains why a
-//! request failed and what to do.
+//! Access to a real cluster: finds its status endpoints, parses their responses, keeps their history, and
+//! explains why a request failed and what to do about it.
 
 pub mod access;
 pub mod compare;

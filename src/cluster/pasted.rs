@@ -1,5 +1,5 @@
-//! Parses the text that users paste or drop into My cluster: single pages, responses saved with their
-//! headers, and the bookmarklet's output, which has several pages of one process.
+//! Parses the text that users paste or drop into My cluster: single endpoint responses (pages), responses
+//! saved with their headers, and the bookmarklet's output, which has several pages of one process.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
 
-/// The status pages of one process.
+/// The parsed responses of one process's status endpoints.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ProcessPages {
     /// The origin that the pages came from, if known: `http://10.0.0.1:3100`.
@@ -31,14 +31,14 @@ pub struct ProcessPages {
     pub ring: Option<RingPage>,
     /// The rings of other components, which store no streams.
     pub others: Vec<OtherRing>,
-    /// The partitions of a Loki with Kafka.
+    /// The partition ring, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
     pub memberlist: Option<MemberlistPage>,
     /// Whether the process reports that it doesn't use memberlist.
     pub has_no_memberlist: bool,
     pub metrics: Option<MetricsPage>,
-    /// Instances that this process repeatedly shows as UNHEALTHY and then healthy again soon after a
-    /// heartbeat, with the seconds since that heartbeat. Only known for watched processes.
+    /// Flapping instances: those that this process repeatedly shows as UNHEALTHY, and as healthy again soon
+    /// after a heartbeat. The value is the seconds since that heartbeat. Only known for polled processes.
     pub wavering: BTreeMap<Arc<str>, i64>,
     /// The pod's status from Kubernetes or Docker, if the process itself has returned no page.
     pub pod: Option<ListedPod>,
@@ -97,7 +97,7 @@ struct CapturedPage {
     body: String,
 }
 
-/// Parses pasted text. If no format matches, the error is the ring page parser's.
+/// Parses pasted text. If no format matches, returns the error from parsing it as a ring.
 pub fn parse(text: &str) -> Result<ProcessPages, PageError> {
     let text = &*redact(text);
     if let Some(capture) = parse_capture(text) {
@@ -107,7 +107,7 @@ pub fn parse(text: &str) -> Result<ProcessPages, PageError> {
     if let Some(memberlist) = memberlist::parse(saved.body) {
         return Ok(ProcessPages { memberlist: Some(memberlist), ..ProcessPages::default() });
     }
-    if memberlist::is_unused(saved.body) {
+    if memberlist::is_memberlist_unused(saved.body) {
         return Ok(ProcessPages { has_no_memberlist: true, ..ProcessPages::default() });
     }
     if let Some(partitions) = partition_ring::try_parse(saved.body) {
@@ -151,11 +151,11 @@ fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
                 error.or(Some(PageError::Status { status: format!("{} for {}", page.status, page.path) }));
             continue;
         }
-        let name = page.path.split('?').next().unwrap_or_default().trim_end_matches('/').to_owned();
-        if name.ends_with("/memberlist") {
+        let path = page.path.split('?').next().unwrap_or_default().trim_end_matches('/').to_owned();
+        if path.ends_with("/memberlist") {
             pages.memberlist = memberlist::parse(&page.body);
-            pages.has_no_memberlist = memberlist::is_unused(&page.body);
-        } else if name.ends_with("/metrics") {
+            pages.has_no_memberlist = memberlist::is_memberlist_unused(&page.body);
+        } else if path.ends_with("/metrics") {
             pages.metrics = metrics::parse(&page.body);
         } else if let Some(partitions) = partition_ring::try_parse(&page.body) {
             match partitions {
@@ -172,7 +172,7 @@ fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
     if pages.is_empty() {
         Err(error.unwrap_or(PageError::Empty))
     } else {
-        // A process without a ring still has members.
+        // A capture without a ring is still useful if it has the memberlist page.
         Ok(pages)
     }
 }
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bookmarklet_asks_for_two_pages_and_nothing_else() {
+    fn the_bookmarklet_only_sends_get_requests() {
         assert_eq!(BOOKMARKLET.matches("fetch(").count(), 1);
         assert!(!BOOKMARKLET.contains("method") && !BOOKMARKLET.contains('\n') && !BOOKMARKLET.contains('"'));
     }

@@ -41,7 +41,7 @@ impl PlatformCli {
 
     /// The inverse of `platform_name`.
     pub fn from_platform_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|tool| tool.platform_name() == name)
+        Self::ALL.into_iter().find(|cli| cli.platform_name() == name)
     }
 }
 
@@ -49,9 +49,10 @@ impl PlatformCli {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Platform {
+    /// The CLI that manages the processes.
     pub tool: Option<PlatformCli>,
     pub namespace: Option<String>,
-    /// The HTTP port of the processes, if they aren't Loki's.
+    /// The HTTP port of the processes, if it differs from Loki's default because they run another product.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
 }
@@ -108,10 +109,10 @@ impl Platform {
     }
 
     fn localize_cli(&self, text: &str) -> String {
-        let tool = self.tool.unwrap_or_default();
-        if matches!(tool, PlatformCli::Docker | PlatformCli::Podman) {
+        let cli = self.tool.unwrap_or_default();
+        if matches!(cli, PlatformCli::Docker | PlatformCli::Podman) {
             return KUBECTL_TO_DOCKER.iter().fold(text.to_owned(), |text, (from, to)| {
-                text.replace(from, &to.replace("docker", tool.command()))
+                text.replace(from, &to.replace("docker", cli.command()))
             });
         }
         let mut text = text.to_owned();
@@ -120,7 +121,7 @@ impl Platform {
                 text = text.replace(&format!("{before}loki{after}"), &format!("{before}{namespace}{after}"));
             }
         }
-        match tool {
+        match cli {
             PlatformCli::Oc => text.replace("kubectl ", "oc "),
             _ => text,
         }
@@ -129,7 +130,7 @@ impl Platform {
     /// Infers the platform from a command line that was copied together with its output.
     pub fn from_command(line: &str) -> Option<Self> {
         let mut words = line.split_whitespace().skip_while(|word| cli_from_word(word).is_none());
-        let tool = cli_from_word(words.next()?)?;
+        let cli = cli_from_word(words.next()?)?;
         let mut words = words.peekable();
         let is_command = |word: &&str| {
             word.starts_with('-') || ["compose", "container", "describe", "get", "logs", "ps"].contains(word)
@@ -143,7 +144,7 @@ impl Platform {
             };
             namespace = namespace.or(value.filter(|name| is_namespace(name)));
         }
-        Some(Self { tool: Some(tool), namespace: namespace.map(str::to_owned), port: None })
+        Some(Self { tool: Some(cli), namespace: namespace.map(str::to_owned), port: None })
     }
 
     /// Finds the namespace in the DNS name of one of the cluster's own services, such as
@@ -178,8 +179,8 @@ impl Platform {
 /// The CLI that a word of a command line starts. The word may include a path.
 fn cli_from_word(word: &str) -> Option<PlatformCli> {
     let name = word.rsplit('/').next().unwrap_or_default();
-    let known = PlatformCli::ALL.into_iter().find(|tool| tool.command() == name);
-    known.or_else(|| (name == "k").then_some(PlatformCli::Kubectl))
+    let exact_match = PlatformCli::ALL.into_iter().find(|cli| cli.command() == name);
+    exact_match.or_else(|| (name == "k").then_some(PlatformCli::Kubectl))
 }
 
 /// Whether `name` is a valid Kubernetes namespace, and therefore safe to use in a shell command.
@@ -197,27 +198,27 @@ pub fn is_pod_name(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_'))
 }
 
-/// Commands start with one of these.
-pub(crate) const PROGRAMS: [&str; 8] =
+/// The prefixes that identify a shell command: the name of an executable, followed by a space.
+pub(crate) const COMMAND_PREFIXES: [&str; 8] =
     ["kubectl ", "oc ", "docker ", "podman ", "curl ", "helm ", "cargo ", "nslookup "];
 
-/// Replaces the backtick before a command in the input. Findings quote the input, and the web UI offers to copy every command
-/// in backticks.
+/// Replaces the backtick before each command in the input with an apostrophe. Findings quote the input, and
+/// the web UI offers to copy every command in backticks, so untrusted input could otherwise suggest commands.
 pub(crate) fn unmark_commands(text: &str) -> Cow<'_, str> {
     if memchr::memchr(b'`', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
-    let unmark = |text: String, program: &&str| text.replace(&format!("`{program}"), &format!("'{program}"));
-    Cow::Owned(PROGRAMS.iter().fold(text.to_owned(), unmark))
+    let unmark = |text: String, prefix: &&str| text.replace(&format!("`{prefix}"), &format!("'{prefix}"));
+    Cow::Owned(COMMAND_PREFIXES.iter().fold(text.to_owned(), unmark))
 }
 
 /// A name from the input for use in a command, or the placeholder if a shell would interpret it.
-pub(crate) fn name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
+pub(crate) fn safe_name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
     if is_pod_name(name) { name } else { placeholder }
 }
 
 /// A host, with or without its port, for use in a command, or the placeholder if a shell would interpret it.
-pub(crate) fn address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str {
+pub(crate) fn safe_address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ':' | '[' | ']');
     let is_valid = !address.is_empty() && !address.starts_with('-') && address.chars().all(is_allowed);
     if is_valid { address } else { placeholder }
@@ -227,9 +228,9 @@ pub(crate) fn address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str 
 mod tests {
     use super::*;
 
-    fn platform(tool: PlatformCli, namespace: &str) -> Platform {
+    fn platform(cli: PlatformCli, namespace: &str) -> Platform {
         let namespace = Some(namespace.to_owned()).filter(|name| !name.is_empty());
-        Platform { tool: Some(tool), namespace, port: None }
+        Platform { tool: Some(cli), namespace, port: None }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Decides when to poll an address again. It is a state machine without a clock of its own.
+//! Decides when to poll an address again. `Poller` is a state machine: the caller passes in the time.
 //!
 //! Only one request runs at a time. After a failure, polling backs off, with jitter. No requests are sent
 //! while the browser tab is hidden.
@@ -21,7 +21,8 @@ pub enum PollAction {
     Fetch,
     /// Wait until this instant.
     Wait(Instant),
-    /// Nothing to do until the state changes: a request is in flight, or polling is paused.
+    /// Idle: there is nothing to do until the state changes, because a request is in flight or polling is
+    /// paused.
     Rest,
 }
 
@@ -37,7 +38,7 @@ pub struct Poller {
     paused: bool,
     /// The browser tab is hidden.
     hidden: bool,
-    failures: u32,
+    failure_count: u32,
 }
 
 impl Poller {
@@ -52,7 +53,7 @@ impl Poller {
             in_flight: false,
             paused: false,
             hidden: false,
-            failures: 0,
+            failure_count: 0,
         }
     }
 
@@ -73,14 +74,14 @@ impl Poller {
     /// Records that the request returned a page.
     pub fn on_success(&mut self) {
         self.in_flight = false;
-        self.failures = 0;
+        self.failure_count = 0;
         self.backoff = None;
     }
 
     /// Records that the request failed at `now`. The next one is delayed by up to five minutes.
     pub fn on_failure(&mut self, now: Instant) {
         self.in_flight = false;
-        self.failures += 1;
+        self.failure_count += 1;
         let interval = self.interval;
         let backoff = self.backoff.get_or_insert_with(|| Backoff::new(interval, MAX_INTERVAL));
         self.next_due = now + backoff.next_delay(&mut self.prng);
@@ -129,8 +130,8 @@ impl Poller {
     }
 
     /// Number of consecutive failures.
-    pub fn failures(&self) -> u32 {
-        self.failures
+    pub fn failure_count(&self) -> u32 {
+        self.failure_count
     }
 
     pub fn interval(&self) -> Duration {
@@ -143,7 +144,8 @@ impl Poller {
     }
 }
 
-/// Whether a page this old is out of date: older than three intervals, allowing for slow responses.
+/// Whether a response of this age is stale: older than three intervals, and older than 10 s to allow for slow
+/// responses.
 pub fn is_stale(age: Duration, interval: Duration) -> bool {
     age > (interval * 3).max(Duration::from_secs(10))
 }
@@ -155,7 +157,7 @@ pub use crate::compat::in_cluster_poller::*;
 mod tests {
     use super::*;
 
-    fn at(seconds: u64) -> Instant {
+    fn at_secs(seconds: u64) -> Instant {
         Instant::from_nanos(seconds * 1_000_000_000)
     }
 
@@ -166,26 +168,26 @@ mod tests {
     #[test]
     fn only_one_request_is_in_flight_at_a_time() {
         let mut poller = five_second_poller();
-        assert_eq!(poller.next_action(at(0)), PollAction::Fetch);
-        assert_eq!(poller.next_action(at(9)), PollAction::Rest);
-        assert_eq!(poller.refresh(at(9)), PollAction::Rest);
+        assert_eq!(poller.next_action(at_secs(0)), PollAction::Fetch);
+        assert_eq!(poller.next_action(at_secs(9)), PollAction::Rest);
+        assert_eq!(poller.refresh(at_secs(9)), PollAction::Rest);
         poller.on_success();
-        assert_eq!(poller.next_action(at(9)), PollAction::Fetch, "it was due while the answer took its time");
+        assert_eq!(poller.next_action(at_secs(9)), PollAction::Fetch, "it was due while the answer took its time");
     }
 
     #[test]
     fn an_interval_counts_from_the_beginning_of_a_request() {
         let mut poller = five_second_poller();
-        poller.next_action(at(0));
+        poller.next_action(at_secs(0));
         poller.on_success();
-        assert_eq!(poller.next_action(at(3)), PollAction::Wait(at(5)));
-        assert_eq!(poller.next_action(at(5)), PollAction::Fetch);
+        assert_eq!(poller.next_action(at_secs(3)), PollAction::Wait(at_secs(5)));
+        assert_eq!(poller.next_action(at_secs(5)), PollAction::Fetch);
     }
 
     #[test]
-    fn after_failures_it_waits_longer_each_time_up_to_five_minutes_and_recovers_at_once() {
+    fn backoff_grows_up_to_five_minutes_and_resets_on_success() {
         let mut poller = five_second_poller();
-        let (mut now, mut waits) = (at(0), Vec::new());
+        let (mut now, mut waits) = (at_secs(0), Vec::new());
         for _ in 0..12 {
             assert_eq!(poller.next_action(now), PollAction::Fetch);
             poller.on_failure(now);
@@ -195,18 +197,18 @@ mod tests {
         }
         assert!((5..10).contains(&waits[0]) && (10..20).contains(&waits[1]), "{waits:?}");
         assert!(waits[8..].iter().all(|wait| (160..=300).contains(wait)), "{waits:?}");
-        assert_eq!(poller.failures(), 12);
+        assert_eq!(poller.failure_count(), 12);
         poller.next_action(now);
         poller.on_success();
-        assert_eq!((poller.failures(), poller.next_due()), (0, now + Duration::from_secs(5)));
+        assert_eq!((poller.failure_count(), poller.next_due()), (0, now + Duration::from_secs(5)));
     }
 
     #[test]
     fn different_seeds_retry_at_different_times() {
         let due = |seed| {
             let mut poller = Poller::new(Duration::from_secs(5), seed);
-            poller.next_action(at(0));
-            poller.on_failure(at(0));
+            poller.next_action(at_secs(0));
+            poller.on_failure(at_secs(0));
             poller.next_due()
         };
         assert_ne!(due(1), due(2));
@@ -216,35 +218,35 @@ mod tests {
     fn while_hidden_or_paused_only_a_refresh_sends_a_request() {
         let mut poller = five_second_poller();
         poller.set_hidden(true);
-        assert_eq!(poller.next_action(at(0)), PollAction::Rest);
+        assert_eq!(poller.next_action(at_secs(0)), PollAction::Rest);
         poller.set_hidden(false);
         poller.set_paused(true);
-        assert_eq!(poller.next_action(at(0)), PollAction::Rest);
-        assert_eq!(poller.refresh(at(1)), PollAction::Fetch);
+        assert_eq!(poller.next_action(at_secs(0)), PollAction::Rest);
+        assert_eq!(poller.refresh(at_secs(1)), PollAction::Fetch);
         poller.on_success();
-        assert_eq!(poller.next_action(at(60)), PollAction::Rest);
+        assert_eq!(poller.next_action(at_secs(60)), PollAction::Rest);
         poller.set_paused(false);
-        assert_eq!(poller.next_action(at(60)), PollAction::Fetch);
+        assert_eq!(poller.next_action(at_secs(60)), PollAction::Fetch);
     }
 
     #[test]
     fn an_aborted_request_is_retried_immediately() {
         let mut poller = five_second_poller();
-        poller.next_action(at(0));
-        poller.on_abort(at(1));
-        assert_eq!((poller.next_action(at(1)), poller.failures()), (PollAction::Fetch, 0));
+        poller.next_action(at_secs(0));
+        poller.on_abort(at_secs(1));
+        assert_eq!((poller.next_action(at_secs(1)), poller.failure_count()), (PollAction::Fetch, 0));
     }
 
     #[test]
     fn intervals_are_clamped() {
         assert_eq!(Poller::new(Duration::ZERO, 0).interval(), MIN_INTERVAL);
         let mut poller = five_second_poller();
-        poller.next_action(at(0));
+        poller.next_action(at_secs(0));
         poller.on_success();
-        poller.set_interval(Duration::from_secs(9_999), at(1));
-        assert_eq!((poller.interval(), poller.next_due()), (MAX_INTERVAL, at(5)));
-        poller.set_interval(Duration::from_secs(1), at(2));
-        assert_eq!(poller.next_due(), at(3));
+        poller.set_interval(Duration::from_secs(9_999), at_secs(1));
+        assert_eq!((poller.interval(), poller.next_due()), (MAX_INTERVAL, at_secs(5)));
+        poller.set_interval(Duration::from_secs(1), at_secs(2));
+        assert_eq!(poller.next_due(), at_secs(3));
     }
 
     #[test]

@@ -1,9 +1,9 @@
-//! The file format for saving a watched cluster, to look at later or elsewhere.
+//! The file format for saving the recorded history of a cluster, to view later or elsewhere.
 //!
 //! `{"ringside_recording": 1, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […],
-//! "partitions": […]}]}`. A frame refers to its roster, and for each entry has a letter for the state and an
-//! age in seconds for the heartbeat. The partitions are those of the last page, in that page's format.
-//! Request headers are never included.
+//! "partitions": […]}]}`. A frame refers to its roster by index, and has one letter for each entry's state
+//! and one age in seconds for each entry's heartbeat. `misses` are the failed requests. The partitions are
+//! the last ones reported, in the format of `/partition-ring`. Request headers are never included.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,14 +25,14 @@ const MAX_SOURCES: usize = 64;
 #[derive(Debug, Clone, Default)]
 pub struct RecordedSource {
     pub name: String,
-    /// Empty for pasted pages.
+    /// The polled URL; empty for pasted responses.
     pub address: String,
     pub history: SourceHistory,
     /// The partitions that the source last reported, with Kafka.
     pub partitions: Option<Vec<Partition>>,
 }
 
-/// Why a text is not a recording.
+/// Why a text can't be parsed as a recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RecordingError {
     /// More than [`MAX_RECORDING_BYTES`].
@@ -62,24 +62,24 @@ pub enum RecordingError {
 #[derive(Serialize, Deserialize)]
 struct RecordingFile {
     ringside_recording: u64,
-    sources: Vec<SourceFile>,
+    sources: Vec<SourceJson>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct SourceFile {
+struct SourceJson {
     name: String,
     #[serde(default)]
     address: String,
-    rosters: Vec<Vec<EntryFile>>,
-    frames: Vec<FrameFile>,
+    rosters: Vec<Vec<RosterEntryJson>>,
+    frames: Vec<FrameJson>,
     #[serde(default)]
-    misses: Vec<MissFile>,
+    misses: Vec<FailedPollJson>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     partitions: Option<Vec<Partition>>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct EntryFile {
+struct RosterEntryJson {
     id: Arc<str>,
     #[serde(default)]
     address: Arc<str>,
@@ -96,18 +96,19 @@ struct EntryFile {
 }
 
 #[derive(Serialize, Deserialize)]
-struct FrameFile {
+struct FrameJson {
     at: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     now: Option<String>,
     roster: usize,
     states: String,
-    /// `null` if there was never a heartbeat.
+    /// The age of each entry's last heartbeat, in seconds; `null` if there was never a heartbeat.
     ages: Vec<Option<i64>>,
 }
 
+/// A failed request, or a series of them. `why` is the reason.
 #[derive(Serialize, Deserialize)]
-struct MissFile {
+struct FailedPollJson {
     at: String,
     /// Omitted if the request failed only once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -138,9 +139,9 @@ pub fn to_json(sources: &[(&str, &str, &SourceHistory)]) -> String {
 pub fn to_json_with_partitions<'s>(
     sources: impl IntoIterator<Item = ((&'s str, &'s str, &'s SourceHistory), Option<&'s [Partition]>)>,
 ) -> String {
-    let sources = sources.into_iter().map(|((name, address, history), partitions)| SourceFile {
+    let sources = sources.into_iter().map(|((name, address, history), partitions)| SourceJson {
         partitions: partitions.map(<[_]>::to_vec),
-        ..source_file(name, address, history)
+        ..to_source_json(name, address, history)
     });
     let file = RecordingFile { ringside_recording: VERSION, sources: sources.collect() };
     serde_json::to_string(&file).unwrap_or_default()
@@ -151,8 +152,8 @@ pub fn looks_like_recording(text: &str) -> bool {
     text.trim_start_matches('\u{feff}').trim_start().starts_with("{\"ringside_recording\"")
 }
 
-/// Parses a recording. See [`History::record`] for `gap`.
-pub fn parse(text: &str, gap: Duration) -> Result<Vec<RecordedSource>, RecordingError> {
+/// Parses a recording. See `SourceHistory::record` for `max_heartbeat_gap`.
+pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSource>, RecordingError> {
     if text.len() > MAX_RECORDING_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
     }
@@ -164,22 +165,22 @@ pub fn parse(text: &str, gap: Duration) -> Result<Vec<RecordedSource>, Recording
     if file.sources.len() > MAX_SOURCES {
         return Err(RecordingError::Sources(file.sources.len()));
     }
-    file.sources.into_iter().enumerate().map(|(index, source)| parse_source(index, source, gap)).collect()
+    file.sources.into_iter().enumerate().map(|(index, source)| parse_source(index, source, max_heartbeat_gap)).collect()
 }
 
 /// Removes passwords from a source's name and address. Older recordings may contain them.
 fn without_password(name: &str, address: &str) -> (String, String) {
-    let clean = redact(address);
-    let name = if clean == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
-    (name, clean.into_owned())
+    let redacted = redact(address);
+    let name = if redacted == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
+    (name, redacted.into_owned())
 }
 
-fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile {
+fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJson {
     let (name, address) = without_password(name, address);
     let mut rosters: Vec<&Arc<Roster>> = Vec::new();
     let mut frames = Vec::new();
     for frame in history.frames() {
-        // Nearly always the roster of the previous frame.
+        // A frame nearly always shares the previous frame's roster.
         let roster = match rosters.last() {
             Some(last) if Arc::ptr_eq(last, &frame.roster) => rosters.len() - 1,
             _ => {
@@ -199,7 +200,7 @@ fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile
             0 => None,
             heartbeat => Some(frame_secs.saturating_sub(heartbeat)),
         };
-        frames.push(FrameFile {
+        frames.push(FrameJson {
             at: frame.at.to_rfc3339(),
             now: frame.server_now.map(WallTime::to_rfc3339),
             roster,
@@ -207,7 +208,7 @@ fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile
             ages: indices.map(age).collect(),
         });
     }
-    let entry = |entry: &RosterEntry| EntryFile {
+    let entry = |entry: &RosterEntry| RosterEntryJson {
         id: Arc::clone(&entry.id),
         address: Arc::clone(&entry.addr),
         zone: Arc::clone(&entry.zone),
@@ -216,17 +217,17 @@ fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile
         read_only_updated: entry.read_only_updated_timestamp,
         tokens: entry.tokens.to_vec(),
     };
-    SourceFile {
+    SourceJson {
         name,
         address,
         rosters: rosters.into_iter().map(|roster| roster.entries().iter().map(entry).collect()).collect(),
         frames,
         misses: history
             .failures()
-            .map(|miss| MissFile {
-                at: miss.at.to_rfc3339(),
-                until: (miss.until > miss.at).then(|| miss.until.to_rfc3339()),
-                why: Arc::clone(&miss.why),
+            .map(|failure| FailedPollJson {
+                at: failure.at.to_rfc3339(),
+                until: (failure.until > failure.at).then(|| failure.until.to_rfc3339()),
+                why: Arc::clone(&failure.why),
             })
             .collect(),
         partitions: None,
@@ -235,14 +236,14 @@ fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile
 
 fn parse_source(
     source_index: usize,
-    source: SourceFile,
-    gap: Duration,
+    source: SourceJson,
+    max_heartbeat_gap: Duration,
 ) -> Result<RecordedSource, RecordingError> {
     let rosters: Vec<_> = source.rosters.into_iter().map(build_roster).collect();
     let mut frames: Vec<RingFrame> = Vec::with_capacity(source.frames.len());
     for (frame_index, frame) in source.frames.into_iter().enumerate() {
         let invalid =
-            |what: String| RecordingError::Frame { source_place: source_index, frame: frame_index, what };
+            |message: String| RecordingError::Frame { source_place: source_index, frame: frame_index, what: message };
         let parse_time =
             |text: &str| WallTime::parse_rfc3339(text).map_err(|error| invalid(error.to_string()));
         let at = parse_time(&frame.at)?;
@@ -269,19 +270,19 @@ fn parse_source(
             invalid(format!("{} states and {} ages for {} instances", counts.0, counts.1, counts.2))
         })?);
     }
-    let miss = |miss: MissFile| {
+    let miss = |miss: FailedPollJson| {
         let at = WallTime::parse_rfc3339(&miss.at).ok()?;
         let until = miss.until.and_then(|until| WallTime::parse_rfc3339(&until).ok()).unwrap_or(at);
         Some(FailedPoll { at, until, why: miss.why })
     };
-    let misses = source.misses.into_iter().filter_map(miss).collect();
+    let failures = source.misses.into_iter().filter_map(miss).collect();
     let (name, address) = without_password(&source.name, &source.address);
-    let history = SourceHistory::from_frames(frames, misses, gap);
+    let history = SourceHistory::from_frames(frames, failures, max_heartbeat_gap);
     Ok(RecordedSource { name, address, history, partitions: source.partitions })
 }
 
 /// Builds a roster. The error is the first duplicate ID.
-fn build_roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
+fn build_roster(entries: Vec<RosterEntryJson>) -> Result<Arc<Roster>, Arc<str>> {
     let mut entries: Vec<_> = entries
         .into_iter()
         .map(|entry| RosterEntry {
@@ -309,7 +310,7 @@ mod tests {
     use super::*;
     use crate::cluster::endpoints::{partition_ring, ring};
 
-    const GAP: Duration = Duration::from_secs(30);
+    const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 
     fn sample_history() -> SourceHistory {
         let mut history = SourceHistory::default();
@@ -318,7 +319,7 @@ mod tests {
                 r#"{{"shards":[{{"id":"a","state":"ACTIVE","timestamp":{second},"tokens":[3,1,2],"zone":"z"}},
                 {{"id":"b","state":"{state}","address":"10.0.0.1:9095","timestamp":900,"tokens":[9]}}],"now":{second}}}"#
             );
-            history.record(WallTime::from_unix_secs(second + 1), &ring::parse(&text).unwrap(), GAP);
+            history.record(WallTime::from_unix_secs(second + 1), &ring::parse(&text).unwrap(), MAX_HEARTBEAT_GAP);
         }
         history.record_failure(WallTime::from_unix_secs(1020), "no answer");
         history.record_failure(WallTime::from_unix_secs(1025), "no answer");
@@ -330,7 +331,7 @@ mod tests {
         let history = sample_history();
         let text = to_json(&[("pod", "http://pod:3100/ring", &history)]);
         assert!(looks_like_recording(&text));
-        let parsed = &parse(&text, GAP).unwrap()[0];
+        let parsed = &parse(&text, MAX_HEARTBEAT_GAP).unwrap()[0];
         assert_eq!((&*parsed.name, &*parsed.address), ("pod", "http://pod:3100/ring"));
         assert!(parsed.history.frames().eq(history.frames()));
         assert!(parsed.history.changes().eq(history.changes()));
@@ -343,8 +344,8 @@ mod tests {
         let partitions = partition_ring::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
         let history = sample_history();
         let text = to_json_with_partitions([(("pod", "", &history), partitions.as_deref())]);
-        assert_eq!(parse(&text, GAP).unwrap()[0].partitions, partitions);
-        assert_eq!(parse(&to_json(&[("pod", "", &history)]), GAP).unwrap()[0].partitions, None);
+        assert_eq!(parse(&text, MAX_HEARTBEAT_GAP).unwrap()[0].partitions, partitions);
+        assert_eq!(parse(&to_json(&[("pod", "", &history)]), MAX_HEARTBEAT_GAP).unwrap()[0].partitions, None);
     }
 
     #[test]
@@ -352,8 +353,8 @@ mod tests {
         let (name, address) = ("bob:s3cret@pod", "http://bob:s3cret@pod/ring");
         let text = to_json(&[(name, address, &sample_history())]);
         assert!(!text.contains("s3cret"), "{text}");
-        let old = text.replace("http://pod/ring", address).replace("\"pod\"", &format!("\"{name}\""));
-        let parsed = &parse(&old, GAP).unwrap()[0];
+        let legacy_text = text.replace("http://pod/ring", address).replace("\"pod\"", &format!("\"{name}\""));
+        let parsed = &parse(&legacy_text, MAX_HEARTBEAT_GAP).unwrap()[0];
         assert_eq!((&*parsed.name, &*parsed.address), ("pod", "http://pod/ring"));
     }
 
@@ -375,7 +376,7 @@ mod tests {
             let broken =
                 text.replacen(original, replacement, if original.contains("roster\"") { 1 } else { 9 });
             assert_ne!(broken, text, "{original}");
-            let error = parse(&broken, GAP).unwrap_err().to_string();
+            let error = parse(&broken, MAX_HEARTBEAT_GAP).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");
         }
         for text in [
@@ -385,7 +386,7 @@ mod tests {
             "[]",
             "{\"ringside_recording\":1,\"sources\":[{\"frames\":3}]}",
         ] {
-            assert!(matches!(parse(text, GAP), Err(RecordingError::Shape(_))), "{text}");
+            assert!(matches!(parse(text, MAX_HEARTBEAT_GAP), Err(RecordingError::Shape(_))), "{text}");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Detects which of Loki's rings a page shows: from its path or, if it was copied without one, from its
-//! instances.
+//! Detects which of Loki's rings a response shows: from its URL path or, if it was pasted without one, from
+//! its instances.
 
 use super::access::address;
 use super::endpoints::ring::RingPage;
@@ -36,7 +36,8 @@ pub fn detect(address: &str, page: &RingPage) -> Option<RingKind> {
     from_address(address).or_else(|| from_instances(page))
 }
 
-/// Guesses from the instances. Ingesters have many tokens, and are rarely named after another component.
+/// Guesses the kind of ring from its instances. Ingesters have many tokens, and are rarely named after
+/// another component.
 fn from_instances(page: &RingPage) -> Option<RingKind> {
     let instances = &page.desc.ingesters;
     // Try the longest names first, since one may contain another: `pattern-ingester`.

@@ -1,4 +1,5 @@
-//! Settings that a ring page does not contain, and the link that stores them: `#/cluster?rf=3&zones=1&timeout=1m0s`.
+//! The ring settings that a `/ring` response does not contain, and the link that stores them:
+//! `#/cluster?rf=3&zones=1&timeout=1m0s`.
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -20,15 +21,16 @@ pub struct RingSettings {
     pub heartbeat_timeout: String,
     /// The time to evaluate at, in RFC 3339; empty for the time in the data.
     pub now: String,
-    /// Whether one healthy instance is enough in this ring; `None` to infer it from the page.
+    /// Whether the ring uses the strategy that ignores unhealthy instances, so that one healthy instance is
+    /// enough; `None` to infer it from the response.
     pub ignore_unhealthy: Option<bool>,
     /// The tenant to trace.
     pub tenant: String,
     /// The labels to trace.
     pub labels: String,
-    /// Add `service_name`, as a push over HTTP does.
+    /// Whether to add the `service_name` label, as a push over HTTP does.
     pub service_name: bool,
-    /// The built-in sample, if one is shown.
+    /// The key of the built-in example that is shown; empty if there is none.
     pub sample: String,
 }
 
@@ -78,7 +80,7 @@ impl RingSettings {
             *factor.as_ref().unwrap_or(&default.replication_factor),
             *timeout.as_ref().unwrap_or(&default.heartbeat_timeout),
         );
-        let clock = now.as_ref().ok().copied().flatten();
+        let now_override = now.as_ref().ok().copied().flatten();
         let default_timeout = duration::format(default.heartbeat_timeout);
         let error = SettingsError {
             replication_factor: factor
@@ -89,7 +91,7 @@ impl RingSettings {
                 .map(|reason| ignored_message(&self.heartbeat_timeout, default_timeout, &reason)),
             now: now.err().map(|reason| ignored_message(&self.now, "the time in the data", &reason)),
         };
-        (config, clock, error)
+        (config, now_override, error)
     }
 
     fn ring_config(&self, replication_factor: usize, heartbeat_timeout: Duration) -> RingConfig {
@@ -203,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn the_defaults_are_lokis() {
+    fn the_defaults_match_lokis_defaults() {
         let expected = (RingConfig::default(), None, SettingsError::default());
         assert_eq!(RingSettings::default().to_config(), expected);
     }

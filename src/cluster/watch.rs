@@ -15,17 +15,18 @@ use super::ring_kind;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
 
-/// Where the pages of a source come from.
+/// Where a source's responses come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SourceKind {
     /// An address that is polled.
     Polled,
-    /// Pasted or dropped pages.
+    /// Responses that the user pasted or dropped.
     Given,
+    /// A loaded recording.
     Recorded,
 }
 
-/// A source of status pages: a process, or whatever answers at an address.
+/// A source of status responses: a process, or whatever answers at an address.
 #[derive(Debug, Clone)]
 pub struct Source {
     pub name: Arc<str>,
@@ -44,7 +45,7 @@ pub struct Source {
     pub partitions: Option<Vec<Partition>>,
     /// The source's saved response to `/ready`.
     pub readiness: Option<Readiness>,
-    /// The error that was saved instead of a page; empty if the source returned nothing.
+    /// The error message that was saved instead of a response; empty if the source returned nothing.
     pub refusal: Option<Arc<str>>,
     /// The pod's status from Kubernetes, if there is neither a page nor an error.
     pub pod: Option<ListedPod>,
@@ -73,8 +74,8 @@ impl Source {
         (self.refusal, self.pod) = (Some(reason.into()), None);
     }
 
-    /// Records the pod's status from Kubernetes. A running pod is less informative than any page or error, so
-    /// that status only replaces an older pod status.
+    /// Records the pod's status from Kubernetes. The status of a running pod is less informative than any
+    /// response or error, so it only replaces an older pod status.
     pub fn set_pod_status(&mut self, pod: ListedPod) {
         if pod.is_down.is_some() {
             (self.refusal, self.pod) = (None, Some(pod));
@@ -85,12 +86,12 @@ impl Source {
         }
     }
 
-    /// Clears the reason why there was no page, once a page has arrived.
+    /// Clears the saved error and pod status. Call this once a response has arrived.
     pub fn clear_error(&mut self) {
         (self.refusal, self.pod) = (None, None);
     }
 
-    /// Whether the process may be down, and a sentence that says why there is no page.
+    /// If the source has no response: whether the process may be down, and a sentence that gives the reason.
     pub fn missing_page_reason(&self) -> Option<(bool, String)> {
         match (self.refusal.as_deref(), &self.pod) {
             (Some(""), _) => Some((true, "It returned nothing.".to_owned())),
@@ -157,7 +158,7 @@ pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s Rin
 }
 
 /// How long a heartbeat may be missing before its return counts as a change: half the heartbeat timeout.
-pub fn heartbeat_gap(heartbeat_timeout: Duration) -> Duration {
+pub fn max_heartbeat_gap_for(heartbeat_timeout: Duration) -> Duration {
     (heartbeat_timeout / 2).max(Duration::from_secs(2))
 }
 
@@ -179,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_running_pod_never_hides_its_pages_and_replaces_what_was_listed_before() {
+    fn a_running_pod_status_replaces_an_older_status_but_not_a_page_or_error() {
         let pod =
             |reason: Option<&str>| ListedPod { is_down: reason.map(str::to_owned), ..ListedPod::default() };
         let (running, killed) = (pod(None), pod(Some("OOMKilled")));
@@ -199,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn a_source_is_the_instance_of_its_name_or_at_its_host() {
+    fn a_sources_own_instance_is_matched_by_name_or_host() {
         let frame = frame(&[
             ("loki-1", "10.0.0.1:9095"),
             ("loki-10", "10.0.0.10:9095"),

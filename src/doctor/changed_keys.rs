@@ -1,6 +1,7 @@
 //! Config keys that Loki releases added or removed, from v2.0 to v3.7. Loki rejects a whole config for a
 //! single unknown key. The keys are in `changed_keys.json`, so that they can be extended without touching
-//! Rust; docs/extending.md explains the fields. Memberlist's keys are in the table of settings instead.
+//! Rust; docs/extending.md explains the fields. Memberlist's keys aren't listed there, because the table of
+//! known config settings covers them.
 
 use std::sync::LazyLock;
 
@@ -14,6 +15,7 @@ const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 #[serde(deny_unknown_fields)]
 struct KeyChangeTable {
     removed: Vec<KeyChange>,
+    /// The keys that a release added.
     brought: Vec<KeyChange>,
 }
 
@@ -25,13 +27,13 @@ pub(super) struct KeyChange {
     /// The sections that contain the key. Empty for a top-level key.
     #[serde(default, rename = "in")]
     sections: Vec<String>,
-    /// A prefix of the Go type that contains the key, as in "not found in type ingester.Config". Empty if the
-    /// key alone is unambiguous.
+    /// A prefix of the name of the Go type that contains the key, as in "not found in type ingester.Config".
+    /// Empty if the key alone is unambiguous.
     #[serde(default, rename = "type")]
     of: String,
     /// The release that added or removed the key.
     pub(super) release: String,
-    /// What to use instead.
+    /// The replacement for the key, as advice to the user.
     #[serde(default)]
     pub(super) instead: String,
 }
@@ -43,8 +45,8 @@ impl KeyChange {
 
     /// The key's full paths, such as `ingester.max_transfer_retries`.
     pub(super) fn paths(&self) -> impl Iterator<Item = String> {
-        let top = self.sections.is_empty().then(|| self.key.clone());
-        self.sections.iter().map(|section| format!("{section}.{}", self.key)).chain(top)
+        let top_level_path = self.sections.is_empty().then(|| self.key.clone());
+        self.sections.iter().map(|section| format!("{section}.{}", self.key)).chain(top_level_path)
     }
 }
 
@@ -99,8 +101,8 @@ mod tests {
 
     #[test]
     fn built_in_key_changes_are_valid() {
-        let KeyChangeTable { removed, brought } = serde_json::from_str(CHANGED_KEYS_JSON).unwrap();
-        assert_eq!([validate(&removed), validate(&brought)].concat(), [""; 0]);
+        let KeyChangeTable { removed, brought: added } = serde_json::from_str(CHANGED_KEYS_JSON).unwrap();
+        assert_eq!([validate(&removed), validate(&added)].concat(), [""; 0]);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! The doctor, behind My cluster and `ringside check`: says what is wrong with a ring, a log or a configuration,
-//! why, and what to do.
+//! The doctor, which powers the "My cluster" view and `ringside check`: it diagnoses what is wrong with a
+//! ring, a log or a configuration, why, and what to do.
 
 pub mod case;
 mod changed_keys;

@@ -1,14 +1,14 @@
-//! Pan and zoom for the ring diagram. Only the circle grows when zooming. The band and the elements beside it
-//! keep their size in pixels, so the diagram stays legible down to a single key.
+//! Pan and zoom for the ring diagram. Zooming only enlarges the circle. The band (the ring's thick outline)
+//! and the elements beside it keep their size in pixels, so the diagram stays legible down to a single key.
 
 use std::f64::consts::TAU;
 
-use super::geometry::{KEYS, KeySpan, Point, Size, angle_of, key_at};
+use super::geometry::{KEY_COUNT, KeySpan, Point, Size, angle_of, key_at};
 
 /// At the largest zoom one key is this many pixels long.
 const MAX_PIXELS_PER_KEY: f64 = 2.0;
 
-/// A view of the ring.
+/// The zoom and pan of the ring diagram.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Camera {
     size: Size,
@@ -19,7 +19,7 @@ pub struct Camera {
 }
 
 impl Camera {
-    /// The whole ring on a canvas of this size.
+    /// Creates the home view, which shows the whole ring on a canvas of this size.
     pub const fn home(size: Size, center: Point, radius: f64) -> Self {
         Self { size, home: (center, radius), center, radius }
     }
@@ -45,7 +45,7 @@ impl Camera {
     }
 
     fn pixels_per_key(&self) -> f64 {
-        self.radius * TAU / KEYS
+        self.radius * TAU / KEY_COUNT
     }
 
     /// A camera that shows the whole ring on the same canvas.
@@ -71,9 +71,9 @@ impl Camera {
         (key_at(dx.atan2(-dy)), (dx * dx + dy * dy).sqrt() - self.radius)
     }
 
-    /// Zooms by `factor`. The key under `point` stays there.
+    /// Zooms by `factor`, keeping the same key under `point`.
     pub fn zoom_at(&mut self, point: Point, factor: f64) {
-        let max_radius = MAX_PIXELS_PER_KEY * KEYS / TAU;
+        let max_radius = MAX_PIXELS_PER_KEY * KEY_COUNT / TAU;
         let radius = (self.radius * factor).clamp(self.home.1, max_radius);
         if radius <= self.home.1 {
             *self = self.to_home();
@@ -104,8 +104,8 @@ impl Camera {
     /// Zooms to a position, so that `keys_wide` keys take up half of the canvas's shorter side.
     pub fn look_at(&mut self, key: f64, keys_wide: f64) {
         let target_pixels = self.size.width.min(self.size.height) * 0.5;
-        let max_radius = MAX_PIXELS_PER_KEY * KEYS / TAU;
-        self.radius = (target_pixels / keys_wide.max(1.0) * KEYS / TAU).clamp(self.home.1, max_radius);
+        let max_radius = MAX_PIXELS_PER_KEY * KEY_COUNT / TAU;
+        self.radius = (target_pixels / keys_wide.max(1.0) * KEY_COUNT / TAU).clamp(self.home.1, max_radius);
         if self.radius <= self.home.1 * 1.5 {
             *self = self.to_home();
             return;
@@ -154,7 +154,7 @@ impl Camera {
         Self { center, radius, ..*target }
     }
 
-    /// The part of the ring that can touch the canvas, with `margin` pixels to spare.
+    /// The range of keys that may be visible on the canvas, or within `margin` pixels of it.
     pub fn visible_span(&self, margin: f64) -> KeySpan {
         let Size { width, height } = self.size;
         if self.size.contains(self.center, margin + 1.0) {
@@ -168,18 +168,18 @@ impl Camera {
         ];
         let middle = self.size.center();
         let (middle_key, _) = self.to_polar(middle);
-        let (mut before, mut after) = (0.0_f64, 0.0_f64);
+        let (mut min_delta, mut max_delta) = (0.0_f64, 0.0_f64);
         for (x, y) in corners {
             let (key, _) = self.to_polar(Point::new(x, y));
             // Seen from a centre outside it, the canvas covers less than half a turn.
-            let delta = (key - middle_key + KEYS / 2.0).rem_euclid(KEYS) - KEYS / 2.0;
-            before = before.min(delta);
-            after = after.max(delta);
+            let delta = (key - middle_key + KEY_COUNT / 2.0).rem_euclid(KEY_COUNT) - KEY_COUNT / 2.0;
+            min_delta = min_delta.min(delta);
+            max_delta = max_delta.max(delta);
         }
-        KeySpan { from: middle_key + before, len: (after - before).min(KEYS) }
+        KeySpan { from: middle_key + min_delta, len: (max_delta - min_delta).min(KEY_COUNT) }
     }
 
-    /// Keeps the band within reach, and eases back to the home view when zooming out.
+    /// Keeps the band on the canvas, and eases back to the home view when zooming out.
     fn constrain(&mut self, is_zooming_out: bool) {
         let (home_center, home_radius) = self.home;
         if is_zooming_out && self.radius < home_radius * 2.0 {
@@ -189,10 +189,10 @@ impl Camera {
         }
         let (key, offset) = self.to_polar(self.size.center());
         let max_offset = self.size.width.min(self.size.height) * 0.45;
-        let allowed = offset.clamp(-home_radius.max(max_offset), max_offset);
-        if allowed != offset {
+        let clamped_offset = offset.clamp(-home_radius.max(max_offset), max_offset);
+        if clamped_offset != offset {
             let (sin, cos) = angle_of(key).sin_cos();
-            let shift = offset - allowed;
+            let shift = offset - clamped_offset;
             self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
         }
     }
@@ -207,7 +207,7 @@ mod tests {
 
     #[test]
     fn key_zero_is_at_the_top_and_keys_run_clockwise() {
-        let (top, right) = (HOME.point_at(0.0, 0.0), HOME.point_at(KEYS / 4.0, 0.0));
+        let (top, right) = (HOME.point_at(0.0, 0.0), HOME.point_at(KEY_COUNT / 4.0, 0.0));
         assert!((top.x - 400.0).abs() < 1e-9 && (top.y - 50.0).abs() < 1e-9, "{top:?}");
         assert!((right.x - 650.0).abs() < 1e-9 && (right.y - 300.0).abs() < 1e-9, "{right:?}");
     }
@@ -243,8 +243,8 @@ mod tests {
         let mut camera = HOME;
         camera.zoom_at(Point::new(650.0, 300.0), 1000.0);
         let span = camera.visible_span(0.0);
-        let ppk = camera.pixels_per_key();
-        assert!(span.len * ppk < 1700.0, "{} pixels", span.len * ppk);
+        let pixels_per_key = camera.pixels_per_key();
+        assert!(span.len * pixels_per_key < 1700.0, "{} pixels", span.len * pixels_per_key);
         for step in 0..2000 {
             let key = span.from - span.len + span.len * 3.0 * f64::from(step) / 2000.0;
             if SIZE.contains(camera.point_at(key, 0.0), 0.0) {

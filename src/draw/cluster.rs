@@ -1,4 +1,4 @@
-//! Helpers shared by the cluster diagrams: node labels, status words and counts.
+//! Helpers shared by the cluster diagrams: node labels, status texts and counts by status.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(super) struct NodeLabels {
 }
 
 impl NodeLabels {
-    /// Updates to the snapshot's names. Returns whether they changed.
+    /// Recomputes the labels from the snapshot's node names. Returns whether the names changed.
     pub(super) fn refresh(&mut self, snapshot: &Snapshot) -> bool {
         let is_unchanged = self.full.len() == snapshot.nodes.len()
             && self.full.iter().zip(&snapshot.nodes).all(|(name, node)| *name == node.name);
@@ -57,13 +57,13 @@ pub fn summarize_nodes(snapshot: &Snapshot) -> String {
     for node in &snapshot.nodes {
         let status = node_status(node);
         match counts.iter_mut().find(|(other, _)| *other == status) {
-            Some((_, number)) => *number += 1,
+            Some((_, count)) => *count += 1,
             None => counts.push((status, 1)),
         }
     }
-    counts.sort_by_key(|&(_, number)| std::cmp::Reverse(number));
+    counts.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
     let parts: Vec<String> =
-        counts.iter().map(|(status, number)| format!("{} {status}", format_count(*number))).collect();
+        counts.iter().map(|(status, count)| format!("{} {status}", format_count(*count))).collect();
     let total = plural(snapshot.nodes.len() as u64, "node");
     if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
 }

@@ -3,8 +3,8 @@
 
 use std::f64::consts::TAU;
 
-/// The number of keys, 2³².
-pub const KEYS: f64 = 4_294_967_296.0;
+/// The number of keys in the ring, 2³².
+pub const KEY_COUNT: f64 = 4_294_967_296.0;
 
 /// A point on the screen, from the canvas's upper left corner.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -49,13 +49,13 @@ impl Size {
 
 /// The angle of a key's position on the ring.
 pub fn angle_of(key: f64) -> f64 {
-    key / KEYS * TAU
+    key / KEY_COUNT * TAU
 }
 
 /// The key at an angle, in `0..2³²`.
 pub fn key_at(angle: f64) -> f64 {
-    let key = angle.rem_euclid(TAU) / TAU * KEYS;
-    if key < KEYS { key } else { 0.0 }
+    let key = angle.rem_euclid(TAU) / TAU * KEY_COUNT;
+    if key < KEY_COUNT { key } else { 0.0 }
 }
 
 /// A clockwise range of keys.
@@ -69,11 +69,11 @@ pub struct KeySpan {
 
 impl KeySpan {
     /// The whole ring.
-    pub const ALL: Self = Self { from: 0.0, len: KEYS };
+    pub const ALL: Self = Self { from: 0.0, len: KEY_COUNT };
 
     /// Whether the span covers the whole ring.
     pub fn is_all(self) -> bool {
-        self.len >= KEYS
+        self.len >= KEY_COUNT
     }
 
     /// The end of the span. Like `from`, it may lie outside `0..2³²`.
@@ -89,14 +89,14 @@ impl KeySpan {
             if self.is_all() {
                 return Some((from, from + len));
             }
-            let from = from + f64::from(turn) * KEYS;
+            let from = from + f64::from(turn) * KEY_COUNT;
             let (start, end) = (from.max(self.from), (from + len).min(self.end()));
             (start < end).then_some((start, end))
         })
     }
 
     pub fn contains(self, key: f64) -> bool {
-        (key - self.from).rem_euclid(KEYS) <= self.len
+        (key - self.from).rem_euclid(KEY_COUNT) <= self.len
     }
 }
 
@@ -109,29 +109,29 @@ mod tests {
 
     #[test]
     fn a_quarter_of_the_keys_is_a_quarter_of_the_circle() {
-        assert_eq!(angle_of(KEYS / 4.0), TAU / 4.0);
-        assert_eq!(key_at(TAU * 1.25), KEYS / 4.0);
-        assert_eq!(key_at(-TAU / 4.0), KEYS * 0.75);
-        assert!(key_at(-1e-300) < KEYS);
+        assert_eq!(angle_of(KEY_COUNT / 4.0), TAU / 4.0);
+        assert_eq!(key_at(TAU * 1.25), KEY_COUNT / 4.0);
+        assert_eq!(key_at(-TAU / 4.0), KEY_COUNT * 0.75);
+        assert!(key_at(-1e-300) < KEY_COUNT);
     }
 
     #[test]
     fn a_range_is_clipped_to_a_span_that_wraps_around() {
         let visible = KeySpan { from: -10.0, len: 30.0 };
         let parts = |from, len| visible.clip(from, len).into_iter().collect::<Vec<_>>();
-        assert_eq!(parts(KEYS - 20.0, 25.0), [(-10.0, 5.0)]);
-        assert_eq!(parts(15.0, KEYS - 20.0), [(-10.0, -5.0), (15.0, 20.0)]);
+        assert_eq!(parts(KEY_COUNT - 20.0, 25.0), [(-10.0, 5.0)]);
+        assert_eq!(parts(15.0, KEY_COUNT - 20.0), [(-10.0, -5.0), (15.0, 20.0)]);
         assert_eq!(parts(40.0, 5.0), []);
         assert_eq!(
-            KeySpan::ALL.clip(KEYS - 5.0, 10.0).into_iter().collect::<Vec<_>>(),
-            [(KEYS - 5.0, KEYS + 5.0)]
+            KeySpan::ALL.clip(KEY_COUNT - 5.0, 10.0).into_iter().collect::<Vec<_>>(),
+            [(KEY_COUNT - 5.0, KEY_COUNT + 5.0)]
         );
     }
 
     #[test]
     fn a_wrapping_span_contains_keys_on_both_sides_of_zero() {
         let span = KeySpan { from: -10.0, len: 20.0 };
-        assert!(span.contains(0.0) && span.contains(KEYS - 5.0) && span.contains(10.0));
-        assert!(!span.contains(11.0) && !span.contains(KEYS - 11.0));
+        assert!(span.contains(0.0) && span.contains(KEY_COUNT - 5.0) && span.contains(10.0));
+        assert!(!span.contains(11.0) && !span.contains(KEY_COUNT - 11.0));
     }
 }

@@ -3,12 +3,14 @@
 use super::geometry::Point;
 use crate::base::time::Instant;
 
-/// What is selected, hovered and dragged, and whether to animate.
+/// The user's selection, hover and drag state, and whether to animate.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Interaction {
+    /// The selected node.
     pub node: Option<u32>,
-    /// What is under the pointer, in any of the diagrams.
+    /// The element under the pointer, in any of the diagrams.
     pub hover: Option<Hover>,
+    /// The ID of the selected message.
     pub message: Option<u64>,
     /// A line being dragged from a node to the pointer.
     pub drag: Option<(u32, Point)>,
@@ -34,7 +36,7 @@ pub enum Hover {
     Cell(BeliefCell),
     /// A milestone, by its index in the history.
     Milestone(usize),
-    /// A node at an instant.
+    /// A point in time on a node's lane of the timeline.
     Lane {
         node: u32,
         at: Instant,

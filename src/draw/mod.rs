@@ -1,5 +1,5 @@
-//! Diagrams as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. Nothing here
-//! uses the browser.
+//! Diagrams as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. This module
+//! doesn't depend on browser APIs.
 
 pub mod beliefs;
 pub mod camera;

@@ -1,10 +1,10 @@
-//! Colours by role. `style/tokens.css` defines them as CSS custom properties, and this module maps roles to
-//! those.
+//! The diagrams' colours, by semantic role. `style/tokens.css` defines the colours as CSS custom properties,
+//! and this module maps each role to its property.
 
 use crate::sim::MessageKind;
 
-/// Number of colours for token owners. Further owners reuse them, as owners are identified by name, never by
-/// colour alone.
+/// The number of colours for token owners. With more owners the colours repeat, which is acceptable because
+/// owners are always also identified by name.
 pub const OWNER_HUES: u8 = 8;
 
 /// The meaning of a shape, which decides its colour.
@@ -12,7 +12,7 @@ pub const OWNER_HUES: u8 = 8;
 pub enum Role {
     /// Background of the canvas.
     Surface,
-    /// Text and the shapes that matter most.
+    /// The foreground colour, for text and the most important shapes.
     Ink,
     /// Secondary text.
     InkSoft,
@@ -22,8 +22,9 @@ pub enum Role {
     LineStrong,
     /// Marks the selection.
     Accent,
+    /// A healthy state.
     Good,
-    /// A temporary state, or one to watch.
+    /// A transitional state, or one that needs attention.
     Warn,
     /// A failure.
     Bad,
@@ -35,12 +36,12 @@ pub enum Role {
     Traffic,
     /// Text on a shape that is filled with an owner's colour.
     OnOwner {
-        /// Below [`OWNER_HUES`].
+        /// The owner's colour index, less than [`OWNER_HUES`].
         hue: u8,
     },
     /// An owner's colour.
     Owner {
-        /// Below [`OWNER_HUES`].
+        /// The colour index, less than [`OWNER_HUES`].
         hue: u8,
     },
 }
@@ -139,21 +140,21 @@ pub const fn message_role(kind: MessageKind) -> Role {
 /// grey.
 pub fn colour_table(property_value: impl Fn(&str) -> String) -> Vec<String> {
     let mut table = vec![String::new(); ROLE_COUNT];
-    let read = |name: &str| Rgb::parse(&property_value(name)).unwrap_or(Rgb([128; 3]));
+    let read_colour = |name: &str| Rgb::parse(&property_value(name)).unwrap_or(Rgb([128; 3]));
     for (colour, name) in table.iter_mut().zip(CSS_PROPERTIES) {
-        *colour = read(name).to_css();
+        *colour = read_colour(name).to_css();
     }
     for role in (0..OWNER_HUES).flat_map(|hue| [Role::OnOwner { hue }, Role::Owner { hue }]) {
-        table[role.index()] = read(&role.css_property()).to_css();
+        table[role.index()] = read_colour(&role.css_property()).to_css();
     }
     table
 }
 
 /// The colour table of a theme, taken from the bundled style sheet, for rendering outside a browser.
-pub fn theme_colours(dark: bool) -> Vec<String> {
+pub fn theme_colours(is_dark: bool) -> Vec<String> {
     let css = include_str!("../../style/tokens.css");
-    let (light, rest) = css.split_once("[data-theme=\"dark\"]").unwrap_or((css, css));
-    let block = if dark { rest } else { light };
+    let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap_or((css, css));
+    let block = if is_dark { dark_css } else { light_css };
     colour_table(|name| {
         let value = block.split_once(&format!("{name}:")).and_then(|(_, after)| after.split(';').next());
         value.unwrap_or_default().to_owned()
@@ -162,11 +163,11 @@ pub fn theme_colours(dark: bool) -> Vec<String> {
 
 /// Resolves an image's tints to opaque RGBA pixels.
 pub fn tints_to_rgba(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
-    let colour =
+    let colour_of =
         |role: Role| colours.get(role.index()).and_then(|text| Rgb::parse(text)).unwrap_or(Rgb([128; 3]));
     let blend = |tint: &Tint| {
-        let Rgb([red, green, blue]) = tint.0.iter().fold(colour(Role::Surface), |base, &(role, opacity)| {
-            base.mix(colour(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
+        let Rgb([red, green, blue]) = tint.0.iter().fold(colour_of(Role::Surface), |base, &(role, opacity)| {
+            base.mix(colour_of(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
         });
         [red, green, blue, 255]
     };
@@ -207,11 +208,11 @@ impl Rgb {
     }
 
     fn luminance(self) -> f64 {
-        let [red, green, blue] = self.linear();
+        let [red, green, blue] = self.to_linear();
         0.2126 * red + 0.7152 * green + 0.0722 * blue
     }
 
-    fn linear(self) -> [f64; 3] {
+    fn to_linear(self) -> [f64; 3] {
         self.0.map(|channel| {
             let value = f64::from(channel) / 255.0;
             if value <= 0.04045 { value / 12.92 } else { ((value + 0.055) / 1.055).powf(2.4) }
@@ -226,11 +227,11 @@ pub use crate::compat::in_draw_palette::*;
 mod tests {
     use super::*;
 
-    /// Looks up a theme's properties in the web UI's style sheet.
-    fn theme(dark: bool) -> impl Fn(&str) -> Rgb {
+    /// Returns a function that looks up a theme's CSS properties in the web UI's style sheet.
+    fn theme_lookup(is_dark: bool) -> impl Fn(&str) -> Rgb {
         let css = include_str!("../../style/tokens.css");
-        let (light, rest) = css.split_once("[data-theme=\"dark\"]").unwrap();
-        let block = if dark { rest } else { light }.to_owned();
+        let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap();
+        let block = if is_dark { dark_css } else { light_css }.to_owned();
         move |name| {
             let (_, after) = block.split_once(&format!("{name}:")).unwrap_or_else(|| panic!("no {name}"));
             Rgb::parse(after.split(';').next().unwrap()).unwrap_or_else(|| panic!("{name} is not a #rrggbb"))
@@ -239,12 +240,12 @@ mod tests {
 
     #[test]
     fn text_has_a_contrast_of_four_and_a_half_in_both_themes() {
-        for dark in [false, true] {
-            let colour = theme(dark);
+        for is_dark in [false, true] {
+            let colour = theme_lookup(is_dark);
             for background in ["--ground", "--surface", "--sunken"] {
                 for text in ["--ink", "--ink-soft", "--accent", "--good", "--warn", "--bad"] {
                     let contrast = colour(text).contrast(colour(background));
-                    assert!(contrast >= 4.5, "{text} on {background}, dark {dark}: {contrast:.2}");
+                    assert!(contrast >= 4.5, "{text} on {background}, dark {is_dark}: {contrast:.2}");
                 }
             }
             for (text, background) in [
@@ -257,30 +258,31 @@ mod tests {
                 ("--accent-ink", "--accent"),
             ] {
                 let contrast = colour(text).contrast(colour(background));
-                assert!(contrast >= 4.5, "{text} on {background}, dark {dark}: {contrast:.2}");
+                assert!(contrast >= 4.5, "{text} on {background}, dark {is_dark}: {contrast:.2}");
             }
         }
     }
 
     #[test]
     fn graphics_have_a_contrast_of_three_in_both_themes() {
-        for dark in [false, true] {
-            let colour = theme(dark);
+        for is_dark in [false, true] {
+            let colour = theme_lookup(is_dark);
             for shape in ["--line-strong", "--accent", "--bad", "--traffic"] {
                 let contrast = colour(shape).contrast(colour("--surface"));
-                assert!(contrast >= 2.9, "{shape}, dark {dark}: {contrast:.2}");
+                assert!(contrast >= 2.9, "{shape}, dark {is_dark}: {contrast:.2}");
             }
             // Owners are identified by the number on their disc, which must be legible on every hue.
             for hue in 0..OWNER_HUES {
                 let contrast = colour(&on_owner_property(hue)).contrast(colour(&owner_property(hue)));
-                assert!(contrast >= 4.0, "owner {}, dark {dark}: {contrast:.2}", hue + 1);
+                assert!(contrast >= 4.0, "owner {}, dark {is_dark}: {contrast:.2}", hue + 1);
             }
         }
     }
 
-    /// The colour as a dichromat sees it (Viénot, Brettel and Mollon 1999, and an analogue for blue blindness).
+    /// The colour as a dichromat sees it (Viénot, Brettel and Mollon 1999, and an analogue for tritanopia).
+    /// `kind` is 0 for normal vision, 1 for protanopia, 2 for deuteranopia and 3 for tritanopia.
     fn simulate_dichromacy(colour: Rgb, kind: usize) -> [f64; 3] {
-        let [r, g, b] = colour.linear();
+        let [r, g, b] = colour.to_linear();
         match kind {
             0 => [r, g, b],
             1 => [0.11238 * r + 0.88762 * g, 0.11238 * r + 0.88762 * g, 0.00401 * r - 0.00401 * g + b],
@@ -289,7 +291,7 @@ mod tests {
         }
     }
 
-    /// Björn Ottosson's OKLab.
+    /// Converts linear RGB to Björn Ottosson's OKLab colour space.
     fn oklab([r, g, b]: [f64; 3]) -> [f64; 3] {
         let l = (0.41222 * r + 0.53633 * g + 0.05145 * b).max(0.0).cbrt();
         let m = (0.21190 * r + 0.68070 * g + 0.10740 * b).max(0.0).cbrt();
@@ -302,19 +304,19 @@ mod tests {
     }
 
     #[test]
-    fn owners_hues_stay_apart_for_colour_blind_readers() {
-        for dark in [false, true] {
-            let colour = theme(dark);
+    fn owner_colours_are_distinguishable_with_colour_blindness() {
+        for is_dark in [false, true] {
+            let colour = theme_lookup(is_dark);
             for kind in 0..4 {
                 for a in 0..OWNER_HUES {
                     for b in 0..a {
                         let [first, second] =
                             [a, b].map(|hue| oklab(simulate_dichromacy(colour(&owner_property(hue)), kind)));
-                        let squares: f64 = first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
-                        let distance = squares.sqrt();
+                        let squared_distance: f64 = first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
+                        let distance = squared_distance.sqrt();
                         assert!(
                             distance >= 0.11,
-                            "owners {} and {}, dark {dark}, kind {kind}: {distance:.3}",
+                            "owners {} and {}, dark {is_dark}, kind {kind}: {distance:.3}",
                             a + 1,
                             b + 1
                         );
@@ -326,18 +328,18 @@ mod tests {
 
     #[test]
     fn every_role_has_its_own_table_entry() {
-        let css = theme(false);
+        let css = theme_lookup(false);
         let table = colour_table(|name| css(name).to_css());
         assert_eq!(table.len(), ROLE_COUNT);
         assert!(table.iter().all(|colour| Rgb::parse(colour).is_some()));
-        let last = Role::Owner { hue: 7 };
-        assert_eq!(last.index(), ROLE_COUNT - 1);
-        assert_eq!(table[last.index()], css("--owner-8").to_css());
+        let last_role = Role::Owner { hue: 7 };
+        assert_eq!(last_role.index(), ROLE_COUNT - 1);
+        assert_eq!(table[last_role.index()], css("--owner-8").to_css());
     }
 
     #[test]
     fn a_tint_blends_its_roles_over_the_surface_in_order() {
-        let css = theme(true);
+        let css = theme_lookup(true);
         let table = colour_table(|name| css(name).to_css());
         let tint = Tint([(Role::Good, 0.5), (Role::Ink, 0.2)]);
         let Rgb([r, g, b]) = css("--surface").mix(css("--good"), 50).mix(css("--ink"), 20);

@@ -44,7 +44,7 @@ pub struct Image {
     pub texels: Vec<u8>,
 }
 
-/// The position of a text relative to its point.
+/// The horizontal alignment of a text relative to its anchor point.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Anchor {
     /// To the right of the point.
@@ -55,23 +55,24 @@ pub enum Anchor {
     End,
 }
 
-/// A line of text, vertically centred on its point.
+/// A line of text, vertically centred on its anchor point.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Label {
+    /// The anchor point.
     pub at: Point,
     pub role: Role,
-    /// Horizontal position relative to the point.
     pub anchor: Anchor,
     /// The font size in pixels.
     pub size: f64,
-    /// Bold.
+    /// Whether the text is bold.
     pub strong: bool,
-    /// A monospaced font, for Loki's own texts.
+    /// Whether the font is monospaced, as for text quoted from Loki.
     pub mono: bool,
     /// Whether the text has a soft background, to stay legible over shapes.
     pub halo: bool,
     /// Whether the text runs from bottom to top, as column names do.
     pub upwards: bool,
+    /// The label's byte range in `Scene::text`.
     text_range: (u32, u32),
 }
 
@@ -84,8 +85,9 @@ pub struct Scene {
     pub ground: Role,
     image: Image,
     layers: Vec<Layer>,
-    used_layers: usize,
+    used_layer_count: usize,
     labels: Vec<Label>,
+    /// The texts of all labels, concatenated.
     text: String,
 }
 
@@ -96,7 +98,7 @@ impl Default for Scene {
             ground: Role::Surface,
             image: Image::default(),
             layers: Vec::new(),
-            used_layers: 0,
+            used_layer_count: 0,
             labels: Vec::new(),
             text: String::new(),
         }
@@ -107,7 +109,7 @@ impl Scene {
     /// Empties the scene but keeps its allocations.
     pub fn clear(&mut self) {
         self.ground = Role::Surface;
-        self.used_layers = 0;
+        self.used_layer_count = 0;
         self.image.columns = 0;
         self.image.texels.clear();
         self.image.tints.clear();
@@ -115,13 +117,13 @@ impl Scene {
         self.text.clear();
     }
 
-    /// A new layer above all others.
+    /// Adds a new layer above all others.
     pub fn layer(&mut self, role: Role, style: Style) -> &mut Layer {
-        if self.used_layers == self.layers.len() {
+        if self.used_layer_count == self.layers.len() {
             self.layers.push(Layer::empty());
         }
-        let layer = &mut self.layers[self.used_layers];
-        self.used_layers += 1;
+        let layer = &mut self.layers[self.used_layer_count];
+        self.used_layer_count += 1;
         layer.points.clear();
         layer.starts.clear();
         layer.discs.clear();
@@ -144,7 +146,7 @@ impl Scene {
 
     /// Creates a layer for each role, in this order. Returns the index of the first, for [`Self::layer_at`].
     pub fn add_layers(&mut self, roles: impl Iterator<Item = Role>, style: Style) -> usize {
-        let first = self.used_layers;
+        let first = self.used_layer_count;
         for role in roles {
             self.layer(role, style);
         }
@@ -156,6 +158,7 @@ impl Scene {
         &mut self.layers[index]
     }
 
+    /// Adds a label with the default style, and returns it for further styling.
     pub fn label(
         &mut self,
         at: Point,
@@ -163,10 +166,10 @@ impl Scene {
         anchor: Anchor,
         text: std::fmt::Arguments<'_>,
     ) -> &mut Label {
-        let from = self.text.len() as u32;
+        let start = self.text.len() as u32;
         // Writing to a String cannot fail.
         let _ = std::fmt::Write::write_fmt(&mut self.text, text);
-        let range = (from, self.text.len() as u32);
+        let range = (start, self.text.len() as u32);
         self.labels.push(Label {
             at,
             role,
@@ -184,7 +187,7 @@ impl Scene {
 
     /// The layers, lowest first.
     pub fn layers(&self) -> impl Iterator<Item = &Layer> {
-        self.layers[..self.used_layers].iter().filter(|layer| !layer.is_empty())
+        self.layers[..self.used_layer_count].iter().filter(|layer| !layer.is_empty())
     }
 
     /// The texts, which are above all layers.
@@ -232,27 +235,27 @@ impl Layer {
         self.line_to(to);
     }
 
-    /// Draws a diagonal cross that extends `arm` from its centre along both axes.
-    pub fn cross(&mut self, Point { x, y }: Point, arm: f64) {
-        self.line(Point::new(x - arm, y - arm), Point::new(x + arm, y + arm));
-        self.line(Point::new(x - arm, y + arm), Point::new(x + arm, y - arm));
+    /// Draws a diagonal cross that extends `half_size` from its centre along both axes.
+    pub fn cross(&mut self, Point { x, y }: Point, half_size: f64) {
+        self.line(Point::new(x - half_size, y - half_size), Point::new(x + half_size, y + half_size));
+        self.line(Point::new(x - half_size, y + half_size), Point::new(x + half_size, y - half_size));
     }
 
     /// Fills an axis-aligned rectangle with diagonal lines, `spacing` apart.
     pub fn hatch(&mut self, from: Point, to: Point, spacing: f64, is_descending: bool) {
         let height = to.y - from.y;
-        let strokes = ((to.x - from.x + height) / spacing) as u32;
-        for stroke in 1..=strokes {
+        let stroke_count = ((to.x - from.x + height) / spacing) as u32;
+        for stroke in 1..=stroke_count {
             // Clip the line at the left and right edges of the rectangle.
             let end_x = from.x + f64::from(stroke) * spacing;
             let (left_overhang, right_overhang) =
                 ((from.x - (end_x - height)).max(0.0), (end_x - to.x).max(0.0));
             let (low, high) = (to.y - left_overhang, from.y + right_overhang);
-            let (start, end) =
+            let (start_y, end_y) =
                 if is_descending { (from.y + to.y - low, from.y + to.y - high) } else { (low, high) };
             self.line(
-                Point::new(end_x - height + left_overhang, start),
-                Point::new(end_x - right_overhang, end),
+                Point::new(end_x - height + left_overhang, start_y),
+                Point::new(end_x - right_overhang, end_y),
             );
         }
     }
@@ -287,7 +290,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cleared_scene_shows_nothing_of_the_last_frame() {
+    fn clearing_the_scene_removes_its_layers_and_labels() {
         let mut scene = Scene::default();
         scene.layer(Role::Ink, Style::Fill).outline([Point::new(0.0, 0.0), Point::new(1.0, 0.0)]);
         scene.layer(Role::Bad, Style::Fill);

@@ -7,10 +7,11 @@ use super::geometry::{Point, Size};
 use super::palette::Role;
 use super::scene::{Anchor, Scene, Style};
 
-/// Where the colours come from.
+/// The source of the colours in an SVG.
 #[derive(Debug, Clone, Copy)]
 pub enum SvgColours<'c> {
-    /// The embedding page's CSS custom properties, so that the image follows the theme.
+    /// The CSS custom properties of the web page that embeds the SVG, so that the image follows the page's
+    /// theme.
     OfPage,
     /// One colour for each role, in the order of [`Role::index`].
     Table(&'c [String]),
@@ -36,7 +37,7 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
             write!(svg, "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>", colour(scene.ground));
     }
     for layer in scene.layers() {
-        let paint = match layer.style {
+        let paint_attributes = match layer.style {
             Style::Fill => format!("fill=\"{}\"", colour(layer.role)),
             Style::Stroke(width) => stroke_attributes(&colour(layer.role), width, None),
             Style::Dashed(width) => stroke_attributes(&colour(layer.role), width, Some((3.0, 3.0))),
@@ -47,13 +48,13 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
             opacity => format!(" opacity=\"{}\"", format_number(opacity)),
         };
         if !layer.points.is_empty() {
-            let _ = write!(svg, "<path {paint}{opacity} d=\"");
+            let _ = write!(svg, "<path {paint_attributes}{opacity} d=\"");
             layer.lines().for_each(|line| append_path(line, &mut svg));
             svg.push_str("\"/>");
         }
         for (Point { x, y }, radius) in &layer.discs {
             let (x, y, radius) = (format_number(*x), format_number(*y), format_number(*radius));
-            let _ = write!(svg, "<circle {paint}{opacity} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
+            let _ = write!(svg, "<circle {paint_attributes}{opacity} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
         }
     }
     for (label, text) in scene.labels() {
@@ -96,10 +97,10 @@ fn stroke_attributes(colour: &str, width: f64, dashes: Option<(f64, f64)>) -> St
 /// Appends path data, rounded to tenths of a pixel. Relative coordinates take half the bytes of absolute
 /// ones.
 fn append_path(line: &[Point], svg: &mut String) {
-    let tenths = |length: f64| (length * 10.0).round() as i64;
+    let to_tenths = |length: f64| (length * 10.0).round() as i64;
     let mut previous = (0, 0);
     for (index, point) in line.iter().enumerate() {
-        let (x, y) = (tenths(point.x), tenths(point.y));
+        let (x, y) = (to_tenths(point.x), to_tenths(point.y));
         let is_first = index == 0;
         if !is_first && (x, y) == previous {
             continue;
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn page_colours_use_only_css_variables() {
+    fn an_embedded_svg_uses_only_css_variables_for_colours() {
         let mut scene = Scene::default();
         scene.layer(Role::owner(1), Style::Stroke(2.0)).line(Point::new(1.0, 1.04), Point::new(3.25, 1.0));
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, "A line", SvgColours::OfPage);

@@ -11,20 +11,21 @@ pub struct InstanceRow {
     /// The instance's index in the ring.
     pub index: u32,
     pub id: String,
-    /// May be empty.
+    /// The availability zone, which may be empty.
     pub zone: String,
-    /// `host:port`.
+    /// The gRPC address, as `host:port`.
     pub address: String,
     /// The state as `/ring` shows it.
     pub state: DisplayedState,
     /// `None` if the heartbeat is in the future.
     pub heartbeat_age: Option<Duration>,
+    /// The number of tokens.
     pub tokens: usize,
     /// The share of its zone's keys that the instance owns, in percent.
     pub percent: f64,
-    /// An equal share of the zone, in percent.
+    /// The expected ownership: the instance's share of its zone's tokens, in percent.
     pub expected_percent: f64,
-    /// Excluded from shuffle shards.
+    /// Whether the instance is read-only, which excludes it from shuffle shards.
     pub read_only: bool,
     /// The registration time in Unix seconds; 0 if unknown.
     pub registered: i64,
@@ -41,7 +42,7 @@ pub enum InstanceColumn {
     Heartbeat,
     Tokens,
     Ownership,
-    /// Deviation from an equal share.
+    /// The deviation of the ownership from the expected ownership.
     Expected,
     ReadOnly,
     Registered,
@@ -115,15 +116,15 @@ impl InstanceColumn {
 }
 
 impl InstanceRow {
-    /// How much more than an equal share the instance owns, in percent of that share.
+    /// How much more than expected the instance owns, in percent of the expected ownership.
     pub fn deviation(&self) -> f64 {
         if self.expected_percent > 0.0 { (self.percent / self.expected_percent - 1.0) * 100.0 } else { 0.0 }
     }
 
-    fn matches(&self, word: &str) -> bool {
+    fn matches(&self, term: &str) -> bool {
         let fields = [&*self.id, &*self.zone, &*self.address, self.state.name()];
-        fields.iter().any(|field| field.to_lowercase().contains(word))
-            || word == "read-only" && self.read_only
+        fields.iter().any(|field| field.to_lowercase().contains(term))
+            || term == "read-only" && self.read_only
     }
 }
 
@@ -144,12 +145,13 @@ impl SortOrder {
     }
 }
 
-/// Indices of the `rows` that contain every word of `filter`, sorted; ties are sorted by name.
+/// Returns the sorted indices of the `rows` that match every whitespace-separated term of `filter`. Ties are
+/// sorted by name.
 pub fn filter_and_sort(rows: &[InstanceRow], filter: &str, order: SortOrder) -> Vec<u32> {
     let filter = filter.to_lowercase();
-    let words: Vec<&str> = filter.split_whitespace().collect();
+    let terms: Vec<&str> = filter.split_whitespace().collect();
     let mut indices: Vec<u32> = (0..rows.len() as u32)
-        .filter(|&index| words.iter().all(|word| rows[index as usize].matches(word)))
+        .filter(|&index| terms.iter().all(|term| rows[index as usize].matches(term)))
         .collect();
     indices.sort_by(|&a, &b| {
         let (a, b) = (&rows[a as usize], &rows[b as usize]);
@@ -164,7 +166,7 @@ pub fn filter_and_sort(rows: &[InstanceRow], filter: &str, order: SortOrder) -> 
 pub fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut a_rest, mut b_rest) = (a, b);
     loop {
-        let (a_digits, b_digits) = (leading_digits(a_rest), leading_digits(b_rest));
+        let (a_digits, b_digits) = (leading_digit_count(a_rest), leading_digit_count(b_rest));
         if a_digits > 0 && b_digits > 0 {
             let [x, y] =
                 [&a_rest[..a_digits], &b_rest[..b_digits]].map(|digits| digits.trim_start_matches('0'));
@@ -184,7 +186,7 @@ pub fn natural_cmp(a: &str, b: &str) -> Ordering {
     }
 }
 
-fn leading_digits(text: &str) -> usize {
+fn leading_digit_count(text: &str) -> usize {
     text.bytes().take_while(u8::is_ascii_digit).count()
 }
 
@@ -193,19 +195,19 @@ fn leading_digits(text: &str) -> usize {
 pub struct RowWindow {
     /// The index of the first row to render.
     pub first: usize,
-    /// Exclusive.
+    /// The index after the last row to render.
     pub end: usize,
 }
 
 impl RowWindow {
     /// The rows that are visible at a scroll position, plus a few extra on each side. Lengths are in pixels.
-    pub fn for_scroll(total: usize, scroll_top: f64, height: f64, row_height: f64) -> Self {
+    pub fn for_scroll(row_count: usize, scroll_top: f64, height: f64, row_height: f64) -> Self {
         const OVERSCAN: usize = 6;
         let first = (scroll_top.max(0.0) / row_height) as usize;
-        let visible = (height.max(0.0) / row_height).ceil() as usize + 1;
-        // Moves in steps, so that small scrolls change nothing.
+        let visible_count = (height.max(0.0) / row_height).ceil() as usize + 1;
+        // Round down to a multiple of 4, so that small scrolls don't change the window.
         let first = first.saturating_sub(OVERSCAN) & !3;
-        Self { first: first.min(total), end: (first + visible + 2 * OVERSCAN + 4).min(total) }
+        Self { first: first.min(row_count), end: (first + visible_count + 2 * OVERSCAN + 4).min(row_count) }
     }
 }
 
@@ -240,13 +242,13 @@ mod tests {
         ]
     }
 
-    fn sorted(filter: &str, column: InstanceColumn, descending: bool) -> Vec<u32> {
+    fn sorted_indices(filter: &str, column: InstanceColumn, descending: bool) -> Vec<u32> {
         filter_and_sort(&rows(), filter, SortOrder { column: Some(column), descending })
     }
 
     #[test]
     fn names_sort_in_natural_order() {
-        assert_eq!(sorted("", InstanceColumn::Instance, false), [0, 2, 1]);
+        assert_eq!(sorted_indices("", InstanceColumn::Instance, false), [0, 2, 1]);
         assert_eq!(natural_cmp("a-01", "a-1"), Ordering::Less);
         assert_eq!(natural_cmp("a-99999999999999999999999", "a-100000000000000000000000"), Ordering::Less);
         assert_eq!(natural_cmp("zone-a-2", "zone-b-1"), Ordering::Less);
@@ -254,21 +256,21 @@ mod tests {
 
     #[test]
     fn ties_sort_by_name_in_both_directions() {
-        assert_eq!(sorted("", InstanceColumn::Ownership, false), [0, 2, 1]);
-        assert_eq!(sorted("", InstanceColumn::Ownership, true), [1, 0, 2]);
-        assert_eq!(sorted("", InstanceColumn::State, false), [1, 0, 2], "UNHEALTHY comes first");
+        assert_eq!(sorted_indices("", InstanceColumn::Ownership, false), [0, 2, 1]);
+        assert_eq!(sorted_indices("", InstanceColumn::Ownership, true), [1, 0, 2]);
+        assert_eq!(sorted_indices("", InstanceColumn::State, false), [1, 0, 2], "UNHEALTHY comes first");
     }
 
     #[test]
-    fn a_filter_keeps_rows_that_match_all_its_words() {
-        assert_eq!(sorted("unhealthy", InstanceColumn::Instance, false), [1]);
-        assert_eq!(sorted("LOKI zone-0", InstanceColumn::Instance, false), [0, 2]);
-        assert_eq!(sorted("read-only", InstanceColumn::Instance, false), [2]);
-        assert!(sorted("nothing", InstanceColumn::Instance, false).is_empty());
+    fn a_filter_keeps_rows_that_match_all_its_terms() {
+        assert_eq!(sorted_indices("unhealthy", InstanceColumn::Instance, false), [1]);
+        assert_eq!(sorted_indices("LOKI zone-0", InstanceColumn::Instance, false), [0, 2]);
+        assert_eq!(sorted_indices("read-only", InstanceColumn::Instance, false), [2]);
+        assert!(sorted_indices("nothing", InstanceColumn::Instance, false).is_empty());
     }
 
     #[test]
-    fn problems_come_first_until_a_heading_is_clicked_and_worst_first_by_the_first_click_on_state() {
+    fn the_default_order_and_the_state_column_both_sort_the_worst_state_first() {
         let states = [
             DisplayedState::ACTIVE,
             DisplayedState::LEFT,

@@ -5,7 +5,7 @@
 
 /// Approximate width of a character in lists and axes.
 pub(super) const CHAR_WIDTH: f64 = 7.0;
-/// Smaller text is illegible.
+/// The smallest legible font size, in pixels.
 pub(super) const MIN_FONT_SIZE: f64 = 8.0;
 
 /// The width of `text` at font size `size`, in the same unit.
@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_is_wider_than_the_table_says() {
+    fn the_estimate_exceeds_the_measured_width_by_less_than_30_percent() {
         // Measured with DejaVu Sans and its bold face, at 100 px.
         for (text, plain, bold) in [
             ("ingester-4", 509.8, 580.4),

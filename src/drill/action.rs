@@ -7,6 +7,7 @@ use crate::sim::{Command, CommandError, Simulation};
 /// A first response to an incident.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
+    /// Takes no action.
     Leave,
     /// Deletes a pod, which Kubernetes then recreates.
     Restart(String),
@@ -43,7 +44,7 @@ impl Action {
             let pods = simulation.pods.iter().filter(|pod| !simulation.is_scaled_down(pod));
             pods.map(|pod| (pod.index, pod.name.to_string())).collect::<Vec<_>>()
         };
-        let restarted = match self {
+        let pods_to_restart = match self {
             Self::Leave => Vec::new(),
             Self::Heal => {
                 simulation.apply(Command::Heal {})?;
@@ -64,16 +65,16 @@ impl Action {
                     let (bind, advertise) = (String::new(), String::new());
                     simulation.apply(Command::Bind { pod: pod.clone(), bind, advertise, taken: false })?;
                 }
-                // A rollout replaces the pods that aren't ready first. After that, there is nothing left to
-                // correct.
+                // Restart only the pods that aren't ready. A rollout would replace those first, and the
+                // others don't need the fix.
                 let is_ready = |index: u32| simulation.pods[index as usize].ready;
                 pods.into_iter().filter(|(index, _)| !is_ready(*index)).collect()
             }
         };
-        for (_, pod) in &restarted {
+        for (_, pod) in &pods_to_restart {
             simulation.apply(Command::Terminate { pod: pod.clone() })?;
         }
-        Ok(restarted.into_iter().map(|(index, _)| index).collect())
+        Ok(pods_to_restart.into_iter().map(|(index, _)| index).collect())
     }
 }
 
@@ -83,7 +84,7 @@ impl Drill {
         let pods: Vec<_> = self.pods().into_iter().map(|pod| pod.name).collect();
         let mut entries: Vec<(String, String, bool)> = Vec::new();
         for index in 0..self.simulation.pods.len() as u32 {
-            let Ok(ring) = self.ring(index) else { continue };
+            let Ok(ring) = self.ring_rows(index) else { continue };
             let via = &self.simulation.pods[index as usize].name;
             for entry in ring {
                 let is_unhealthy = entry.state == "UNHEALTHY";

@@ -2,9 +2,10 @@
 
 use super::review::Assessment;
 
-/// A position in a set of drills. `place` is the index of the current drill.
+/// The user's position in a set of drills.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bookmark {
+    /// The index of the current drill in its set.
     pub place: usize,
     /// The user's assessment, and the index of the chosen action in `Drill::actions`.
     pub answer: Option<(Assessment, usize)>,
@@ -17,15 +18,15 @@ impl Bookmark {
         let index = parts.next()?.parse().ok()?;
         let answer = match parts.next() {
             None => None,
-            Some(word) => {
-                let assessment = Assessment::ALL.into_iter().find(|assessment| assessment.label() == word)?;
+            Some(label) => {
+                let assessment = Assessment::ALL.into_iter().find(|assessment| assessment.label() == label)?;
                 Some((assessment, parts.next()?.parse().ok()?))
             }
         };
         Some(Self { place: index, answer })
     }
 
-    /// For example, `2` or `2 Act 5`.
+    /// Serializes the bookmark, for example as `2` or `2 Act 5`.
     pub fn to_text(self) -> String {
         match self.answer {
             None => self.place.to_string(),

@@ -42,6 +42,7 @@ pub struct LogGroup {
     pub pods: Vec<String>,
     pub level: Level,
     pub text: String,
+    /// The number of lines in the group.
     pub times: usize,
 }
 
@@ -78,7 +79,7 @@ impl Drill {
     }
 
     pub fn alert(&self) -> Alert {
-        let recent = self.simulation.world.ledger.tally.since(self.window_start_tally);
+        let recent = self.simulation.world.ledger.tally.since(self.window_start_totals);
         let share = |failed: u64, ok: u64| match failed + ok {
             // Clients never pause, so if no request was counted, no pod accepted any.
             0 => 1.0,
@@ -97,7 +98,7 @@ impl Drill {
             (true, true) => format!(
                 "{}, and {}",
                 describe(pushes, "pushes"),
-                lowercase_all(&describe(queries, "queries"))
+                lowercase_leading_all(&describe(queries, "queries"))
             ),
             (true, false) => describe(pushes, "pushes"),
             (false, true) => describe(queries, "queries"),
@@ -108,7 +109,7 @@ impl Drill {
                         Alert { name: "KubePodNotReady", text: format!("{} isn’t ready", pod.name) }
                     }
                     None => {
-                        let is_error = |line: &LogGroup| line.level >= Level::Error;
+                        let is_error = |group: &LogGroup| group.level >= Level::Error;
                         let severity = if self.errors().iter().any(is_error) { "errors" } else { "warnings" };
                         Alert { name: "LokiLogErrors", text: format!("There are {severity} in Loki’s log") }
                     }
@@ -178,7 +179,7 @@ impl Drill {
 
     /// The end of a pod's log.
     pub fn log_tail(&self, pod: u32) -> Vec<LogGroup> {
-        self.recent_log_groups(|writer, _| writer == pod, Duration::MAX, MAX_LOG_LINES)
+        self.recent_log_groups(|log_pod, _| log_pod == pod, Duration::MAX, MAX_LOG_LINES)
     }
 
     /// Groups similar log lines and returns the newest `limit` groups, oldest first.
@@ -207,11 +208,11 @@ impl Drill {
             };
             match index_by_key.get(&key) {
                 Some(index) => {
-                    let line: &mut LogGroup = &mut groups[*index];
-                    line.times += 1;
-                    if !line.pods.iter().any(|existing| **existing == **name) {
-                        line.pods.push(name.to_string());
-                        line.pods.sort();
+                    let group: &mut LogGroup = &mut groups[*index];
+                    group.times += 1;
+                    if !group.pods.iter().any(|existing| **existing == **name) {
+                        group.pods.push(name.to_string());
+                        group.pods.sort();
                     }
                 }
                 None => {
@@ -232,8 +233,8 @@ impl Drill {
         groups
     }
 
-    /// Adds the pod's age to `running_time` fields. For processes that predate the run, the simulation only
-    /// knows a lower bound.
+    /// Adds the pod's age to the line's `running_time` fields. For a process that started before the run, the
+    /// simulation only knows a lower bound of its running time.
     fn with_pod_age(&self, line: &LogLine, at: Instant) -> LogLine {
         let mut line = line.clone();
         let since_start = at.since(Instant::START);
@@ -266,7 +267,7 @@ impl Drill {
     }
 
     /// The instances that a pod's `/ring` lists; an error if the pod doesn't respond.
-    pub fn ring(&mut self, pod: u32) -> Result<Vec<RingRow>, String> {
+    pub fn ring_rows(&mut self, pod: u32) -> Result<Vec<RingRow>, String> {
         let response = sim::http_get(&mut self.simulation, pod, "/ring");
         if response.status != 200 {
             return Err("no answer".into());
@@ -282,7 +283,7 @@ impl Drill {
     }
 }
 
-fn lowercase_all(text: &str) -> String {
+fn lowercase_leading_all(text: &str) -> String {
     text.replacen("All", "all", 1)
 }
 

@@ -6,7 +6,7 @@ use super::incident_builder::IncidentBuilder;
 use super::incident_kinds;
 use super::link::Difficulty;
 use crate::base::prng::Prng;
-use crate::sim::{Scenario, Span};
+use crate::sim::{Scenario, GoDuration};
 
 #[derive(Debug, Clone)]
 pub(super) struct DrillIncident {
@@ -28,17 +28,17 @@ pub(super) fn generate(level: Difficulty, seed: u64) -> DrillIncident {
     let pod_age = Duration::from_secs(86_400 * (3 + prng.below(40)));
     let mut builder = IncidentBuilder::new(level, prng);
     generators[(index % count) as usize](&mut builder);
-    let IncidentBuilder { options, steps, title, about, alert_secs: alert, .. } = builder;
+    let IncidentBuilder { options, steps, title, description, alert_secs: alert_secs, .. } = builder;
     let scenario = Scenario {
         name: format!("drill-{level}-{seed}"),
         title,
-        about,
+        about: description,
         seed,
-        until: Span::secs(alert + 300),
+        until: GoDuration::secs(alert_secs + 300),
         options,
         steps,
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    DrillIncident { scenario, alert_after: Duration::from_secs(alert), pod_age }
+    DrillIncident { scenario, alert_after: Duration::from_secs(alert_secs), pod_age }
 }

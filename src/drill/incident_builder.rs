@@ -2,7 +2,7 @@
 
 use super::link::Difficulty;
 use crate::base::prng::Prng;
-use crate::sim::{Command, Options, PodGroup, Span, TimedCommand};
+use crate::sim::{Command, Options, PodGroup, GoDuration, TimedCommand};
 
 /// The parts of an incident's scenario, and the time of its alert.
 pub(super) struct IncidentBuilder {
@@ -12,8 +12,8 @@ pub(super) struct IncidentBuilder {
     pub(super) steps: Vec<TimedCommand>,
     /// What happened, in a sentence.
     pub(super) title: String,
-    /// How to recognize the incident.
-    pub(super) about: String,
+    /// Explains how to recognize the incident.
+    pub(super) description: String,
     /// When the alert fires, in seconds from the start of the run.
     pub(super) alert_secs: u64,
 }
@@ -29,11 +29,11 @@ impl IncidentBuilder {
         let mut options = Options { settled: true, epoch: MIDNIGHT, ..Options::default() };
         // A random time between 01:00 and 05:00.
         options.epoch += 3_600 + prng.below(4 * 3_600) as i64;
-        // Requests only depend on the ingesters' ring.
+        // Disable the other rings, because requests only depend on the ingester ring.
         options.lifecycler.rings.clear();
-        options.ingester.wal_replay = Span::secs(20 + prng.below(20));
-        // The value in Loki's Helm chart for a single binary.
-        options.deployment.termination_grace_period = Span::secs(30);
+        options.ingester.wal_replay = GoDuration::secs(20 + prng.below(20));
+        // This is the grace period that Loki's Helm chart sets for a single binary.
+        options.deployment.termination_grace_period = GoDuration::secs(30);
         options.workload.pushes_per_second = 10;
         options.workload.queries_per_second = 2;
         options.workload.streams = 1_000;
@@ -43,7 +43,7 @@ impl IncidentBuilder {
             options,
             steps: Vec::new(),
             title: String::new(),
-            about: String::new(),
+            description: String::new(),
             alert_secs: 0,
         }
     }
@@ -67,7 +67,7 @@ impl IncidentBuilder {
     }
 
     /// Schedules a command. The note appears in the timeline that the user sees afterwards.
-    pub(super) fn schedule(&mut self, second: u64, command: Command, note: &str) {
-        self.steps.push(TimedCommand { at: Span::secs(second), command, note: note.to_owned() });
+    pub(super) fn schedule(&mut self, at_secs: u64, command: Command, note: &str) {
+        self.steps.push(TimedCommand { at: GoDuration::secs(at_secs), command, note: note.to_owned() });
     }
 }

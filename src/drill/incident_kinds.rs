@@ -1,10 +1,10 @@
-//! The kinds of incident. Each defines a cluster and what happens to it. The right response isn't stored
-//! here; the simulation determines it.
+//! The kinds of incident. Each defines a cluster and the faults that affect it. The correct response isn't
+//! stored here; it is determined by simulating every action.
 
 use super::incident_builder::{INCIDENT_START_SECS, IncidentBuilder};
 use super::link::Difficulty;
 use crate::base::text::format_list;
-use crate::sim::{Command, Span};
+use crate::sim::{Command, GoDuration};
 
 /// Adds one kind of incident to a builder.
 pub(super) type IncidentGenerator = fn(&mut IncidentBuilder);
@@ -37,14 +37,14 @@ impl IncidentBuilder {
     }
 
     /// Creates an even number of pods and partitions the network into two halves.
-    fn split_in_half(&mut self, second: u64) {
+    fn split_in_half(&mut self, at_secs: u64) {
         let count = self.random_pod_count() & !1;
         self.set_pod_count(count);
-        self.isolate_pods(second, count / 2, count);
+        self.isolate_pods(at_secs, count / 2, count);
     }
 
     /// Cuts `count` random pods off from the rest of the `total` pods, and returns their names.
-    fn isolate_pods(&mut self, second: u64, count: usize, total: usize) -> Vec<String> {
+    fn isolate_pods(&mut self, at_secs: u64, count: usize, total: usize) -> Vec<String> {
         let isolated = self.random_pods(count, total);
         let others: Vec<_> =
             (0..total).map(|pod| format!("loki-{pod}")).filter(|pod| !isolated.contains(pod)).collect();
@@ -53,7 +53,7 @@ impl IncidentBuilder {
             format_list(&isolated),
             format_list(&others)
         );
-        self.schedule(second, Command::Partition { parts: vec![others, isolated.clone()] }, &note);
+        self.schedule(at_secs, Command::Partition { parts: vec![others, isolated.clone()] }, &note);
         isolated
     }
 
@@ -96,7 +96,7 @@ fn cold_start(builder: &mut IncidentBuilder) {
     builder.options.dns.publish_not_ready_addresses = false;
     builder.alert_secs = builder.random_between(150, 200);
     builder.title = "The pods had just been started".into();
-    builder.about = "None was ready yet, so none found another one to join, and each said so at level error. They tried again: \
+    builder.description = "None was ready yet, so none found another one to join, and each said so at level error. They tried again: \
                 the errors are over, and `/ring` lists all ingesters as ACTIVE."
         .into();
 }
@@ -105,8 +105,8 @@ fn cold_start(builder: &mut IncidentBuilder) {
 fn rollout(builder: &mut IncidentBuilder) {
     let count = builder.random_pod_count();
     builder.set_pod_count(count);
-    builder.options.ingester.wal_replay = Span::secs(builder.random_between(40, 70));
-    builder.options.deployment.replacement = Span::secs(5);
+    builder.options.ingester.wal_replay = GoDuration::secs(builder.random_between(40, 70));
+    builder.options.deployment.replacement = GoDuration::secs(5);
     builder.schedule(
         INCIDENT_START_SECS,
         Command::Rollout { group: "loki".into() },
@@ -114,7 +114,7 @@ fn rollout(builder: &mut IncidentBuilder) {
     );
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(35, 150);
     builder.title = "A rollout was under way".into();
-    builder.about =
+    builder.description =
         "Only 1 pod is away at a time, and the youngest pod is the one that isn’t ready. Another restart \
                 now would take away a second ingester."
             .into();
@@ -123,7 +123,7 @@ fn rollout(builder: &mut IncidentBuilder) {
 /// Two of three pods are killed, and then replay their write-ahead logs.
 fn wal_replay(builder: &mut IncidentBuilder) {
     builder.set_pod_count(3);
-    builder.options.ingester.wal_replay = Span::secs(builder.random_between(90, 150));
+    builder.options.ingester.wal_replay = GoDuration::secs(builder.random_between(90, 150));
     let killed = builder.random_pods(2, 3);
     let second_kill_at = INCIDENT_START_SECS + builder.random_between(2, 9);
     for (pod, at) in killed.iter().zip([INCIDENT_START_SECS, second_kill_at]) {
@@ -132,7 +132,7 @@ fn wal_replay(builder: &mut IncidentBuilder) {
     }
     builder.alert_secs = second_kill_at + builder.random_between(30, 50);
     builder.title = format!("{} replayed their write-ahead logs", format_list(&killed));
-    builder.about =
+    builder.description =
         "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
                 would begin it again. Afterwards, give them more memory."
             .into();
@@ -151,7 +151,7 @@ fn hung_pods(builder: &mut IncidentBuilder) {
     }
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(75, 120);
     builder.title = format!("{} hung", format_list(&hung));
-    builder.about =
+    builder.description =
         "Both are Running but not ready, their logs have ended, and their pages don’t answer. With 1 of \
                 them back, 2 of 3 ingesters respond, and that is enough."
             .into();
@@ -161,29 +161,29 @@ fn stale_entries(builder: &mut IncidentBuilder) {
     builder.scale_down(2);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(85, 150);
     builder.title = "2 pods were removed, and their entries stayed in the ring".into();
-    builder.about = "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them. With 1 \
+    builder.description = "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them. With 1 \
                 entry forgotten, the ring tolerates the other. Forget both."
         .into();
 }
 
-/// An ingester gets too little CPU time, and logs about it whenever it runs.
+/// An ingester is starved of CPU time, and logs warnings whenever it gets to run.
 fn cpu_starvation(builder: &mut IncidentBuilder) {
     let count = builder.random_pod_count();
     builder.set_pod_count(count);
     builder.starve_one_pod(count);
     builder.title = "An ingester got too little CPU time, and nothing failed".into();
-    builder.about = "The others suspect it, and it refutes that each time. Its heartbeats come often enough, and 1 slow ingester \
+    builder.description = "The others suspect it, and it refutes that each time. Its heartbeats come often enough, and 1 slow ingester \
                 stops no request. Raise its CPU limit in the morning."
         .into();
 }
 
 /// The network is cut between two halves.
 fn network_partition(builder: &mut IncidentBuilder) {
-    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    builder.options.memberlist.rejoin_interval = GoDuration::secs(30);
     builder.split_in_half(INCIDENT_START_SECS);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
     builder.title = "The network was cut in 2".into();
-    builder.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
+    builder.description = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
                 time out, so the cut goes on. Restarts don’t repair a network."
         .into();
 }
@@ -218,7 +218,7 @@ fn wrong_bind_address(builder: &mut IncidentBuilder) {
     );
     builder.alert_secs = INCIDENT_START_SECS + 45 + builder.random_between(50, 90);
     builder.title = "The new configuration had a wrong address".into();
-    builder.about = "Every pod logs `cannot assign requested address` and exits. Only the setting can change that, not another \
+    builder.description = "Every pod logs `cannot assign requested address` and exits. Only the setting can change that, not another \
                 restart."
         .into();
 }
@@ -243,7 +243,7 @@ fn failed_join(builder: &mut IncidentBuilder) {
     builder.schedule(INCIDENT_START_SECS + 200, Command::Dns { down: false }, "DNS worked again.");
     builder.alert_secs = INCIDENT_START_SECS + 205 + builder.random_between(0, 40);
     builder.title = format!("{pod} was alone in a ring of its own");
-    builder.about = format!(
+    builder.description = format!(
         "Every pod is ready, but `/ring` on {pod} lists only {pod}. Its log says `joining memberlist cluster failed`: it \
          gave up while DNS was down. After a restart it tries again."
     );
@@ -256,7 +256,7 @@ fn split_brain(builder: &mut IncidentBuilder) {
     builder.schedule(healed_at, Command::Heal {}, "The network worked again. Neither half noticed.");
     builder.alert_secs = healed_at + builder.random_between(75, 110);
     builder.title = "The network worked again, but there were still 2 rings".into();
-    builder.about = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
+    builder.description = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
                 the other one up, and stopped trying. A pod that restarts joins both; `memberlist.rejoin_interval` does that \
                 by itself."
         .into();
@@ -264,26 +264,26 @@ fn split_brain(builder: &mut IncidentBuilder) {
 
 /// The network is cut and then heals, and the pods rejoin by themselves.
 fn healed_partition(builder: &mut IncidentBuilder) {
-    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    builder.options.memberlist.rejoin_interval = GoDuration::secs(30);
     builder.split_in_half(INCIDENT_START_SECS);
     let healed_at = INCIDENT_START_SECS + builder.random_between(100, 130);
     builder.schedule(healed_at, Command::Heal {}, "The network worked again, and the pods rejoined.");
     builder.alert_secs = healed_at + builder.random_between(75, 110);
     builder.title = "The network had been cut, and all was well again".into();
-    builder.about = "The errors are more than a minute old, and `/ring` is the same on every pod: all ingesters are ACTIVE. \
+    builder.description = "The errors are more than a minute old, and `/ring` is the same on every pod: all ingesters are ACTIVE. \
                 `memberlist.rejoin_interval` brought them together."
         .into();
 }
 
 /// A pod is cut off from all others.
 fn isolated_pod(builder: &mut IncidentBuilder) {
-    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    builder.options.memberlist.rejoin_interval = GoDuration::secs(30);
     let count = builder.random_pod_count();
     builder.set_pod_count(count);
     let pod = builder.isolate_pods(INCIDENT_START_SECS, 1, count).remove(0);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
     builder.title = format!("{pod} was cut off from all others");
-    builder.about = format!(
+    builder.description = format!(
         "{pod} is ready and still takes requests, but its `/ring` has all others as UNHEALTHY. Its log still says `i/o \
          timeout`. A restart doesn’t repair a network."
     );
@@ -293,7 +293,7 @@ fn stale_entry_with_starvation(builder: &mut IncidentBuilder) {
     let remaining = builder.scale_down(1);
     builder.starve_one_pod(remaining);
     builder.title = "1 pod was removed, and its entry stayed in the ring".into();
-    builder.about = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
+    builder.description = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
                 times, and then queries fail. Forget the entry now, and raise the CPU limit in the morning."
         .into();
 }
@@ -303,5 +303,5 @@ fn rollout_with_starvation(builder: &mut IncidentBuilder) {
     // The rollout restarts the last pods first, so starve one of the earlier pods.
     let count = builder.options.groups[0].count;
     builder.starve_one_pod(count - 3);
-    builder.about += " Messages about another ingester, which is suspected and refutes that, are a matter for the morning.";
+    builder.description += " Messages about another ingester, which is suspected and refutes that, are a matter for the morning.";
 }

@@ -13,13 +13,13 @@ const MAX_DRILLS_PER_LINK: usize = 50;
 /// The number of drills in a level's first set.
 const DEFAULT_DRILL_COUNT: u64 = 5;
 
-/// How hard it is to see what is wrong.
+/// How hard a drill's incident is to diagnose.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Difficulty {
     /// The list of pods shows the cause.
     #[default]
     One,
-    /// `/ring` or a log is also needed.
+    /// Diagnosis also needs `/ring` or a log.
     Two,
     /// Pods disagree with each other, and some errors are irrelevant.
     Three,
@@ -63,7 +63,7 @@ impl fmt::Display for Difficulty {
 }
 
 impl DrillSet {
-    /// The drills that a level starts with.
+    /// The first set of drills for a level.
     pub fn first(level: Difficulty) -> Self {
         Self { level, seeds: (1..=DEFAULT_DRILL_COUNT).collect() }
     }

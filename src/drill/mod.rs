@@ -1,8 +1,8 @@
 //! Drills: incidents that the simulator generates from a seed, for on-call practice.
 //!
-//! The user sees what an on-call engineer would see (`symptoms`) and takes one action (`action`). The
-//! simulation continues with that action (`trial`), and copies of it show what each other action would have
-//! led to (`review`). The right answer isn't stored anywhere.
+//! The user sees what an on-call engineer would see (`evidence`) and takes one action (`action`). The
+//! simulation continues with that action (`trial`), and copies of the simulation show the outcome of every
+//! other action (`review`). The correct answer isn't stored anywhere.
 
 pub mod action;
 mod bookmark;
@@ -45,7 +45,7 @@ pub struct Drill {
     /// The simulation, paused at the alert. Reading its endpoints doesn't change it.
     pub simulation: Simulation,
     /// The request counts at the start of the alert window.
-    window_start_tally: RequestTotals,
+    window_start_totals: RequestTotals,
     /// The age of the pods at the start of the run.
     pod_age: Duration,
 }
@@ -57,13 +57,13 @@ impl Drill {
     }
 
     fn from_incident(level: Difficulty, seed: u64, incident: DrillIncident) -> Result<Self, SimulationError> {
-        let DrillIncident { scenario, alert_after: alert, pod_age: age } = incident;
+        let DrillIncident { scenario, alert_after: alert_after, pod_age: pod_age } = incident;
         let mut simulation = Simulation::from_scenario(&scenario)?;
-        let alert = Instant::START + alert;
-        simulation.run_until(alert.saturating_sub(ALERT_WINDOW));
-        let window_start_tally = simulation.world.ledger.tally;
-        simulation.run_until(alert);
-        Ok(Self { level, seed, scenario, simulation, window_start_tally, pod_age: age })
+        let alert_at = Instant::START + alert_after;
+        simulation.run_until(alert_at.saturating_sub(ALERT_WINDOW));
+        let window_start_totals = simulation.world.ledger.tally;
+        simulation.run_until(alert_at);
+        Ok(Self { level, seed, scenario, simulation, window_start_totals, pod_age: pod_age })
     }
 
     /// The events that led to the alert, each as a time of day and a sentence.
@@ -83,11 +83,11 @@ impl Drill {
 
     /// Whether requests currently work, and every ingester is ready and ACTIVE.
     pub fn is_healthy(&self) -> bool {
-        let condition = HealthProbe::default().measure(&self.simulation);
+        let health = HealthProbe::default().measure(&self.simulation);
         let is_ready = |pod: &crate::sim::Pod| self.simulation.is_scaled_down(pod) || pod.ready;
-        condition.all_requests_work()
-            && condition.missing == 0
-            && condition.unhealthy == 0
+        health.all_requests_work()
+            && health.missing == 0
+            && health.unhealthy == 0
             && self.simulation.pods.iter().all(is_ready)
     }
 }

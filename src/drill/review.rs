@@ -3,7 +3,8 @@
 use super::{Action, TrialOutcome};
 use crate::base::text::plural;
 
-/// Smaller differences don't count, because requests may already be in flight when an action takes effect.
+/// Differences in failure time up to this many seconds are ignored, because requests may already be in flight
+/// when an action takes effect.
 const TOLERANCE_SECS: usize = 10;
 
 /// The user's assessment of an incident.
@@ -13,10 +14,11 @@ pub enum Assessment {
     Harmless,
     /// The incident resolves by itself.
     Wait,
+    /// The incident needs an intervention.
     Act,
 }
 
-/// The outcomes of all actions. The first is the outcome of doing nothing.
+/// The outcomes of all actions in a drill. The first is the outcome of doing nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DrillReview {
     outcomes: Vec<TrialOutcome>,
@@ -61,7 +63,8 @@ impl DrillReview {
         }
     }
 
-    /// If nothing fails and no action is needed, both "harmless" and "wait" are correct.
+    /// Whether `assessment` is correct. If nothing fails and no action is needed, both `Harmless` and `Wait`
+    /// are accepted.
     pub fn is_correct(&self, assessment: Assessment) -> bool {
         let nothing_fails =
             self.outcome_of(&Action::Leave).is_some_and(|baseline| baseline.failed_seconds() == 0);
@@ -153,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_was_not_needed_is_not_handled_well() {
+    fn unnecessary_action_is_not_handled_well() {
         let outcomes = vec![outcome(Action::Leave, 0, false), outcome(Action::Heal, 0, false)];
         let review = DrillReview::new(outcomes, true);
         assert!(review.is_handled_well(Assessment::Harmless, &Action::Leave));
@@ -182,7 +185,7 @@ mod tests {
         assert!(needs_action.is_good(&Action::RestartAll) && !needs_action.is_good(&Action::Leave));
         assert_eq!(review(15, false).correct_assessment(), Assessment::Wait);
         assert_eq!(review(0, true).correct_assessment(), Assessment::Harmless);
-        let replay = review(0, false);
-        assert!(Assessment::ALL.map(|assessment| replay.is_correct(assessment)) == [true, true, false]);
+        let no_failures = review(0, false);
+        assert!(Assessment::ALL.map(|assessment| no_failures.is_correct(assessment)) == [true, true, false]);
     }
 }

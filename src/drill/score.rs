@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use super::link::{Difficulty, DrillSet};
 
-/// How many drills of a set were handled well: `well` out of `of`.
+/// The user's score for a set of drills.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DrillScore {
+    /// The number of drills that were handled well.
     pub well: usize,
+    /// The total number of drills.
     pub of: usize,
 }
 
@@ -27,7 +29,8 @@ impl DrillProgress {
         Self(text.split(' ').filter_map(parse_entry).collect())
     }
 
-    /// For example, `1/3+ 1/4- 2/1+`, where `1/3+` means that drill 3 of level 1 was handled well.
+    /// Serializes the progress, for example as `1/3+ 1/4- 2/1+`, where `1/3+` means that drill 3 of level 1
+    /// was handled well.
     pub fn to_text(&self) -> String {
         let format_entry = |((level, seed), handled_well): (&(Difficulty, u64), &bool)| {
             format!("{level}/{seed}{}", if *handled_well { '+' } else { '-' })
@@ -54,7 +57,8 @@ impl DrillProgress {
         (score.of > 1).then_some(score)
     }
 
-    /// Only the first answer counts, because after that the user knows the solution.
+    /// Records the result of a drill. Only the first attempt counts, because after that the user knows the
+    /// solution.
     pub fn record(&mut self, level: Difficulty, seed: u64, handled_well: bool) {
         self.0.entry((level, seed)).or_insert(handled_well);
     }
@@ -80,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn progress_is_kept_and_the_first_answer_counts() {
+    fn progress_round_trips_and_keeps_the_first_result() {
         let mut progress = DrillProgress::default();
         progress.record(Difficulty::One, 3, false);
         progress.record(Difficulty::One, 3, true);
@@ -91,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_a_score_when_all_drills_of_a_link_are_done() {
+    fn score_is_available_once_all_drills_are_completed() {
         let drills = DrillSet::first(Difficulty::One);
         let mut progress = DrillProgress::default();
         for seed in &drills.seeds {

@@ -1,4 +1,5 @@
-//! Tests that every drill can be solved from its visible symptoms, and that investigating first pays off.
+//! Tests that every drill can be solved from its visible symptoms, and that investigating first causes less
+//! downtime than acting blindly.
 
 use std::ops::Range;
 
@@ -8,16 +9,16 @@ use super::evidence::{LogGroup, PodRow, RingRow};
 use super::*;
 use crate::base::time::DurationStyle;
 
-/// A drill on a three-pod cluster that runs `steps` and alerts after `alert` seconds.
-fn drill_with(alert: u64, steps: &str) -> Drill {
+/// A drill on a three-pod cluster that runs `steps` and alerts after `alert_secs` seconds.
+fn drill_with(alert_secs: u64, steps: &str) -> Drill {
     let scenario = format!(
         r#"{{"name": "t", "until": "10m", "options": {{"settled": true, "workload": {{"pushes_per_second": 10, "queries_per_second": 2}}}}, "steps": [{steps}]}}"#
     );
-    let (alert, age) = (Duration::from_secs(alert), Duration::from_secs(9 * 86_400));
+    let (alert_after, pod_age) = (Duration::from_secs(alert_secs), Duration::from_secs(9 * 86_400));
     Drill::from_incident(
         Difficulty::One,
         1,
-        DrillIncident { scenario: Scenario::parse(&scenario).unwrap(), alert_after: alert, pod_age: age },
+        DrillIncident { scenario: Scenario::parse(&scenario).unwrap(), alert_after: alert_after, pod_age: pod_age },
     )
     .unwrap()
 }
@@ -41,12 +42,12 @@ fn pods_are_listed_as_kubernetes_lists_them() {
     );
     let rows: Vec<_> = drill.pods().iter().map(format_row).collect();
     assert_eq!(rows, ["0/1 Running 1 (5s ago) 9d", "0/1 Running 0 5s", "0/1 OOMKilled 0 9d"]);
-    assert_eq!(drill.ring(2), Err("no answer".to_owned()));
-    assert!(drill.ring(0).unwrap().iter().any(|entry| entry.id == "loki-2" && entry.state == "ACTIVE"));
+    assert_eq!(drill.ring_rows(2), Err("no answer".to_owned()));
+    assert!(drill.ring_rows(0).unwrap().iter().any(|entry| entry.id == "loki-2" && entry.state == "ACTIVE"));
 }
 
 #[test]
-fn a_connection_shows_a_cut_and_a_dead_pod() {
+fn port_check_distinguishes_a_cut_link_from_a_dead_pod() {
     let kill = r#"{"at": "60s", "do": {"kill": {"pod": "loki-1"}}}"#;
     let mut drill = drill_with(63, kill);
     drill.simulation.world.network.cut(0, 2);
@@ -72,10 +73,10 @@ fn incidents_of_existing_links_never_change() {
     let mut summary = String::new();
     for (level, seed) in Difficulty::ALL.into_iter().flat_map(|level| (1..=10).map(move |seed| (level, seed)))
     {
-        let DrillIncident { scenario, alert_after: alert, .. } = incident::generate(level, seed);
+        let DrillIncident { scenario, alert_after: alert_after, .. } = incident::generate(level, seed);
         let steps = scenario.steps.iter().map(|step| (step.at, &step.command));
         let steps = serde_json::to_string(&steps.into_iter().collect::<Vec<_>>()).unwrap();
-        summary += &format!("{level} {seed} {alert:?} {} {steps}\n", scenario.options.groups[0].count);
+        summary += &format!("{level} {seed} {alert_after:?} {} {steps}\n", scenario.options.groups[0].count);
     }
     // If this fails, existing links would open different drills. Add a new link version, and keep generating
     // the old version's incidents as before.
@@ -86,7 +87,7 @@ fn incidents_of_existing_links_never_change() {
 fn choose_from_symptoms(drill: &mut Drill) -> Action {
     let (now, pods) = (drill.time(), drill.pods());
     let logs: Vec<_> = pods.iter().map(|pod| drill.log_tail(pod.index)).collect();
-    let rings: Vec<_> = pods.iter().map(|pod| drill.ring(pod.index).ok()).collect();
+    let rings: Vec<_> = pods.iter().map(|pod| drill.ring_rows(pod.index).ok()).collect();
     let was_logged = |text: &str, minutes: u64| {
         let is_recent = |line: &LogGroup| now.since(line.at).unwrap_or_default().as_secs() <= minutes * 60;
         logs.iter().flatten().any(|line| line.text.contains(text) && is_recent(line))
@@ -132,7 +133,7 @@ fn seeds_from_env() -> Option<Range<u64>> {
 fn investigating_first_beats_restarting_everything() {
     let (mut investigate_secs, mut restart_secs, mut do_nothing_secs, mut best_secs) = (0, 0, 0, 0);
     let mut unsolved = Vec::new();
-    let tries_all = seeds_from_env().is_some();
+    let tries_all_actions = seeds_from_env().is_some();
     for seed in seeds_from_env().unwrap_or(1..31) {
         let level = Difficulty::ALL[(seed % 3) as usize];
         let mut drill = Drill::generate(level, seed).unwrap();
@@ -143,7 +144,7 @@ fn investigating_first_beats_restarting_everything() {
         restart_secs += restart_all.failed_seconds();
         do_nothing_secs += do_nothing.failed_seconds();
         // Trying every action is slow.
-        if tries_all || seed % 5 == 0 {
+        if tries_all_actions || seed % 5 == 0 {
             let actions = drill.clone().actions();
             let review = DrillReview::new(actions.iter().map(run).collect(), drill.is_healthy());
             let best = review.best().unwrap();

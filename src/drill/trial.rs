@@ -17,13 +17,14 @@ const POD_REPLACEMENT_SECS: usize = 5;
 pub struct Trial {
     simulation: Simulation,
     /// The deleted pods, and for how many seconds each has been down.
-    deleted: Vec<(u32, usize)>,
+    deleted_pods: Vec<(u32, usize)>,
     outcome: TrialOutcome,
 }
 
-/// The result of an action, which is in `deed`.
+/// The result of simulating an action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialOutcome {
+    /// The action that was taken.
     pub deed: Action,
     /// For each second after the action, whether a push or a query failed.
     pub failing: Vec<bool>,
@@ -58,10 +59,10 @@ impl TrialOutcome {
 impl Trial {
     pub fn new(drill: &Drill, action: Action) -> Result<Self, CommandError> {
         let mut simulation = drill.simulation.clone();
-        let deleted = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
+        let deleted_pods = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
         Ok(Self {
             simulation,
-            deleted,
+            deleted_pods,
             outcome: TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() },
         })
     }
@@ -76,8 +77,8 @@ impl Trial {
         let is_served =
             works(delta.pushes_ok, delta.pushes_failed) && works(delta.queries_ok, delta.queries_failed);
         self.outcome.failing.push(!is_served);
-        let Self { simulation, deleted, .. } = self;
-        deleted.retain_mut(|(pod, down_secs)| {
+        let Self { simulation, deleted_pods, .. } = self;
+        deleted_pods.retain_mut(|(pod, down_secs)| {
             let pod = &simulation.pods[*pod as usize];
             *down_secs += usize::from(!pod.is_up());
             if *down_secs < POD_REPLACEMENT_SECS {

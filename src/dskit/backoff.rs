@@ -1,6 +1,6 @@
 //! Exponential backoff with jitter.
 //!
-//! Models dskit backoff/backoff.go. Differs: the caller counts the attempts.
+//! Models dskit backoff/backoff.go. Difference from dskit: the caller counts the attempts.
 
 use std::time::Duration;
 
@@ -50,8 +50,8 @@ mod tests {
     #[test]
     fn delay_ranges_double_up_to_the_maximum() {
         assert_delay_ranges(100, 1000, &[(100, 200), (200, 400), (400, 800), (800, 1000), (800, 1000)]);
-        let join = [(1, 2), (2, 4), (4, 8), (8, 16), (16, 32), (32, 60), (32, 60)];
-        assert_delay_ranges(1000, 60_000, &join.map(|(low, high)| (low * 1000, high * 1000)));
+        let join_ranges = [(1, 2), (2, 4), (4, 8), (8, 16), (16, 32), (32, 60), (32, 60)];
+        assert_delay_ranges(1000, 60_000, &join_ranges.map(|(low, high)| (low * 1000, high * 1000)));
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Goals that users try to reach in a figure. The simulation decides when a goal is reached. A condition that
-//! already holds must first become false.
+//! Goals that users try to reach in a figure. A goal is reached when its condition on the simulation becomes
+//! true. A condition that already holds when the goal is set must first become false.
 
 use std::str::FromStr;
 
@@ -14,7 +14,7 @@ use crate::sim::Command;
 pub struct Goal {
     /// The goal as its author wrote it.
     pub text: String,
-    question: FigureProbe,
+    probe: FigureProbe,
     expected: String,
     max_steps: Option<u32>,
 }
@@ -22,8 +22,10 @@ pub struct Goal {
 /// Why a goal is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum GoalError {
+    /// The goal names an invalid probe.
     #[error(transparent)]
     Question(#[from] FigureProbeError),
+    /// The goal has no expected value.
     #[error("\"{0}\" has no answer to wait for, as \"queries fail\" and \"state loki-1 UNHEALTHY\" have")]
     NoAnswer(String),
     #[error("the cluster has no pod \"{0}\"")]
@@ -65,11 +67,11 @@ impl FromStr for Goal {
             Some((goal, count.parse().ok().filter(|_| matches!(unit, "step" | "steps"))?))
         });
         let (condition, max_steps) = limit.map_or((text.trim(), None), |(goal, max)| (goal, Some(max)));
-        let no_answer = || GoalError::NoAnswer(text.trim().to_owned());
-        let (keyword, rest) = condition.split_once(' ').ok_or_else(no_answer)?;
-        let (question, expected) = match keyword {
+        let missing_value_error = || GoalError::NoAnswer(text.trim().to_owned());
+        let (keyword, rest) = condition.split_once(' ').ok_or_else(missing_value_error)?;
+        let (probe_text, expected) = match keyword {
             "state" | "owns" | "ready" => {
-                let (name, expected) = rest.trim_start().split_once(' ').ok_or_else(no_answer)?;
+                let (name, expected) = rest.trim_start().split_once(' ').ok_or_else(missing_value_error)?;
                 (format!("{keyword} {name}"), expected)
             }
             _ => (keyword.to_owned(), rest),
@@ -81,7 +83,7 @@ impl FromStr for Goal {
         };
         Ok(Self {
             text: text.trim().to_owned(),
-            question: question.parse()?,
+            probe: probe_text.parse()?,
             expected: expected.to_owned(),
             max_steps,
         })
@@ -89,22 +91,22 @@ impl FromStr for Goal {
 }
 
 impl Goal {
-    /// Whether `answer` meets the goal: it matches the expected text, or is a number within a range such as
-    /// `5..25`.
-    fn is_met_by(&self, answer: &str) -> bool {
+    /// Whether the probe's `value` meets the goal: it matches the expected text, or is a number within a
+    /// range such as `5..25`.
+    fn is_met_by(&self, value: &str) -> bool {
         let range = self.expected.split_once("..");
         let range = range.and_then(|(from, to)| Some(parse_number(from)?..=parse_number(to)?));
-        match range.zip(parse_number(answer)) {
-            Some((range, answer)) => range.contains(&answer),
+        match range.zip(parse_number(value)) {
+            Some((range, number)) => range.contains(&number),
             // `works, no spare` also counts as `works`.
-            None => answer
+            None => value
                 .strip_prefix(&*self.expected)
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with(", ")),
         }
     }
 
     fn description(&self) -> String {
-        let condition = match (&self.question, &*self.expected) {
+        let condition = match (&self.probe, &*self.expected) {
             (FigureProbe::Pushes, "works") => "pushes work again".to_owned(),
             (FigureProbe::Pushes, "fails") => "pushes fail".to_owned(),
             (FigureProbe::Queries, "works") => "queries work again".to_owned(),
@@ -128,7 +130,7 @@ impl GoalProgress {
     }
 
     /// Whether the user has exceeded the step limit and has to start again.
-    pub fn is_missed(&self) -> bool {
+    pub fn is_over_step_limit(&self) -> bool {
         self.reached.is_none() && self.goal.max_steps.is_some_and(|max| self.steps > max)
     }
 
@@ -149,9 +151,9 @@ impl GoalProgress {
         }
     }
 
-    fn update(&mut self, now: Instant, answer: Option<&str>) {
-        let is_met = answer.is_some_and(|answer| self.goal.is_met_by(answer));
-        if is_met && self.was_unmet && !self.is_missed() {
+    fn update(&mut self, now: Instant, probe_value: Option<&str>) {
+        let is_met = probe_value.is_some_and(|answer| self.goal.is_met_by(answer));
+        if is_met && self.was_unmet && !self.is_over_step_limit() {
             self.reached = Some(GoalReached { at: now, steps: self.steps });
         }
         self.was_unmet |= !is_met;
@@ -169,7 +171,7 @@ impl Figure {
     pub fn parse_goal(&self, text: &str) -> Result<Goal, GoalError> {
         let goal: Goal = text.parse()?;
         let may_grow = self.branch().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
-        match &goal.question {
+        match &goal.probe {
             FigureProbe::State(name) | FigureProbe::Owns(name) | FigureProbe::Ready(name)
                 if self.simulation().pod(name).is_none() && !may_grow =>
             {
@@ -183,14 +185,14 @@ impl Figure {
         self.goal_progress.as_ref()
     }
 
-    /// Checks whether the goal is met. States that are passed during a seek or a search don't count.
+    /// Checks whether the goal is met. Intermediate states during a seek or a search are ignored.
     pub(super) fn update_goal_progress(&mut self) {
         if self.is_busy() {
             return;
         }
         if let Some(mut progress) = self.goal_progress.take() {
             if progress.reached.is_none() {
-                progress.update(self.now(), self.evaluate(&progress.goal.question).as_deref());
+                progress.update(self.now(), self.evaluate(&progress.goal.probe).as_deref());
             }
             self.goal_progress = Some(progress);
         }
@@ -211,7 +213,7 @@ mod tests {
             _ => None,
         };
         let mut figure = Figure::new(FigureOptions::from_attributes(attribute).unwrap()).unwrap();
-        figure.finish();
+        figure.finish_pending_work();
         figure.set_goal(Some(goal.parse().unwrap()));
         figure
     }
@@ -232,8 +234,8 @@ mod tests {
         assert_eq!((reached.steps, reached.at), (2, figure.now()));
         figure.kill_or_start("loki-1").unwrap();
         assert_eq!(figure.goal_progress().unwrap().reached, Some(reached), "it stays reached");
-        figure.replay().unwrap();
-        figure.finish();
+        figure.restart().unwrap();
+        figure.finish_pending_work();
         assert_eq!(goal_summary(&figure), "Goal: queries fail.");
     }
 
@@ -246,33 +248,33 @@ mod tests {
         assert_eq!(goal_summary(&figure), "Goal: queries work again.");
         figure.kill_or_start("loki-1").unwrap();
         figure.seek(figure.now() + Duration::from_secs(60));
-        figure.finish();
+        figure.finish_pending_work();
         assert_eq!(goal_summary(&figure), "Goal reached in 3 steps: queries work again.");
     }
 
     #[test]
-    fn too_many_steps_miss_a_goal_until_the_reader_starts_again() {
+    fn exceeding_the_step_limit_fails_the_goal_until_restart() {
         let mut figure = figure_with_goal("healthy-3", "queries fail in 2 steps");
         figure.toggle_freeze("loki-2").unwrap();
         assert_eq!(goal_summary(&figure), "Goal: queries fail in 2 steps. 1 step taken.");
         figure.toggle_freeze("loki-2").unwrap();
         figure.kill_or_start("loki-0").unwrap();
         figure.kill_or_start("loki-1").unwrap();
-        assert!(figure.goal_progress().unwrap().is_missed());
-        figure.replay().unwrap();
-        figure.finish();
+        assert!(figure.goal_progress().unwrap().is_over_step_limit());
+        figure.restart().unwrap();
+        figure.finish_pending_work();
         figure.kill_or_start("loki-0").unwrap();
         figure.kill_or_start("loki-1").unwrap();
         assert_eq!(goal_summary(&figure), "Goal reached in 2 steps: queries fail.");
     }
 
     #[test]
-    fn time_alone_can_reach_a_goal_by_playing_or_by_a_jump() {
+    fn goal_can_be_reached_by_seeking_forward() {
         let mut figure = figure_with_goal("healthy-3", "state loki-1 UNHEALTHY");
         figure.kill_or_start("loki-1").unwrap();
         assert_eq!(goal_summary(&figure), "Goal: the ring shows loki-1 as UNHEALTHY.");
         figure.seek(figure.now() + Duration::from_secs(90));
-        figure.finish();
+        figure.finish_pending_work();
         assert_eq!(goal_summary(&figure), "Goal reached in 1 step: the ring shows loki-1 as UNHEALTHY.");
     }
 
@@ -285,8 +287,8 @@ mod tests {
     }
 
     #[test]
-    fn goals_match_ranges_and_words_and_invalid_ones_give_errors() {
-        let holds = |goal: &str, answer: &str| goal.parse::<Goal>().unwrap().is_met_by(answer);
+    fn goals_match_ranges_and_text_and_reject_invalid_syntax() {
+        let holds = |goal: &str, value: &str| goal.parse::<Goal>().unwrap().is_met_by(value);
         assert!(holds("owns loki-1 5..25", "17.9") && !holds("owns loki-1 5..25", "25.1"));
         assert!(holds("pushes work", "works, no spare") && !holds("pushes work", "fails"));
         assert!(holds("rings 2", "2") && !holds("rings 2", "21"));

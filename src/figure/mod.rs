@@ -1,4 +1,4 @@
-//! A figure: a live diagram of a simulated cluster with a few controls, for embedding in a page.
+//! A figure: a live diagram of a simulated cluster with a few controls, for embedding in a web page.
 //!
 //! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
 //! draw.
@@ -32,32 +32,32 @@ use crate::simulator::playback::run_until::StopCondition;
 use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::share::Permalink;
-use crate::simulator::story::stream_of;
+use crate::simulator::story::stream_to_trace;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::{ServiceStatus, StreamSelection};
+use crate::simulator::view::ring_view::{RequestStatus, StreamSelection};
 
 /// A simulated cluster and the diagram that shows it.
 #[derive(Debug)]
 pub struct Figure {
     simulator: Simulator,
-    picture: ClusterDiagram,
+    diagram: ClusterDiagram,
     /// The user's hover and selection state.
     pub look: Interaction,
     options: FigureOptions,
-    /// The ingester whose next heartbeat is followed once the starting instant is reached.
+    /// The ingester whose next heartbeat is followed once the seek to the start time has finished.
     pending_follow: Option<String>,
     /// The user's goal and their progress towards it.
     goal_progress: Option<GoalProgress>,
 }
 
 impl Figure {
-    /// Creates the cluster and begins seeking to the starting instant. Calls to [`Self::frame`] do the
-    /// seeking.
+    /// Creates the cluster and begins seeking to the configured start time. The seek advances with each call
+    /// to [`Self::frame`].
     pub fn new(options: FigureOptions) -> Result<Self, SimulatorError> {
-        let traced = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
+        let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
             simulator: Simulator::new(options.shared.scenario.clone())?,
-            picture: ClusterDiagram::new(traced),
+            diagram: ClusterDiagram::new(traced_stream),
             look: Interaction::default(),
             pending_follow: options.follow.clone(),
             goal_progress: None,
@@ -65,12 +65,12 @@ impl Figure {
         };
         figure.simulator.clock.speed = figure.options.speed;
         figure.seek(figure.options.shared.at);
-        figure.observe();
+        figure.update_diagram();
         Ok(figure)
     }
 
     /// Restarts the figure and discards everything that the user has done.
-    pub fn replay(&mut self) -> Result<(), SimulatorError> {
+    pub fn restart(&mut self) -> Result<(), SimulatorError> {
         let reduced_motion = self.look.reduced_motion;
         let goal = self.goal_progress.take().map(|progress| progress.goal);
         *self = Self::new(self.options.clone())?;
@@ -111,17 +111,17 @@ impl Figure {
     }
 
     /// Selects the log stream whose path the diagram shows.
-    pub fn trace(&mut self, labels: Labels) {
-        self.picture.traced.labels = labels;
-        self.observe();
+    pub fn trace_stream(&mut self, labels: Labels) {
+        self.diagram.traced.labels = labels;
+        self.update_diagram();
     }
 
-    /// The end of the scenario, or the current instant if that is later.
+    /// The end time of the scenario, or the current time if that is later.
     pub fn end(&self) -> Instant {
         self.now().max(Instant::START + self.options.shared.scenario.until.0)
     }
 
-    /// Whether the simulator is running at full speed to reach an instant or to find an event.
+    /// Whether the simulator is running at full speed to reach a given time or to find an event.
     pub fn is_busy(&self) -> bool {
         self.simulator.is_busy()
     }
@@ -131,35 +131,35 @@ impl Figure {
         self.simulator.search_target().is_some()
     }
 
-    /// Whether the simulator is seeking to an instant. Events that it passes on the way shouldn't be
-    /// announced.
+    /// Whether the simulator is seeking to a given time. Events that occur during a seek shouldn't be
+    /// announced to the user.
     pub fn is_seeking(&self) -> bool {
         self.simulator.seek_progress().is_some()
     }
 
     /// Advances the simulation by one animation frame. `has_budget` is called after each slice of work.
     pub fn frame(&mut self, elapsed: Duration, has_budget: impl FnMut() -> bool) -> FrameResult {
-        let frame = self.simulator.frame(elapsed, has_budget);
+        let frame = self.simulator.advance_frame(elapsed, has_budget);
         if !self.is_busy()
             && let Some(name) = self.pending_follow.take()
         {
             if self.look.reduced_motion { self.follow_now(Some(&name)) } else { self.follow(&name) }
         }
         if frame.changed {
-            self.observe();
+            self.update_diagram();
         }
         frame
     }
 
     /// Completes a pending seek or search in one call. For use outside a browser, where blocking does no
     /// harm.
-    pub fn finish(&mut self) {
+    pub fn finish_pending_work(&mut self) {
         while self.is_busy() {
             self.frame(Duration::ZERO, || true);
         }
     }
 
-    /// Seeks to an instant over the next animation frames.
+    /// Seeks to the time `to` over the next animation frames.
     pub fn seek(&mut self, to: Instant) {
         self.simulator.seek(to);
     }
@@ -175,7 +175,7 @@ impl Figure {
         milestones.filter(move |milestone| milestone.at > after && milestone.at <= to)
     }
 
-    /// Applies a command to the cluster at the current instant.
+    /// Applies a command to the cluster at the current time.
     pub fn apply(&mut self, command: Command) -> Result<(), SimulatorError> {
         self.apply_all(vec![command])
     }
@@ -187,12 +187,12 @@ impl Figure {
         if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
             progress.steps += 1;
         }
-        // A running search continues anyway, and its next frame shows the effect.
+        // During a search, no extra frame is needed: the search's next frame shows the effect.
         if !self.is_searching() {
-            self.simulator.frame(Duration::ZERO, || true);
+            self.simulator.advance_frame(Duration::ZERO, || true);
         }
         self.simulator.clock.playing = was_playing;
-        self.observe();
+        self.update_diagram();
         result
     }
 
@@ -225,13 +225,14 @@ impl Figure {
         self.apply_all(commands.into())
     }
 
-    /// The ingester whose loss is most visible: preferably a running one that has a copy of the stream.
-    pub fn victim(&self) -> Option<Arc<str>> {
+    /// The ingester to kill for the most visible effect: a running one, preferably a replica of the traced
+    /// stream.
+    pub fn pod_to_kill(&self) -> Option<Arc<str>> {
         let view = self.view();
         let is_running = |index: &u32| view.ingesters[*index as usize].process == ProcessState::Up;
-        let copies = view.stream.iter().flat_map(|stream| &stream.copies).map(|copy| copy.0);
-        let all = 0..view.ingesters.len() as u32;
-        let index = copies.into_iter().collect::<Vec<_>>().into_iter().rev().chain(all).find(is_running)?;
+        let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|replica| replica.0);
+        let all_ingesters = 0..view.ingesters.len() as u32;
+        let index = replicas.into_iter().collect::<Vec<_>>().into_iter().rev().chain(all_ingesters).find(is_running)?;
         Some(Arc::clone(&view.ingesters[index as usize].name))
     }
 
@@ -253,7 +254,7 @@ impl Figure {
     /// Follows the next heartbeat of an ingester through the cluster, in slow motion.
     pub fn follow(&mut self, name: &str) {
         self.simulator.follow(Some(name));
-        self.observe();
+        self.update_diagram();
     }
 
     /// Follows a heartbeat right away, at the user's request. Without a name, picks an ingester, preferring
@@ -262,14 +263,14 @@ impl Figure {
         let chosen = self.simulator.followable_pod(self.look.node);
         if let Some(name) = name.or(chosen.as_deref()) {
             self.simulator.follow_now(name, !self.look.reduced_motion);
-            self.observe();
+            self.update_diagram();
         }
     }
 
     /// Stops following a heartbeat and restores the previous playback.
     pub fn unfollow(&mut self) {
         self.simulator.follow(None);
-        self.observe();
+        self.update_diagram();
     }
 
     pub fn is_following(&self) -> bool {
@@ -283,42 +284,43 @@ impl Figure {
 
     /// The view of the ring. If the network is partitioned, this is the first partition's view.
     pub fn view(&self) -> &RingView {
-        self.picture.view()
+        self.diagram.view()
     }
 
     /// The number of separate rings: one, unless the cluster has split.
     pub fn ring_count(&self) -> usize {
-        self.picture.ring_count()
+        self.diagram.ring_count()
     }
 
     /// Whether requests work, for each partition of the cluster.
-    pub fn services(&self) -> impl Iterator<Item = &ServiceStatus> {
-        self.picture.services()
+    pub fn service_statuses(&self) -> impl Iterator<Item = &RequestStatus> {
+        self.diagram.request_statuses()
     }
 
     /// The element of the diagram within `radius` of `point`.
-    pub fn hit(&self, point: Point, radius: f64) -> Option<Hover> {
-        self.picture.hit(point, radius)
+    pub fn hit_test(&self, point: Point, radius: f64) -> Option<Hover> {
+        self.diagram.hit_test(point, radius)
     }
 
-    fn observe(&mut self) {
+    fn update_diagram(&mut self) {
         let simulation = self.simulator.simulation();
         let observer = self.options.shared.observer.as_deref();
         let observer = observer.and_then(|name| simulation.pod(name)).map(|pod| pod.index);
-        self.picture.observe(simulation, observer, self.simulator.min_flight_time());
+        self.diagram.update(simulation, observer, self.simulator.min_flight_time());
         self.update_goal_progress();
     }
 
     /// Draws the diagram. Each side of a partitioned network is drawn with its own view of the ring.
     pub fn paint(&mut self, size: Size, scene: &mut Scene) {
-        self.picture.paint(&self.look, size, scene);
+        self.diagram.paint(&self.look, size, scene);
     }
 
-    /// A link to the current instant. Falls back to a link to the start if the run is too long for a link.
+    /// A permalink to the current time of the run. Falls back to a link to the start if the run is too long
+    /// for a link.
     pub fn link(&self) -> Option<String> {
         let initial = &self.options.shared;
-        let default_stream = stream_of(&initial.scenario.name);
-        let stream = Some(self.picture.traced.labels.to_string()).filter(|stream| stream != default_stream);
+        let default_stream = stream_to_trace(&initial.scenario.name);
+        let stream = Some(self.diagram.traced.labels.to_string()).filter(|stream| stream != default_stream);
         let permalink = Permalink {
             observer: initial.observer.clone(),
             stream,
@@ -329,7 +331,7 @@ impl Figure {
 
     /// Describes the current state in a few sentences.
     pub fn narration(&self) -> String {
-        narrate(self.branch(), &self.picture, &status::legend(self))
+        narrate(self.branch(), &self.diagram, &status::legend(self))
     }
 
     /// The status badges, which say whether pushes and queries work.
@@ -338,18 +340,18 @@ impl Figure {
     }
 
     /// The diagram's content as a list of sentences.
-    pub fn facts(&self) -> Vec<String> {
-        self.picture.facts()
+    pub fn text_alternative(&self) -> Vec<String> {
+        self.diagram.descriptions()
     }
 
     /// The worst status of pushes or queries in any partition.
-    pub fn worst_service(&self) -> Option<Availability> {
-        self.picture.worst_outlooks().map(|(push, query)| push.service.min(query.service))
+    pub fn worst_availability(&self) -> Option<Availability> {
+        self.diagram.worst_outcomes().map(|(push, query)| push.service.min(query.service))
     }
 
     /// The worst status of the stream's pushes, and that of queries, across all partitions.
-    pub fn worst_services(&self) -> (Availability, Availability) {
-        let worst = self.picture.worst_outlooks();
+    pub fn worst_push_and_query(&self) -> (Availability, Availability) {
+        let worst = self.diagram.worst_outcomes();
         worst
             .map_or((Availability::Fails, Availability::Fails), |(push, query)| (push.service, query.service))
     }

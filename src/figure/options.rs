@@ -1,14 +1,16 @@
+//! The options of a figure, and their parsing from the attributes of its HTML element.
+
 use crate::base::query;
 use crate::base::text::parse_number;
 use crate::loki::{Labels, LabelsError};
 use crate::simulator::clock::Speed;
 use crate::simulator::share::{LinkError, Permalink};
-use crate::simulator::story::stream_of;
+use crate::simulator::story::stream_to_trace;
 
 /// A figure's initial state and settings, parsed from the attributes of its element.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FigureOptions {
-    /// The scenario, the starting instant, and the pod whose view is shown.
+    /// The permalink that gives the scenario, the start time, and the pod whose view is shown.
     pub shared: Permalink,
     /// The log stream whose path is shown.
     pub stream: Labels,
@@ -48,6 +50,7 @@ pub enum FigureControls {
 pub enum FigureOptionsError {
     #[error(transparent)]
     Link(#[from] LinkError),
+    /// No scenario was given.
     #[error("there is no scenario to run")]
     Nothing,
     #[error("stream: {0}")]
@@ -61,7 +64,7 @@ const DEFAULT_LINK: &str = "scenario=six-ingesters&t=60.8s";
 
 impl FigureOptions {
     /// Parses the element's attributes. `scenario`, `seed`, `t` and `observer` have the same meaning as in a
-    /// link. `state` is a whole link, whose values those four override.
+    /// permalink. `state` holds a whole permalink, whose values those four attributes override.
     pub fn from_attributes(attribute: impl Fn(&str) -> Option<String>) -> Result<Self, FigureOptionsError> {
         let overrides = ["scenario", "seed", "t", "observer"].map(|name| (name, attribute(name)));
         let overrides = overrides.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
@@ -96,14 +99,14 @@ impl FigureOptions {
             permalink.scenario.options.lifecycler.num_tokens = tokens;
         }
         let stream = attribute("stream").or_else(|| permalink.stream.clone());
-        let default_stream = stream_of(&permalink.scenario.name);
+        let default_stream = stream_to_trace(&permalink.scenario.name);
         let follow = attribute("follow").or_else(|| permalink.follow.clone());
         Ok(Self {
             shared: permalink,
             stream: Labels::parse(stream.as_deref().unwrap_or(default_stream))?,
             follow,
             speed: parse_attribute("speed", &attribute, "a number from 0.01 to 1000", parse_speed)?
-                .unwrap_or(Speed::REAL),
+                .unwrap_or(Speed::REAL_TIME),
             play: parse_attribute("play", &attribute, "visible or click", parse_play)?.unwrap_or_default(),
             controls: parse_attribute("controls", &attribute, "full, few, time or none", parse_controls)?
                 .unwrap_or_default(),
@@ -136,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_figure_without_attributes_runs_and_each_attribute_changes_one_thing() {
+    fn attributes_have_defaults_and_override_them_independently() {
         let default = parse(&[]).unwrap();
         assert_eq!(default.shared.scenario.name, "six-ingesters");
         let later = parse(&[("t", "2m35s"), ("speed", "12"), ("stream", "{app=\"api\"}")]).unwrap();
@@ -146,15 +149,15 @@ mod tests {
     }
 
     #[test]
-    fn a_copied_link_opens_what_it_was_copied_from() {
+    fn state_attribute_accepts_a_full_url() {
         let link = "https://docs.example/#/simulate?scenario=second-ghost&seed=3&t=1m0s&fp=0123456789abcdef";
-        let shared = parse(&[("state", link), ("seed", "4")]).unwrap().shared;
-        assert_eq!((&*shared.scenario.name, shared.scenario.seed), ("second-ghost", 4));
-        assert_eq!(shared.at.nanos(), 60_000_000_000);
+        let permalink = parse(&[("state", link), ("seed", "4")]).unwrap().shared;
+        assert_eq!((&*permalink.scenario.name, permalink.scenario.seed), ("second-ghost", 4));
+        assert_eq!(permalink.at.nanos(), 60_000_000_000);
     }
 
     #[test]
-    fn a_wrong_attribute_is_named_with_what_is_allowed() {
+    fn invalid_attribute_error_gives_the_name_and_allowed_values() {
         for (name, value, expected) in [
             ("scenario", "nope", "there is no scenario \"nope\"; there are healthy-3"),
             ("t", "soon", "t: \"soon\" is not allowed"),

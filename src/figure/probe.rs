@@ -1,5 +1,5 @@
-//! Probes that read one fact from a running simulation. Lessons use them, so that the numbers in their texts
-//! and the right answers to their predictions come from the simulation.
+//! Probes that read one value from a running simulation. The lessons use probes so that the numbers in their
+//! texts, and the correct answers to their quizzes, come from the simulation.
 
 use std::str::FromStr;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use crate::base::time::Instant;
 use crate::draw::ring::IngesterView;
 use crate::sim::JournalEvent;
 
-/// A fact that can be read from a simulation.
+/// A value that can be read from a simulation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FigureProbe {
     /// `pushes`: the worst status of the stream's pushes in any partition: `works`, `works, no spare` or
@@ -20,7 +20,7 @@ pub enum FigureProbe {
     Queries,
     /// `rings`: the number of separate rings.
     Rings,
-    /// `copies`: the ingesters that hold the stream.
+    /// `copies`: the ingesters that replicate the traced stream.
     Copies,
     /// `key`: the stream's position in the hash space.
     Key,
@@ -66,12 +66,12 @@ impl Figure {
         let view = self.view();
         let index_of = |name: &str| view.ingesters.iter().position(|ingester| *ingester.name == *name);
         Some(match probe {
-            FigureProbe::Pushes => self.worst_services().0.to_string(),
-            FigureProbe::Queries => self.worst_services().1.to_string(),
+            FigureProbe::Pushes => self.worst_push_and_query().0.to_string(),
+            FigureProbe::Queries => self.worst_push_and_query().1.to_string(),
             FigureProbe::Rings => self.ring_count().to_string(),
             FigureProbe::Copies => {
-                let copies = view.stream.iter().flat_map(|stream| &stream.copies);
-                let names = copies.map(|(index, _)| &*view.ingesters[*index as usize].name);
+                let replicas = view.stream.iter().flat_map(|stream| &stream.copies);
+                let names = replicas.map(|(index, _)| &*view.ingesters[*index as usize].name);
                 format_list(&names.into_iter().collect::<Vec<_>>())
             }
             FigureProbe::Key => view.stream.as_ref()?.key.to_string(),

@@ -1,3 +1,5 @@
+//! Tests of `Figure`: its controls, badges, narration and links.
+
 use super::*;
 
 fn open_figure(attributes: &str) -> Figure {
@@ -6,7 +8,7 @@ fn open_figure(attributes: &str) -> Figure {
         pairs.find(|(name, _)| *name == key).map(|(_, value)| value.to_owned())
     };
     let mut figure = Figure::new(FigureOptions::from_attributes(attribute).unwrap()).unwrap();
-    figure.finish();
+    figure.finish_pending_work();
     figure
 }
 
@@ -27,11 +29,11 @@ fn badge_texts(figure: &Figure) -> Vec<String> {
 }
 
 #[test]
-fn a_dead_ingester_shows_at_once_and_turns_unhealthy_later() {
+fn killed_ingester_changes_badges_immediately_and_turns_unhealthy_later() {
     let mut figure = six_ingesters();
     assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
     assert!(figure.narration().starts_with("6 ingesters, simulated on this page."), "{}", figure.narration());
-    let victim = figure.victim().unwrap();
+    let victim = figure.pod_to_kill().unwrap();
     figure.kill_or_start(&victim).unwrap();
     assert_eq!(badge_texts(&figure), ["{app=\"api\"}: 2 of 3 copies, no spare", "queries work, no spare"]);
     assert!(
@@ -41,7 +43,7 @@ fn a_dead_ingester_shows_at_once_and_turns_unhealthy_later() {
     );
     play_for(&mut figure, Duration::from_secs(62));
     assert!(figure.narration().contains("UNHEALTHY"), "{}", figure.narration());
-    assert_eq!(figure.worst_service(), Some(Availability::NoSpare));
+    assert_eq!(figure.worst_availability(), Some(Availability::NoSpare));
     figure.kill_or_start(&victim).unwrap();
     play_for(&mut figure, Duration::from_secs(40));
     assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
@@ -52,14 +54,14 @@ fn a_partition_splits_the_diagram_until_it_heals() {
     let mut figure = six_ingesters();
     figure.toggle_partition().unwrap();
     play_for(&mut figure, Duration::from_secs(70));
-    let facts = figure.facts();
-    let lost = facts.iter().filter(|fact| fact.contains("does not answer; ")).count();
-    assert_eq!(lost, 6, "each side has lost the other: {facts:?}");
-    assert_eq!(figure.worst_service(), Some(Availability::Fails));
+    let facts = figure.text_alternative();
+    let unreachable_count = facts.iter().filter(|fact| fact.contains("does not answer; ")).count();
+    assert_eq!(unreachable_count, 6, "each side has lost the other: {facts:?}");
+    assert_eq!(figure.worst_availability(), Some(Availability::Fails));
     figure.toggle_partition().unwrap();
     // Wait for the first heartbeats to cross the healed network.
     play_for(&mut figure, Duration::from_secs(10));
-    assert_eq!(figure.services().count(), 1);
+    assert_eq!(figure.service_statuses().count(), 1);
 }
 
 #[test]
@@ -76,7 +78,7 @@ fn a_followed_heartbeat_reaches_all_pods_without_changing_the_run() {
     assert!(counts.is_sorted(), "nobody forgets it: {counts:?}");
     assert!(counts[0] <= 1 && counts.last() == Some(&6), "from its sender to all: {counts:?}");
     reference.seek(figure.now());
-    reference.finish();
+    reference.finish_pending_work();
     assert_eq!(reference.simulation().fingerprint(), figure.simulation().fingerprint());
 }
 
@@ -86,8 +88,8 @@ fn replay_undoes_all_actions() {
     let before = figure.simulation().fingerprint();
     figure.kill_or_start("ingester-0").unwrap();
     play_for(&mut figure, Duration::from_secs(1));
-    figure.replay().unwrap();
-    figure.finish();
+    figure.restart().unwrap();
+    figure.finish_pending_work();
     assert_eq!(figure.simulation().fingerprint(), before);
 }
 
@@ -134,13 +136,13 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
     let mut figure = six_ingesters();
     let mut scene = Scene::default();
     for is_cut in [false, true] {
-        for side in [0.0, 1.0, 12.0, 26.0, 40.0, 90.0] {
-            for size in [Size { width: 1_080.0, height: side }, Size { width: side, height: 700.0 }] {
+        for length in [0.0, 1.0, 12.0, 26.0, 40.0, 90.0] {
+            for size in [Size { width: 1_080.0, height: length }, Size { width: length, height: 700.0 }] {
                 figure.paint(size, &mut scene);
                 assert_drawable(&scene, size);
-                assert_eq!(figure.hit(Point::new(-500.0, -500.0), 12.0), None, "{size:?}");
+                assert_eq!(figure.hit_test(Point::new(-500.0, -500.0), 12.0), None, "{size:?}");
                 for (text, pod) in [("Heal the network", None), ("Start ingester-1", Some(1))] {
-                    let position = figure.picture.button_position(text, pod, size, &scene);
+                    let position = figure.diagram.button_position(text, pod, size, &scene);
                     let is_inside =
                         |at: Point| (0.0..=size.width).contains(&at.x) && (0.0..=size.height).contains(&at.y);
                     assert!(position.is_none_or(is_inside), "{text} at {position:?} in {size:?}");
@@ -154,7 +156,7 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
 }
 
 #[test]
-fn a_badge_does_not_say_that_pushes_work_while_some_fail() {
+fn badge_reports_partial_push_failures() {
     assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=20s")), ["pushes work", "queries work"]);
     assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=1m")), ["some pushes fail", "queries work"]);
 }

@@ -6,7 +6,7 @@
 use super::label_token::{Token, TokenKind};
 use crate::base::go::strconv::{is_print, quote, quote_rune};
 
-/// Errors of the lexer itself.
+/// A lexing or parsing error, at a byte offset in the input.
 #[derive(Debug)]
 pub(super) struct LexError {
     pub(super) offset: usize,
@@ -45,15 +45,15 @@ impl<'t> Lexer<'t> {
             };
         };
         match c {
-            '"' | '\'' => self.string(c),
-            '`' => self.raw_string(),
+            '"' | '\'' => self.lex_string(c),
+            '`' => self.lex_raw_string(),
             ',' => self.token(TokenKind::Plain),
-            _ if self.inside_braces => self.inside_braces(c),
-            _ => self.outside_braces(c),
+            _ if self.inside_braces => self.lex_inside_braces(c),
+            _ => self.lex_outside_braces(c),
         }
     }
 
-    fn inside_braces(&mut self, c: char) -> Result<Token<'t>, LexError> {
+    fn lex_inside_braces(&mut self, c: char) -> Result<Token<'t>, LexError> {
         match c {
             _ if is_alpha(c) => {
                 self.accept_while(is_alphanumeric);
@@ -77,7 +77,7 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    fn outside_braces(&mut self, c: char) -> Result<Token<'t>, LexError> {
+    fn lex_outside_braces(&mut self, c: char) -> Result<Token<'t>, LexError> {
         match c {
             '*' | '/' | '%' | '+' | '-' | '^' | '@' => self.token(TokenKind::Operator),
             '=' if self.accept("=") => self.token(TokenKind::Operator),
@@ -93,7 +93,7 @@ impl<'t> Lexer<'t> {
             }
             _ if c.is_ascii_digit() || (c == '.' && self.peek().is_some_and(|c| c.is_ascii_digit())) => {
                 self.position = self.start;
-                self.number_or_duration()
+                self.lex_number_or_duration()
             }
             _ if is_alpha(c) || c == ':' => {
                 self.accept_while(|c| is_alphanumeric(c) || c == ':');
@@ -102,7 +102,7 @@ impl<'t> Lexer<'t> {
             }
             '(' | '[' => self.token(TokenKind::Plain),
             ')' => {
-                // The parenthesis counts as consumed.
+                // As in Go, the error's position is after the parenthesis.
                 self.start = self.position;
                 self.error("unexpected right parenthesis ')'")
             }
@@ -123,7 +123,7 @@ impl<'t> Lexer<'t> {
             | "count_values" | "quantile" | "limitk" | "limit_ratio" => TokenKind::Aggregator,
             "offset" | "smoothed" | "anchored" | "by" | "without" | "on" | "ignoring" | "group_left"
             | "group_right" | "bool" => TokenKind::Keyword,
-            "fill" | "fill_left" | "fill_right" if self.is_call() => TokenKind::Keyword,
+            "fill" | "fill_left" | "fill_right" if self.is_followed_by_paren() => TokenKind::Keyword,
             "start" | "end" | "step" | "range" | "max_of" | "min_of" => TokenKind::Plain,
             "inf" | "nan" => TokenKind::Number,
             word if word.contains(':') => TokenKind::MetricIdentifier,
@@ -131,14 +131,14 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    fn is_call(&self) -> bool {
+    fn is_followed_by_paren(&self) -> bool {
         self.input[self.position..].trim_start_matches(is_space).starts_with('(')
     }
 
-    fn string(&mut self, quote: char) -> Result<Token<'t>, LexError> {
+    fn lex_string(&mut self, quote: char) -> Result<Token<'t>, LexError> {
         loop {
             match self.next() {
-                Some('\\') => self.escape(quote)?,
+                Some('\\') => self.lex_escape(quote)?,
                 Some(char::REPLACEMENT_CHARACTER) => return self.error("invalid UTF-8 rune"),
                 None | Some('\n') => return self.error("unterminated quoted string"),
                 Some(c) if c == quote => return self.token(TokenKind::String),
@@ -147,7 +147,7 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    fn raw_string(&mut self) -> Result<Token<'t>, LexError> {
+    fn lex_raw_string(&mut self) -> Result<Token<'t>, LexError> {
         loop {
             match self.next() {
                 Some(char::REPLACEMENT_CHARACTER) => return self.error("invalid UTF-8 rune"),
@@ -159,11 +159,11 @@ impl<'t> Lexer<'t> {
     }
 
     /// Checks the escape sequence after a backslash.
-    fn escape(&mut self, quote: char) -> Result<(), LexError> {
+    fn lex_escape(&mut self, quote: char) -> Result<(), LexError> {
         const MAX_RUNE: u32 = char::MAX as u32;
 
         let Some(c) = self.next() else { return self.error("escape sequence not terminated") };
-        let (digits, base, max) = match c {
+        let (digit_count, base, max) = match c {
             'a' | 'b' | 'f' | 'n' | 'r' | 't' | 'v' | '\\' => return Ok(()),
             _ if c == quote => return Ok(()),
             '0'..='7' => {
@@ -176,7 +176,7 @@ impl<'t> Lexer<'t> {
             _ => return self.error(format!("unknown escape sequence {}", describe_rune(c))),
         };
         let mut value: u32 = 0;
-        for _ in 0..digits {
+        for _ in 0..digit_count {
             let Some(c) = self.next() else { return self.error("escape sequence not terminated") };
             let Some(digit) = c.to_digit(base) else {
                 return self.error(format!("illegal character {} in escape sequence", describe_rune(c)));
@@ -189,18 +189,19 @@ impl<'t> Lexer<'t> {
         Ok(())
     }
 
-    fn number_or_duration(&mut self) -> Result<Token<'t>, LexError> {
+    fn lex_number_or_duration(&mut self) -> Result<Token<'t>, LexError> {
         if self.scan_number() {
             return self.token(TokenKind::Number);
         }
         if self.scan_rest_of_duration() {
             return self.token(TokenKind::Duration);
         }
-        let read = quote(&self.input[self.start..self.position]);
-        self.error(format!("bad number or duration syntax: {read}"))
+        let quoted_text = quote(&self.input[self.start..self.position]);
+        self.error(format!("bad number or duration syntax: {quoted_text}"))
     }
 
-    /// Reads a number. Returns false if a letter follows it; errors show how far it got.
+    /// Consumes a number. Returns false if it is malformed or a letter follows it. The position then stays
+    /// where scanning stopped, because the error message quotes the consumed text.
     fn scan_number(&mut self) -> bool {
         let start = self.position;
         let is_hex = self.accept("0") && self.accept("xX");
@@ -300,7 +301,7 @@ fn quote_rune_or_eof(c: Option<char>) -> String {
     quote_rune(c.unwrap_or(char::REPLACEMENT_CHARACTER))
 }
 
-/// `%#U`: the code point, and the character if it can be printed.
+/// Go's `%#U`: the code point, and the character if it is printable.
 fn describe_rune(c: char) -> String {
     if is_print(c) { format!("U+{:04X} '{c}'", c as u32) } else { format!("U+{:04X}", c as u32) }
 }

@@ -1,17 +1,17 @@
 //! Parses the label string of a pushed stream.
 //!
 //! Models `ParseLabels` (loki pkg/logql/syntax/parser.go:261-279) on top of Prometheus' `ParseMetric`
-//! (promql/parser/generated_parser.y:830-873): an optional name, then optional braces. Differs: stops at the first
-//! error, the only one that Go reports; accepts UTF-8 only.
+//! (promql/parser/generated_parser.y:830-873): an optional name, then optional braces. Unlike Go's parser,
+//! this one accepts only UTF-8 and stops at the first error, which is the only one that Go reports.
 
 use super::label_lexer::{LexError, Lexer};
 use super::label_token::{Token, TokenKind};
 use super::labels::{Labels, METRIC_NAME};
 
-/// In bytes. Longer label strings are rejected.
+/// The maximum length of a label string in bytes.
 const MAX_STREAM_LABELS_SIZE: usize = (1 << 24) - 1;
 
-/// Why a label string could not be parsed. The text is the same as Go's.
+/// Why a label string could not be parsed. The error messages match Go's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LabelsError {
     /// The string is longer than Prometheus can store.
@@ -60,7 +60,7 @@ fn parse_metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
         token = lexer.next_token()?;
     }
     let mut labels = Labels::default();
-    if token.is("{") {
+    if token.is_plain("{") {
         labels = parse_label_set(lexer)?;
         token = lexer.next_token()?;
     }
@@ -77,25 +77,25 @@ fn parse_metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
 fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     let mut pairs: Vec<(Vec<u8>, Vec<u8>)> = Vec::new();
     let mut token = lexer.next_token()?;
-    while !token.is("}") {
-        let item = token;
-        let is_quoted = item.kind == TokenKind::String;
-        expect(item, is_quoted || item.kind == TokenKind::Identifier, "identifier or \"}\"")?;
+    while !token.is_plain("}") {
+        let name_token = token;
+        let is_quoted = name_token.kind == TokenKind::String;
+        expect(name_token, is_quoted || name_token.kind == TokenKind::Identifier, "identifier or \"}\"")?;
         token = lexer.next_token()?;
-        if is_quoted && !token.is("=") {
-            pairs.push((METRIC_NAME.into(), unquote(item.text)));
+        if is_quoted && !token.is_plain("=") {
+            pairs.push((METRIC_NAME.into(), unquote(name_token.text)));
         } else {
-            expect(token, token.is("="), "\"=\"")?;
+            expect(token, token.is_plain("="), "\"=\"")?;
             let value = lexer.next_token()?;
             expect(value, value.kind == TokenKind::String, "string")?;
-            let name = if is_quoted { unquote(item.text) } else { item.text.into() };
+            let name = if is_quoted { unquote(name_token.text) } else { name_token.text.into() };
             pairs.push((name, unquote(value.text)));
             token = lexer.next_token()?;
         }
-        if token.is(",") {
+        if token.is_plain(",") {
             token = lexer.next_token()?;
         } else {
-            expect(token, token.is("}"), "\",\" or \"}\"")?;
+            expect(token, token.is_plain("}"), "\",\" or \"}\"")?;
         }
     }
     Ok(Labels::from_pairs(pairs))
@@ -125,15 +125,15 @@ fn unquote(token: &str) -> Vec<u8> {
             push_utf8(&mut out, c);
             continue;
         };
-        let mut code = |digits: usize, base: u32| {
-            let digits = chars.by_ref().take(digits).filter_map(|c| c.to_digit(base));
+        let mut read_code = |digit_count: usize, base: u32| {
+            let digits = chars.by_ref().take(digit_count).filter_map(|c| c.to_digit(base));
             digits.fold(0, |code: u32, digit| code * base + digit)
         };
         match escape {
-            '0'..='7' => out.push(((escape as u32 - '0' as u32) * 64 + code(2, 8)) as u8),
-            'x' => out.push(code(2, 16) as u8),
-            'u' => push_utf8(&mut out, char::from_u32(code(4, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
-            'U' => push_utf8(&mut out, char::from_u32(code(8, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
+            '0'..='7' => out.push(((escape as u32 - '0' as u32) * 64 + read_code(2, 8)) as u8),
+            'x' => out.push(read_code(2, 16) as u8),
+            'u' => push_utf8(&mut out, char::from_u32(read_code(4, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
+            'U' => push_utf8(&mut out, char::from_u32(read_code(8, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
             'a' => out.push(0x07),
             'b' => out.push(0x08),
             'f' => out.push(0x0c),
@@ -155,13 +155,13 @@ fn push_utf8(out: &mut Vec<u8>, c: char) {
 mod tests {
     use super::*;
 
-    fn parsed(text: &str) -> String {
+    fn parse_to_string(text: &str) -> String {
         Labels::parse(text).map_or_else(|error| error.to_string(), |labels| labels.to_string())
     }
 
     fn check(cases: &[(&str, &str)]) {
         for (text, expected) in cases {
-            assert_eq!(parsed(text), *expected, "{text}");
+            assert_eq!(parse_to_string(text), *expected, "{text}");
         }
     }
 
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn most_keywords_are_names_before_the_braces_and_all_are_inside() {
+    fn most_keywords_are_valid_metric_names_and_all_are_valid_label_names() {
         check(&[
             ("SUM{by='1', on='2', inf='3'}", r#"{__name__="SUM", by="1", inf="3", on="2"}"#),
             ("unless", r#"{__name__="unless"}"#),
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_the_token_after_the_labels() {
+    fn a_trailing_token_is_described_in_the_error() {
         check(&[
             ("{} b", "1:4: parse error: unexpected identifier \"b\""),
             ("{} a:b", "1:4: parse error: unexpected metric identifier \"a:b\""),
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn number_and_duration_errors_show_the_text_read() {
+    fn number_and_duration_errors_quote_the_consumed_text() {
         check(&[
             ("1", "1:1: parse error: unexpected number \"1\""),
             (".5e-3", "1:1: parse error: unexpected number \".5e-3\""),
@@ -315,17 +315,17 @@ mod tests {
     }
 
     #[test]
-    fn a_string_of_16_mebibytes_is_not_parsed() {
+    fn a_string_of_16_mebibytes_is_rejected() {
         let mut text = " ".repeat(MAX_STREAM_LABELS_SIZE);
-        assert_eq!(parsed(&text), "{}");
+        assert_eq!(parse_to_string(&text), "{}");
         text.push(' ');
-        assert_eq!(parsed(&text), "labels size 16 MiB exceeds limit of 15");
+        assert_eq!(parse_to_string(&text), "labels size 16 MiB exceeds limit of 15");
     }
 
     #[test]
-    fn a_canonical_string_parses_to_its_labels() {
+    fn labels_round_trip_through_their_canonical_string() {
         let every_ascii: String = (0..128u8).map(char::from).collect();
-        let all = Labels::from_pairs([
+        let labels = Labels::from_pairs([
             (&b"a"[..], every_ascii.as_bytes()),
             (b"a", b"again"),
             (b"not a legacy name \"", "é\u{200b}\u{e000}🚀\u{10ffff}".as_bytes()),
@@ -333,14 +333,14 @@ mod tests {
             (b"\xff", b"\xff\xc3\x28\xed\xa0\x80"),
             (b"__name__", b"sum"),
         ]);
-        assert_eq!(Labels::parse(&all.to_string()), Ok(all));
+        assert_eq!(Labels::parse(&labels.to_string()), Ok(labels));
         assert_eq!(Labels::parse(&Labels::default().to_string()), Ok(Labels::default()));
     }
 
     #[test]
-    fn the_replacement_character_alone_does_not_survive_its_canonical_string() {
+    fn the_replacement_character_does_not_round_trip() {
         let labels = Labels::parse(r#"{a="\ufffd"}"#).unwrap();
         assert_eq!(labels.to_string(), "{a=\"\u{fffd}\"}");
-        assert_eq!(parsed(&labels.to_string()), "1:4: parse error: invalid UTF-8 rune");
+        assert_eq!(parse_to_string(&labels.to_string()), "1:4: parse error: invalid UTF-8 rune");
     }
 }

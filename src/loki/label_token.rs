@@ -1,6 +1,7 @@
-//! A token of a label string, and its name in errors.
+//! The tokens of a label string, and how error messages describe them.
 //!
-//! Models `Item` of Prometheus promql/parser/lex.go, and the grammar's list of words that may be names.
+//! Models `Item` of Prometheus promql/parser/lex.go, and the grammar's list of keywords that may be metric
+//! names.
 
 use crate::base::go::strconv::quote;
 
@@ -32,11 +33,11 @@ pub(super) enum TokenKind {
 }
 
 impl Token<'_> {
-    pub(super) fn is(&self, plain: &str) -> bool {
-        self.kind == TokenKind::Plain && self.text == plain
+    pub(super) fn is_plain(&self, text: &str) -> bool {
+        self.kind == TokenKind::Plain && self.text == text
     }
 
-    /// Whether the token may come before the braces: names, and most keywords.
+    /// Whether the token may be the metric name before the braces, as identifiers and most keywords may.
     pub(super) fn is_metric_name(&self) -> bool {
         let word = self.text.to_ascii_lowercase();
         match self.kind {
@@ -50,7 +51,7 @@ impl Token<'_> {
         }
     }
 
-    /// How errors name the token (`Item.desc`).
+    /// Describes the token for an error message (`Item.desc`).
     pub(super) fn describe(&self) -> String {
         let text = self.text;
         match self.kind {

@@ -1,8 +1,9 @@
 //! A stream's labels, sorted, printed and hashed as in Prometheus.
 //!
-//! Models Prometheus model/labels (labels_common.go, labels_stringlabels.go, sharding_stringlabels.go).
-//! Differs: labels with the same name keep their order, while Go's sort may swap them if there are more than
-//! 12. Loki's distributor rejects duplicates and empty names anyway (pkg/distributor/validator.go:189-196).
+//! Models Prometheus model/labels (labels_common.go, labels_stringlabels.go, sharding_stringlabels.go). One
+//! difference: labels with the same name keep their order, while Go's sort may swap them if there are more
+//! than 12. Loki's distributor rejects duplicates and empty names anyway
+//! (pkg/distributor/validator.go:189-196).
 
 use std::fmt;
 
@@ -20,9 +21,9 @@ const SEPARATOR: u8 = 0xff;
 /// One label. Uses bytes because Go's strings need not be UTF-8: `"\xff"` is a valid value to push.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Label {
-    /// Any bytes, may be empty.
+    /// The name, which may be empty.
     pub name: Box<[u8]>,
-    /// Any bytes. An empty value means the same as no label, but hashes differently.
+    /// An empty value means the same as no label, but hashes differently.
     pub value: Box<[u8]>,
 }
 
@@ -69,9 +70,9 @@ impl Labels {
         self.0.is_empty()
     }
 
-    /// Sets a label, or removes it if the value is empty.
+    /// Returns a copy with a label set, or removed if the value is empty.
     ///
-    /// Like Prometheus' `Builder`, this also drops every name that has an empty value somewhere.
+    /// Like Prometheus' `Builder`, this also drops all labels of a name if any of them has an empty value.
     pub fn with(&self, name: &str, value: &[u8]) -> Self {
         let name = name.as_bytes();
         let is_deleted = |label_name: &[u8]| {
@@ -108,20 +109,21 @@ impl Labels {
         hash_separated(self.0.iter().filter(|label| !is_excluded(&label.name)))
     }
 
-    /// `Labels.Hash`, over the form in which Loki's build stores labels: each text prefixed with its length.
+    /// `Labels.Hash`: hashes the `stringlabels` encoding that Loki is built with, in which each name and
+    /// value is prefixed with its length.
     pub fn hash(&self) -> u64 {
-        let mut stored = Vec::new();
+        let mut encoded = Vec::new();
         for text in self.0.iter().flat_map(|label| [&label.name, &label.value]) {
             match text.len() {
-                len @ 0..255 => stored.push(len as u8),
+                len @ 0..255 => encoded.push(len as u8),
                 len => {
-                    stored.push(255);
-                    stored.extend_from_slice(&(len as u32).to_le_bytes()[..3]);
+                    encoded.push(255);
+                    encoded.extend_from_slice(&(len as u32).to_le_bytes()[..3]);
                 }
             }
-            stored.extend_from_slice(text);
+            encoded.extend_from_slice(text);
         }
-        xxh64(&stored, 0)
+        xxh64(&encoded, 0)
     }
 }
 
@@ -175,13 +177,13 @@ fn hash_separated<'l>(labels: impl Iterator<Item = &'l Label>) -> u64 {
 mod tests {
     use super::*;
 
-    fn labels(pairs: &[(&str, &str)]) -> Labels {
+    fn labels_from(pairs: &[(&str, &str)]) -> Labels {
         Labels::from_pairs(pairs.iter().copied())
     }
 
     #[test]
     fn labels_are_sorted_bytewise_and_equal_names_keep_their_order() {
-        let labels = labels(&[("b", "1"), ("a", "2"), ("_", "3"), ("a", "1"), ("B", "4"), ("é", "5")]);
+        let labels = labels_from(&[("b", "1"), ("a", "2"), ("_", "3"), ("a", "1"), ("B", "4"), ("é", "5")]);
         assert_eq!(labels.to_string(), r#"{B="4", _="3", a="2", a="1", b="1", "é"="5"}"#);
         assert_eq!(labels.get("a"), Some(&b"2"[..]));
         assert_eq!(labels.get("c"), None);
@@ -197,17 +199,17 @@ mod tests {
             ("a b", r#""a b""#),
             ("_", "_"),
         ] {
-            assert_eq!(labels(&[(name, "x")]).to_string(), format!("{{{printed}=\"x\"}}"));
+            assert_eq!(labels_from(&[(name, "x")]).to_string(), format!("{{{printed}=\"x\"}}"));
         }
         let bytes = Labels::from_pairs([(vec![0xff], vec![b'a', 0xc3])]);
         assert_eq!(bytes.to_string(), r#"{"\xff"="a\xc3"}"#);
     }
 
     #[test]
-    fn the_stored_form_takes_a_length_of_four_bytes_from_255_on() {
+    fn lengths_of_255_or_more_are_encoded_in_four_bytes() {
         let assert_prefix = |len: usize, prefix: &[u8]| {
-            let stored = [b"\x01a", prefix, &vec![b'x'; len][..]].concat();
-            assert_eq!(labels(&[("a", &"x".repeat(len))]).hash(), xxh64(&stored, 0), "{len}");
+            let encoded = [b"\x01a", prefix, &vec![b'x'; len][..]].concat();
+            assert_eq!(labels_from(&[("a", &"x".repeat(len))]).hash(), xxh64(&encoded, 0), "{len}");
         };
         assert_prefix(254, &[254]);
         assert_prefix(255, &[255, 255, 0, 0]);
@@ -216,16 +218,16 @@ mod tests {
 
     #[test]
     fn hashing_without_labels_also_leaves_out_the_metric_name() {
-        let all = labels(&[("__name__", "m"), ("__stream_shard__", "3"), ("a", "1")]);
-        assert_eq!(all.hash_without_labels(&["__stream_shard__"]), labels(&[("a", "1")]).stable_hash());
-        let without_name = labels(&[("__stream_shard__", "3"), ("a", "1")]);
-        assert_eq!(all.hash_without_labels(&[]), without_name.stable_hash());
-        assert_ne!(all.stable_hash(), without_name.stable_hash());
+        let all_labels = labels_from(&[("__name__", "m"), ("__stream_shard__", "3"), ("a", "1")]);
+        assert_eq!(all_labels.hash_without_labels(&["__stream_shard__"]), labels_from(&[("a", "1")]).stable_hash());
+        let without_name = labels_from(&[("__stream_shard__", "3"), ("a", "1")]);
+        assert_eq!(all_labels.hash_without_labels(&[]), without_name.stable_hash());
+        assert_ne!(all_labels.stable_hash(), without_name.stable_hash());
     }
 
     #[test]
     fn setting_a_label_replaces_the_first_of_that_name_and_drops_names_with_empty_values() {
-        let base = labels(&[("a", "1"), ("a", "2"), ("c", ""), ("c", "3"), ("d", "4")]);
+        let base = labels_from(&[("a", "1"), ("a", "2"), ("c", ""), ("c", "3"), ("d", "4")]);
         assert_eq!(base.with("a", b"9").to_string(), r#"{a="9", a="2", d="4"}"#);
         assert_eq!(base.with("b", b"9").to_string(), r#"{a="1", a="2", b="9", d="4"}"#);
         assert_eq!(base.with("c", b"9").to_string(), r#"{a="1", a="2", c="9", d="4"}"#);

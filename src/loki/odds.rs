@@ -2,36 +2,35 @@
 
 use crate::dskit::ring::push_quorum;
 
-/// The share of streams, from 0 to 1, whose pushes are refused when `lost` of `ingesters` are down. This is
-/// the mean over all equally likely losses, for a ring with random tokens. A push needs a majority of the
-/// stream's replicas.
-pub fn refused_share(ingesters: usize, lost: usize, replication_factor: usize) -> f64 {
-    refused_share_with_replicas(ingesters, lost, replication_factor.min(ingesters), replication_factor)
+/// The fraction of streams, from 0 to 1, whose pushes fail when `lost_count` of `ingester_count` ingesters
+/// are down. This is the mean over all choices of the lost ingesters, for a ring with random tokens. A push
+/// needs a majority of the stream's replicas.
+pub fn failed_push_fraction(ingester_count: usize, lost_count: usize, replication_factor: usize) -> f64 {
+    failed_fraction_with_replicas(ingester_count, lost_count, replication_factor.min(ingester_count), replication_factor)
 }
 
-/// Like [`refused_share`], when a stream has only this many `replicas` because there are fewer ingesters or
-/// zones than the replication factor.
-pub fn refused_share_with_replicas(
-    ingesters: usize,
-    lost: usize,
+/// Like [`failed_push_fraction`], for streams that have only `replicas` replicas because there are fewer
+/// ingesters or zones than the replication factor.
+pub fn failed_fraction_with_replicas(
+    ingester_count: usize,
+    lost_count: usize,
     replicas: usize,
     replication_factor: usize,
 ) -> f64 {
-    let tolerated = replicas as i64 - push_quorum(replication_factor) as i64;
-    let ways = |lost_replicas: usize| {
-        binomial(lost, lost_replicas) * binomial(ingesters.saturating_sub(lost), replicas - lost_replicas)
+    let tolerated_losses = replicas as i64 - push_quorum(replication_factor) as i64;
+    let set_count = |lost_replicas: usize| {
+        binomial(lost_count, lost_replicas) * binomial(ingester_count.saturating_sub(lost_count), replicas - lost_replicas)
     };
-    let refused: f64 =
-        (0..=replicas).filter(|lost_replicas| *lost_replicas as i64 > tolerated).map(ways).sum();
-    refused / binomial(ingesters, replicas).max(1.0)
+    let failing_sets: f64 =
+        (0..=replicas).filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses).map(set_count).sum();
+    failing_sets / binomial(ingester_count, replicas).max(1.0)
 }
 
-/// The binomial coefficient.
 fn binomial(n: usize, k: usize) -> f64 {
     if k > n {
         return 0.0;
     }
-    (0..k).fold(1.0, |ways, i| ways * (n - i) as f64 / (i + 1) as f64)
+    (0..k).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
 }
 
 #[doc(hidden)]
@@ -41,32 +40,32 @@ pub use crate::compat::in_loki_odds::*;
 mod tests {
     use super::*;
 
-    /// Computes the share by enumerating every replica set.
+    /// Computes the fraction by enumerating every replica set.
     fn brute_force(ingesters: u32, lost: u32, replication_factor: u32) -> f64 {
         let replicas = replication_factor.min(ingesters);
         let sets = (0_u32..1 << ingesters).filter(|set| set.count_ones() == replicas);
         // All losses are equivalent, so it is enough to lose the first `lost` ingesters.
-        let alive = |set: &u32| (set >> lost).count_ones();
-        let (refused, all) = sets.fold((0, 0), |(refused, all), set| {
-            (refused + u32::from(alive(&set) < replication_factor / 2 + 1), all + 1)
+        let alive_count = |set: &u32| (set >> lost).count_ones();
+        let (failing, total) = sets.fold((0, 0), |(refused, all), set| {
+            (refused + u32::from(alive_count(&set) < replication_factor / 2 + 1), all + 1)
         });
-        f64::from(refused) / f64::from(all)
+        f64::from(failing) / f64::from(total)
     }
 
     #[test]
     fn the_formula_matches_brute_force() {
-        for (ingesters, copies) in
-            (1..=12).flat_map(|ingesters| (1..=7).map(move |copies| (ingesters, copies)))
+        for (ingesters, replication_factor) in
+            (1..=12).flat_map(|ingesters| (1..=7).map(move |replication_factor| (ingesters, replication_factor)))
         {
             for lost in 0..=ingesters {
-                let formula = refused_share(ingesters as usize, lost as usize, copies as usize);
-                let expected = brute_force(ingesters, lost, copies);
+                let actual = failed_push_fraction(ingesters as usize, lost as usize, replication_factor as usize);
+                let expected = brute_force(ingesters, lost, replication_factor);
                 assert!(
-                    (formula - expected).abs() < 1e-9,
-                    "{ingesters}, {lost} lost, {copies} copies: {formula}, {expected}"
+                    (actual - expected).abs() < 1e-9,
+                    "{ingesters}, {lost} lost, {replication_factor} copies: {actual}, {expected}"
                 );
             }
         }
-        assert!((refused_share(10, 2, 3) - 1.0 / 15.0).abs() < 1e-12, "one stream in fifteen");
+        assert!((failed_push_fraction(10, 2, 3) - 1.0 / 15.0).abs() < 1e-12, "one stream in fifteen");
     }
 }

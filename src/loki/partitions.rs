@@ -1,8 +1,8 @@
 //! Loki with Kafka: the partition that a stream is written to, and the ingesters that answer queries for it.
 //!
 //! Models loki pkg/distributor/distributor.go:1000-1012, pkg/querier/ingester_querier.go:169-195,
-//! pkg/kafka/partitionring and dskit ring/partition_instance_ring.go. Differs: if several partitions can't be
-//! read, dskit names an arbitrary one.
+//! pkg/kafka/partitionring and dskit ring/partition_instance_ring.go. If several partitions can't be read,
+//! this module reports all of them, while dskit reports an arbitrary one.
 
 use std::fmt;
 use std::time::Duration;
@@ -34,7 +34,7 @@ impl PartitionReader {
     }
 }
 
-/// `ingester-0 (last heartbeat 1m30s ago, limit 1m0s)`
+/// Formats as, for example, `ingester-0 (last heartbeat 1m30s ago, limit 1m0s)`.
 impl fmt::Display for PartitionReader {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.health {
@@ -64,10 +64,10 @@ impl fmt::Display for OwnerSkipReason {
 /// A stream's route through Kafka.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionTrace {
-    /// The labels as Loki writes them before hashing.
+    /// The canonical label string, from which Loki computes the key.
     pub canonical: String,
     pub key: u32,
-    /// The partitions that the walk skips because they are not active, in order.
+    /// The IDs of the partitions that the walk skipped because they are not active, in order.
     pub passed: Vec<i32>,
     /// The only partition that gets the stream, or dskit's error.
     pub partition: Result<i32, NoActivePartition>,
@@ -88,41 +88,41 @@ pub fn trace_partition(
     let key = token_for(tenant, &canonical);
     let shard = (shard_size > 0).then(|| partitions.shuffle_shard(tenant, shard_size));
     let tenant_ring = shard.as_ref().unwrap_or(partitions);
-    let mut passed = Vec::new();
+    let mut skipped_ids = Vec::new();
     for partition in tenant_ring.walk(key).take_while(|partition| !partition.is_active()) {
-        if !passed.contains(&partition.id) {
-            passed.push(partition.id);
+        if !skipped_ids.contains(&partition.id) {
+            skipped_ids.push(partition.id);
         }
     }
     let partition = tenant_ring.active_for(key);
     PartitionTrace {
         canonical,
         key,
-        passed,
-        readers: partition.map_or_else(|_| Vec::new(), |partition| readers(partition, ingesters)),
+        passed: skipped_ids,
+        readers: partition.map_or_else(|_| Vec::new(), |partition| partition_readers(partition, ingesters)),
         partition: partition.map(|partition| partition.id),
     }
 }
 
 /// The owners of a partition, and whether queriers use them.
-pub fn readers(partition: &Partition, ingesters: Option<IngesterRingAt<'_>>) -> Vec<PartitionReader> {
-    let reader = |id: &String| PartitionReader {
+pub fn partition_readers(partition: &Partition, ingesters: Option<IngesterRingAt<'_>>) -> Vec<PartitionReader> {
+    let to_reader = |id: &String| PartitionReader {
         id: id.clone(),
         health: ingesters.map(|(ring, now)| {
-            let instance = ring.index_of(instance_of(id)).ok_or(OwnerSkipReason::Missing)?;
+            let instance = ring.index_of(owner_instance_id(id)).ok_or(OwnerSkipReason::Missing)?;
             check_health(ring, instance, Operation::READ, ring.health_at(now), now)
                 .map_err(OwnerSkipReason::Unhealthy)
         }),
     };
-    partition.owners().iter().map(reader).collect()
+    partition.owners().iter().map(to_reader).collect()
 }
 
 /// Whether queries read this partition, for a tenant that uses all partitions.
 pub fn is_queried(partition: &Partition, now: WallTime) -> bool {
-    let since = now.unix_secs() - QUERY_INGESTERS_WITHIN.as_secs() as i64;
+    let cutoff = now.unix_secs() - QUERY_INGESTERS_WITHIN.as_secs() as i64;
     match partition.state {
         PartitionState::Active => true,
-        PartitionState::Inactive => partition.state_timestamp >= since,
+        PartitionState::Inactive => partition.state_timestamp >= cutoff,
         PartitionState::Unknown | PartitionState::Pending | PartitionState::Deleted => false,
     }
 }
@@ -131,7 +131,7 @@ pub fn is_queried(partition: &Partition, now: WallTime) -> bool {
 /// fail.
 pub fn unreadable_partitions(partitions: &[Partition], (ring, now): IngesterRingAt<'_>) -> Vec<i32> {
     let is_unreadable = |partition: &&Partition| {
-        !readers(partition, Some((ring, now))).iter().any(|reader| reader.may_respond())
+        !partition_readers(partition, Some((ring, now))).iter().any(|reader| reader.may_respond())
     };
     let queried = partitions.iter().filter(|partition| is_queried(partition, now));
     queried.filter(is_unreadable).map(|partition| partition.id).collect()
@@ -139,13 +139,13 @@ pub fn unreadable_partitions(partitions: &[Partition], (ring, now): IngesterRing
 
 /// The instance ID of an owner. An instance that may own several partitions appends a slash and the partition
 /// ID.
-pub fn instance_of(owner: &str) -> &str {
+pub fn owner_instance_id(owner: &str) -> &str {
     owner.split('/').next().unwrap_or_default()
 }
 
 /// The ID of the partition that an ingester reads, which is the number at the end of its name
 /// (`ExtractPartitionID`).
-pub fn partition_of(instance: &str) -> Option<i32> {
+pub fn extract_partition_id(instance: &str) -> Option<i32> {
     if instance.contains("local") || instance.ends_with(".lan") {
         return Some(0);
     }
@@ -164,7 +164,7 @@ mod tests {
     const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
     /// Partitions 0, 1, … with two owners each.
-    fn partitions(states: &[PartitionState]) -> PartitionRing {
+    fn partition_ring(states: &[PartitionState]) -> PartitionRing {
         let partition = |(id, state): (i32, &PartitionState)| Partition {
             id,
             state: *state,
@@ -172,13 +172,13 @@ mod tests {
             owner_ids: Some(vec![format!("a-{id}"), format!("b-{id}")]),
             ..Partition::default()
         };
-        let mut all: Vec<_> = (0..).zip(states).map(partition).collect();
-        add_missing_tokens(&mut all);
-        PartitionRing::new(all)
+        let mut partitions: Vec<_> = (0..).zip(states).map(partition).collect();
+        add_missing_tokens(&mut partitions);
+        PartitionRing::new(partitions)
     }
 
     /// Builds an ingester ring from `(ID, heartbeat age in seconds)` pairs.
-    fn ingesters(ages: &[(&str, i64)]) -> Ring {
+    fn ingester_ring(ages: &[(&str, i64)]) -> Ring {
         let entry = |(id, age): &(&str, i64)| {
             let timestamp = NOW.unix_secs() - age;
             ((*id).to_owned(), InstanceDesc { timestamp, ..InstanceDesc::default() })
@@ -187,37 +187,37 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_leads_to_one_partition_and_its_readers() {
+    fn a_trace_finds_the_partition_of_a_stream_and_its_readers() {
         use PartitionState::{Active, Inactive};
 
         let labels = Labels::parse(r#"{app="api", namespace="prod"}"#).unwrap();
-        let ring = ingesters(&[("a-0", 3), ("b-1", 90), ("a-1", 3)]);
-        let trace = |states: &[PartitionState]| {
-            trace_partition(&partitions(states), Some((&ring, NOW)), "t", &labels, 0)
+        let ring = ingester_ring(&[("a-0", 3), ("b-1", 90), ("a-1", 3)]);
+        let trace_with = |states: &[PartitionState]| {
+            trace_partition(&partition_ring(states), Some((&ring, NOW)), "t", &labels, 0)
         };
-        let found = trace(&[Active, Active]);
-        assert_eq!((found.key, found.partition, &found.passed[..]), (820_850_960, Ok(0), &[][..]));
-        let health: Vec<_> = found.readers.iter().map(|reader| (&*reader.id, reader.health)).collect();
+        let trace = trace_with(&[Active, Active]);
+        assert_eq!((trace.key, trace.partition, &trace.passed[..]), (820_850_960, Ok(0), &[][..]));
+        let health: Vec<_> = trace.readers.iter().map(|reader| (&*reader.id, reader.health)).collect();
         assert_eq!(health, [("a-0", Some(Ok(()))), ("b-0", Some(Err(OwnerSkipReason::Missing)))]);
 
-        let found = trace(&[Inactive, Active]);
-        assert_eq!((found.partition, &found.passed[..]), (Ok(1), &[0][..]));
-        assert!(found.readers[0].may_respond() && !found.readers[1].may_respond());
-        let none = trace(&[Inactive, Inactive]);
-        assert_eq!((none.partition, none.readers), (Err(NoActivePartition), vec![]));
+        let trace = trace_with(&[Inactive, Active]);
+        assert_eq!((trace.partition, &trace.passed[..]), (Ok(1), &[0][..]));
+        assert!(trace.readers[0].may_respond() && !trace.readers[1].may_respond());
+        let all_inactive = trace_with(&[Inactive, Inactive]);
+        assert_eq!((all_inactive.partition, all_inactive.readers), (Err(NoActivePartition), vec![]));
 
-        let only = trace_partition(&partitions(&[Active; 6]), None, "tenant-1", &labels, 1);
-        assert_eq!(only.partition, Ok(4), "the only one that this tenant has");
-        assert!(only.readers.iter().all(|reader| reader.health.is_none()));
+        let sharded = trace_partition(&partition_ring(&[Active; 6]), None, "tenant-1", &labels, 1);
+        assert_eq!(sharded.partition, Ok(4), "the only one that this tenant has");
+        assert!(sharded.readers.iter().all(|reader| reader.health.is_none()));
     }
 
     #[test]
     fn a_query_needs_one_owner_of_each_partition_that_has_recent_logs() {
         use PartitionState::{Active, Inactive, Pending};
 
-        let ring = partitions(&[Active, Active, Inactive, Pending]);
+        let ring = partition_ring(&[Active, Active, Inactive, Pending]);
         let unreadable =
-            |ages: &[(&str, i64)]| unreadable_partitions(ring.partitions(), (&ingesters(ages), NOW));
+            |ages: &[(&str, i64)]| unreadable_partitions(ring.partitions(), (&ingester_ring(ages), NOW));
         assert_eq!(unreadable(&[("a-0", 3), ("b-1", 3)]), [0; 0]);
         assert_eq!(unreadable(&[("a-0", 3), ("a-1", 61), ("b-1", 90)]), [1]);
         assert_eq!(unreadable(&[]), [0, 1]);
@@ -229,8 +229,8 @@ mod tests {
     }
 
     #[test]
-    fn a_name_ends_in_the_number_of_its_partition() {
-        let numbers = [
+    fn the_partition_id_is_parsed_from_the_instance_name() {
+        let cases = [
             ("ingester-zone-a-3", Some(3)),
             ("loki-12", Some(12)),
             ("localhost", Some(0)),
@@ -239,9 +239,9 @@ mod tests {
             ("loki-+1", None),
             ("loki-99999999999", None),
         ];
-        for (name, number) in numbers {
-            assert_eq!(partition_of(name), number, "{name}");
+        for (name, expected) in cases {
+            assert_eq!(extract_partition_id(name), expected, "{name}");
         }
-        assert_eq!([instance_of("a-1/7"), instance_of("a-1")], ["a-1"; 2]);
+        assert_eq!([owner_instance_id("a-1/7"), owner_instance_id("a-1")], ["a-1"; 2]);
     }
 }

@@ -6,12 +6,12 @@
 
 use crate::dskit::ring::{BatchOutcome, InstanceResponse};
 
-/// Counts the ingesters' responses until the push is decided.
+/// Counts the ingesters' responses until the push has succeeded or failed.
 #[derive(Debug, Clone)]
 pub struct PushTracker {
     streams: Vec<StreamTracker>,
-    pending: usize,
-    decision: Option<BatchOutcome>,
+    pending_count: usize,
+    outcome: Option<BatchOutcome>,
 }
 
 #[derive(Debug, Clone)]
@@ -23,19 +23,19 @@ struct StreamTracker {
 }
 
 impl PushTracker {
-    /// A push of streams (sub-streams, if sharded), each with the size of its replica set and the number of errors it
-    /// tolerates.
+    /// Creates a tracker from one `(replica count, tolerated errors)` pair per stream, or per shard of a
+    /// sharded stream.
     pub fn new(streams: impl IntoIterator<Item = (usize, usize)>) -> Self {
         let streams: Vec<StreamTracker> = streams
             .into_iter()
-            .map(|(instances, max_errors)| StreamTracker {
-                min_success: instances.saturating_sub(max_errors),
+            .map(|(replica_count, max_errors)| StreamTracker {
+                min_success: replica_count.saturating_sub(max_errors),
                 max_failures: max_errors,
                 succeeded: 0,
                 failed: 0,
             })
             .collect();
-        Self { pending: streams.len(), streams, decision: None }
+        Self { pending_count: streams.len(), streams, outcome: None }
     }
 
     /// Records an ingester's response for the streams sent to it. Returns the outcome once there is one;
@@ -54,21 +54,21 @@ impl PushTracker {
                 InstanceResponse::Ok => {
                     stream.succeeded += 1;
                     if stream.succeeded == stream.min_success {
-                        self.pending -= 1;
-                        if self.pending == 0 {
-                            self.decision.get_or_insert(BatchOutcome::Success);
+                        self.pending_count -= 1;
+                        if self.pending_count == 0 {
+                            self.outcome.get_or_insert(BatchOutcome::Success);
                         }
                     }
                 }
                 InstanceResponse::Error(_) => {
                     stream.failed += 1;
                     if stream.failed > stream.max_failures {
-                        self.decision.get_or_insert(BatchOutcome::Failure { instance });
+                        self.outcome.get_or_insert(BatchOutcome::Failure { instance });
                     }
                 }
             }
         }
-        self.decision
+        self.outcome
     }
 }
 
@@ -77,34 +77,34 @@ mod tests {
     use super::*;
     use crate::dskit::ring::ErrorFamily;
 
-    const CLIENT: InstanceResponse = InstanceResponse::Error(ErrorFamily::Client);
-    const SERVER: InstanceResponse = InstanceResponse::Error(ErrorFamily::Server);
+    const CLIENT_ERROR: InstanceResponse = InstanceResponse::Error(ErrorFamily::Client);
+    const SERVER_ERROR: InstanceResponse = InstanceResponse::Error(ErrorFamily::Server);
 
     #[test]
     fn errors_of_both_families_add_up() {
         let mut push = PushTracker::new([(3, 1)]);
-        assert_eq!(push.record(0, &[0], CLIENT), None);
-        assert_eq!(push.record(1, &[0], SERVER), Some(BatchOutcome::Failure { instance: 1 }));
+        assert_eq!(push.record(0, &[0], CLIENT_ERROR), None);
+        assert_eq!(push.record(1, &[0], SERVER_ERROR), Some(BatchOutcome::Failure { instance: 1 }));
         assert_eq!(push.record(2, &[0], InstanceResponse::Ok), Some(BatchOutcome::Failure { instance: 1 }));
     }
 
     #[test]
-    fn a_push_succeeds_with_its_last_stream_and_fails_with_its_first() {
+    fn a_push_succeeds_once_all_streams_succeed_and_fails_once_any_fails() {
         let mut push = PushTracker::new([(3, 1), (3, 1)]);
         assert_eq!(push.record(0, &[0], InstanceResponse::Ok), None);
         assert_eq!(push.record(1, &[0, 1], InstanceResponse::Ok), None);
-        assert_eq!(push.record(2, &[0, 1], SERVER), None);
+        assert_eq!(push.record(2, &[0, 1], SERVER_ERROR), None);
         let mut failing = push.clone();
         assert_eq!(push.record(3, &[1], InstanceResponse::Ok), Some(BatchOutcome::Success));
-        assert_eq!(push.record(4, &[0], SERVER), Some(BatchOutcome::Success));
-        assert_eq!(failing.record(3, &[1], CLIENT), Some(BatchOutcome::Failure { instance: 3 }));
+        assert_eq!(push.record(4, &[0], SERVER_ERROR), Some(BatchOutcome::Success));
+        assert_eq!(failing.record(3, &[1], CLIENT_ERROR), Some(BatchOutcome::Failure { instance: 3 }));
     }
 
     #[test]
     fn a_stream_that_needs_no_success_never_completes() {
-        for nothing_needed in [(0, 0), (1, 1)] {
-            let mut push = PushTracker::new([nothing_needed]);
-            assert_eq!(push.record(0, &[0], InstanceResponse::Ok), None, "{nothing_needed:?}");
+        for replicas_and_max_errors in [(0, 0), (1, 1)] {
+            let mut push = PushTracker::new([replicas_and_max_errors]);
+            assert_eq!(push.record(0, &[0], InstanceResponse::Ok), None, "{replicas_and_max_errors:?}");
         }
     }
 }

@@ -1,7 +1,8 @@
-//! Determines whether pushes of a stream and queries work, and whether they would survive another loss.
+//! Predicts whether pushes of a stream and queries work, and whether they would survive the loss of another
+//! ingester.
 //!
-//! The ring alone can't tell: a dead ingester stays ACTIVE until its heartbeat is too old, and pushes that
-//! are sent to it fail. So this also takes into account which processes actually respond.
+//! The ring alone isn't enough: a dead ingester stays ACTIVE until its heartbeat times out, and pushes that
+//! are sent to it fail. The prediction therefore also takes into account which processes actually respond.
 
 use std::fmt;
 
@@ -14,9 +15,9 @@ use crate::dskit::ring::{Operation, Ring, RingError};
 pub enum Availability {
     /// Requests fail.
     Fails,
-    /// Requests work, but would fail after one more loss among their ingesters.
+    /// Requests work, but would fail if one more of their ingesters were lost.
     NoSpare,
-    /// Requests work, and tolerate at least one more loss.
+    /// Requests work, and tolerate the loss of at least one more ingester.
     Works,
 }
 
@@ -31,8 +32,8 @@ impl fmt::Display for Availability {
 }
 
 /// Describes which requests fail, such as `pushes and queries fail`. Empty if none do.
-pub const fn describe_failures(pushes: bool, queries: bool) -> &'static str {
-    match (pushes, queries) {
+pub const fn describe_failures(pushes_fail: bool, queries_fail: bool) -> &'static str {
+    match (pushes_fail, queries_fail) {
         (true, true) => "pushes and queries fail",
         (true, false) => "pushes fail",
         (false, true) => "queries fail",
@@ -42,63 +43,63 @@ pub const fn describe_failures(pushes: bool, queries: bool) -> &'static str {
 
 /// The ingesters of a request, and its expected result.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RequestOutlook {
-    /// Whether the request works, and with how much to spare.
+pub struct RequestPrediction {
+    /// The request's availability: whether it works, and whether it tolerates another failure.
     pub service: Availability,
-    /// The request's ingesters, each with whether it takes part: it is healthy in the ring and its process
-    /// responds.
+    /// The index of each of the request's ingesters, and whether that ingester is available: healthy in the
+    /// ring, with a process that responds.
     pub ingesters: Vec<(u32, bool)>,
-    /// Loki's error, if the ring itself refuses the request.
+    /// Loki's error, if the ring lookup itself fails.
     pub error: Option<RingError>,
 }
 
-/// The outlook for a push of the stream with this key. `responds` says whether an instance's process accepts
-/// requests.
-pub fn push_outlook(ring: &Ring, key: u32, now: WallTime, responds: impl Fn(u32) -> bool) -> RequestOutlook {
+/// Predicts the result of a push of the stream with this key. `is_responding` says whether an instance's
+/// process accepts requests.
+pub fn predict_push(ring: &Ring, key: u32, now: WallTime, is_responding: impl Fn(u32) -> bool) -> RequestPrediction {
     let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
-    let takes_part =
-        |candidate: &super::trace::Candidate| candidate.health.is_ok() && responds(candidate.instance);
+    let is_available =
+        |candidate: &super::trace::Candidate| candidate.health.is_ok() && is_responding(candidate.instance);
     let ingesters =
-        trace.candidates.iter().map(|candidate| (candidate.instance, takes_part(candidate))).collect();
-    build_outlook(ring, trace.outcome, ingesters, responds)
+        trace.candidates.iter().map(|candidate| (candidate.instance, is_available(candidate))).collect();
+    build_prediction(ring, trace.outcome, ingesters, is_responding)
 }
 
-/// The outlook for a query of recent logs, which goes to all ingesters.
-pub fn query_outlook(ring: &Ring, now: WallTime, responds: impl Fn(u32) -> bool) -> RequestOutlook {
+/// Predicts the result of a query of recent logs, which goes to all ingesters.
+pub fn predict_query(ring: &Ring, now: WallTime, is_responding: impl Fn(u32) -> bool) -> RequestPrediction {
     let health = ring.health_at(now);
-    let takes_part =
-        |instance: u32| ring.instance(instance).is_healthy(Operation::READ, health) && responds(instance);
+    let is_available =
+        |instance: u32| ring.instance(instance).is_healthy(Operation::READ, health) && is_responding(instance);
     let ingesters =
-        (0..ring.instances().len() as u32).map(|instance| (instance, takes_part(instance))).collect();
-    build_outlook(ring, trace_read(ring, now).outcome, ingesters, responds)
+        (0..ring.instances().len() as u32).map(|instance| (instance, is_available(instance))).collect();
+    build_prediction(ring, trace_read(ring, now).outcome, ingesters, is_responding)
 }
 
-fn build_outlook(
+fn build_prediction(
     ring: &Ring,
     outcome: Result<Replicas, RingError>,
     ingesters: Vec<(u32, bool)>,
-    responds: impl Fn(u32) -> bool,
-) -> RequestOutlook {
-    let set = match outcome {
-        Ok(set) => set,
-        Err(error) => return RequestOutlook { service: Availability::Fails, ingesters, error: Some(error) },
+    is_responding: impl Fn(u32) -> bool,
+) -> RequestPrediction {
+    let replicas = match outcome {
+        Ok(replicas) => replicas,
+        Err(error) => return RequestPrediction { service: Availability::Fails, ingesters, error: Some(error) },
     };
-    let unresponsive = set.instances.iter().filter(|instance| !responds(**instance));
-    let (lost, tolerated) = match set.max_unavailable_zones {
-        Some(zones) => {
-            let mut lost: Vec<_> = unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
-            lost.sort_unstable();
-            lost.dedup();
-            (lost.len(), zones)
+    let unresponsive = replicas.instances.iter().filter(|instance| !is_responding(**instance));
+    let (failures, max_failures) = match replicas.max_unavailable_zones {
+        Some(max_zones) => {
+            let mut failed_zones: Vec<_> = unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
+            failed_zones.sort_unstable();
+            failed_zones.dedup();
+            (failed_zones.len(), max_zones)
         }
-        None => (unresponsive.count(), set.max_errors),
+        None => (unresponsive.count(), replicas.max_errors),
     };
-    let service = match tolerated.checked_sub(lost) {
+    let availability = match max_failures.checked_sub(failures) {
         None => Availability::Fails,
         Some(0) => Availability::NoSpare,
         Some(_) => Availability::Works,
     };
-    RequestOutlook { service, ingesters, error: None }
+    RequestPrediction { service: availability, ingesters, error: None }
 }
 
 #[doc(hidden)]
@@ -109,14 +110,14 @@ mod tests {
     use super::*;
     use crate::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
 
-    const NOW: i64 = 1_000_000;
+    const NOW_SECS: i64 = 1_000_000;
 
     /// Builds a ring from heartbeat ages in seconds. Instances are spread over three zones.
-    fn ring(ages: &[i64], zone_awareness_enabled: bool) -> Ring {
+    fn ring_with_ages(ages: &[i64], zone_awareness_enabled: bool) -> Ring {
         let entries = ages.iter().enumerate().map(|(index, age)| {
             let desc = InstanceDesc {
                 state: InstanceState::Active,
-                timestamp: NOW - age,
+                timestamp: NOW_SECS - age,
                 tokens: (0..16).map(|token| token * 250_000_000 + index as u32 * 9_000_000).collect(),
                 zone: format!("zone-{}", index % 3).into(),
                 ..InstanceDesc::default()
@@ -127,14 +128,14 @@ mod tests {
     }
 
     fn availability(ages: &[i64], dead: &[u32]) -> (Availability, Availability) {
-        let ring = ring(ages, false);
-        let responds = |instance: u32| !dead.contains(&instance);
-        let now = WallTime::from_unix_secs(NOW);
-        (push_outlook(&ring, 7, now, responds).service, query_outlook(&ring, now, responds).service)
+        let ring = ring_with_ages(ages, false);
+        let is_responding = |instance: u32| !dead.contains(&instance);
+        let now = WallTime::from_unix_secs(NOW_SECS);
+        (predict_push(&ring, 7, now, is_responding).service, predict_query(&ring, now, is_responding).service)
     }
 
     #[test]
-    fn a_dead_ingester_counts_at_once_and_not_when_its_heartbeat_is_too_old() {
+    fn a_dead_ingester_reduces_availability_before_its_heartbeat_times_out() {
         use Availability::{Fails, NoSpare, Works};
 
         assert_eq!(availability(&[1, 1, 1], &[]), (Works, Works));
@@ -149,19 +150,19 @@ mod tests {
     }
 
     #[test]
-    fn the_second_bad_entry_stops_all_queries_however_large_the_ring_is() {
+    fn two_unhealthy_instances_fail_all_queries_even_in_a_large_ring() {
         let mut ages = [1; 60];
         (ages[3], ages[40]) = (70, 70);
-        let ring = ring(&ages, false);
-        let now = WallTime::from_unix_secs(NOW);
-        assert_eq!(query_outlook(&ring, now, |_| true).service, Availability::Fails);
+        let ring = ring_with_ages(&ages, false);
+        let now = WallTime::from_unix_secs(NOW_SECS);
+        assert_eq!(predict_query(&ring, now, |_| true).service, Availability::Fails);
     }
 
     #[test]
     fn with_zone_awareness_a_whole_zone_may_be_down() {
-        let now = WallTime::from_unix_secs(NOW);
-        let ring = ring(&[1; 9], true);
-        let query = |dead: &[u32]| query_outlook(&ring, now, |instance| !dead.contains(&instance)).service;
+        let now = WallTime::from_unix_secs(NOW_SECS);
+        let ring = ring_with_ages(&[1; 9], true);
+        let query = |dead: &[u32]| predict_query(&ring, now, |instance| !dead.contains(&instance)).service;
         assert_eq!(query(&[]), Availability::Works);
         assert_eq!(query(&[0, 3, 6]), Availability::NoSpare, "all three of one zone");
         assert_eq!(query(&[0, 1]), Availability::Fails, "one each of two zones");

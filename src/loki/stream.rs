@@ -1,8 +1,8 @@
 //! Computes the ring keys of a pushed stream, including `service_name` discovery and stream sharding.
 //!
 //! Models loki pkg/util/ring/ring.go, pkg/loghttp/push/push.go:493-526 (`service_name`) and pkg/distributor
-//! (distributor.go:1348-1447,1682-1718, shard_tracker.go, ratestore.go:139-211). Differs: no time sharding,
-//! which is off by default; entries are only counted.
+//! (distributor.go:1348-1447,1682-1718, shard_tracker.go, ratestore.go:139-211). Time sharding, which is off
+//! by default, is not modelled, and log entries are only counted, not stored.
 
 use litemap::LiteMap;
 
@@ -35,7 +35,7 @@ const INTERNAL_STREAM_LABELS: [&str; 2] = ["__aggregated_metric__", "__pattern__
 
 const SHARD_LABEL: &str = "__stream_shard__";
 const SHARD_PLACEHOLDER: &str = "__placeholder__";
-/// Streams of a tenant share a shard counter if their hashes agree in these bits.
+/// Streams of a tenant share a shard counter if their hashes are equal modulo this number.
 const SHARD_TRACKER_STRIPES: u64 = 1 << 10;
 
 /// The ring key of a stream: 32-bit FNV-1 over the tenant, directly followed by its label string.
@@ -67,10 +67,11 @@ pub struct KeyedStream {
     pub labels: String,
     /// `StableHash` of these labels.
     pub hash: u64,
+    /// The ring key, from `token_for`.
     pub hash_key: u32,
     /// `StableHash` of the labels before sharding. Rates are stored under it.
     pub hash_key_no_shard: u64,
-    /// Number of entries in this shard.
+    /// The number of log entries in this stream or shard.
     pub entries: usize,
 }
 
@@ -83,31 +84,31 @@ impl KeyedStream {
     }
 }
 
-/// Splits a stream of `entries` entries into up to `shards` streams (see [`StreamRate::shard_count`]), but never more
-/// than there are entries. Entries are distributed round robin.
+/// Splits a stream of `entries` log entries into up to `shard_count` streams (see
+/// [`StreamRate::shard_count`]), but never more than there are entries. Entries are distributed round robin.
 ///
-/// Each shard has the extra label `__stream_shard__`, and so its own key and replicas.
+/// Each shard has the extra label `__stream_shard__`, and therefore its own key and replicas.
 pub fn shard_stream(
     tenant: &str,
     labels: &Labels,
-    shards: u64,
+    shard_count: u64,
     entries: usize,
     tracker: &mut ShardTracker,
 ) -> Vec<KeyedStream> {
-    if shards <= 1 {
+    if shard_count <= 1 {
         return vec![KeyedStream::new(tenant, labels, entries)];
     }
     let hash_key_no_shard = labels.stable_hash();
     let template = labels.with(SHARD_LABEL, SHARD_PLACEHOLDER.as_bytes()).to_string();
-    let count = usize::try_from(shards).unwrap_or(usize::MAX).min(entries);
-    let start = tracker.take(tenant, hash_key_no_shard, count as u64);
-    (0..count)
+    let used_shards = usize::try_from(shard_count).unwrap_or(usize::MAX).min(entries);
+    let first_shard = tracker.advance(tenant, hash_key_no_shard, used_shards as u64);
+    (0..used_shards)
         .map(|i| {
-            let shard = (start.wrapping_add(i as u64) % shards).to_string();
+            let shard = (first_shard.wrapping_add(i as u64) % shard_count).to_string();
             let hash = labels.with(SHARD_LABEL, shard.as_bytes()).stable_hash();
             // Replaces the first placeholder, even if it is part of another label's value. Loki does the same.
             let labels = template.replacen(SHARD_PLACEHOLDER, &shard, 1);
-            let entries = entries / count + usize::from(i < entries % count);
+            let entries = entries / used_shards + usize::from(i < entries % used_shards);
             KeyedStream { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard, entries }
         })
         .collect()
@@ -116,14 +117,15 @@ pub fn shard_stream(
 /// Remembers the next shard number of each stream, so that small pushes also reach all shards over time.
 #[derive(Debug, Clone, Default)]
 pub struct ShardTracker {
-    next: LiteMap<(u64, Box<str>), u64>,
+    /// Keyed by stripe and tenant.
+    next_shard: LiteMap<(u64, Box<str>), u64>,
 }
 
 impl ShardTracker {
     /// Returns the next shard number, before the modulo by the shard count, and advances the counter by
     /// `count`.
-    fn take(&mut self, tenant: &str, stream_hash: u64, count: u64) -> u64 {
-        let next = self.next.entry((stream_hash % SHARD_TRACKER_STRIPES, tenant.into())).or_default();
+    fn advance(&mut self, tenant: &str, stream_hash: u64, count: u64) -> u64 {
+        let next = self.next_shard.entry((stream_hash % SHARD_TRACKER_STRIPES, tenant.into())).or_default();
         let start = *next;
         *next = start.wrapping_add(count);
         start
@@ -140,16 +142,16 @@ pub struct StreamRate {
 }
 
 impl StreamRate {
-    /// The moving average after this report: 0.4 of the new value plus 0.6 of the old one, if there was one. If no
-    /// ingester reports the stream any more, the report is zero.
+    /// Returns the moving average of this sample and the `previous` average: 0.4 of the new value plus 0.6 of
+    /// the old one, if there is one. The sample for a stream that ingesters have stopped reporting is zero.
     #[must_use]
-    pub fn smoothed(self, last: Option<Self>) -> Self {
-        let average = |next: f64, last: f64| 0.4 * next + 0.6 * last;
-        match last {
+    pub fn smoothed(self, previous: Option<Self>) -> Self {
+        let average = |new: f64, old: f64| 0.4 * new + 0.6 * old;
+        match previous {
             None => self,
-            Some(last) => Self {
-                rate: average(self.rate as f64, last.rate as f64) as u64,
-                pushes: average(self.pushes, last.pushes),
+            Some(previous) => Self {
+                rate: average(self.rate as f64, previous.rate as f64) as u64,
+                pushes: average(self.pushes, previous.pushes),
             },
         }
     }
@@ -169,7 +171,7 @@ impl StreamRate {
 mod tests {
     use super::*;
 
-    fn labels(text: &str) -> Labels {
+    fn parse_labels(text: &str) -> Labels {
         Labels::parse(text).unwrap()
     }
 
@@ -193,13 +195,13 @@ mod tests {
             (r#"{__aggregated_metric__="m"}"#, r#"{__aggregated_metric__="m"}"#),
             ("{}", r#"{service_name="unknown_service"}"#),
         ] {
-            assert_eq!(with_service_name(&labels(pushed)).to_string(), stored);
+            assert_eq!(with_service_name(&parse_labels(pushed)).to_string(), stored);
         }
     }
 
     #[test]
     fn shards_have_their_own_strings_keys_and_share_of_the_entries() {
-        let stream = labels(r#"{app="nginx", env="prod"}"#);
+        let stream = parse_labels(r#"{app="nginx", env="prod"}"#);
         let shards = shard_stream("fake", &stream, 2, 5, &mut ShardTracker::default());
         assert_eq!(shards[0].labels, r#"{__stream_shard__="0", app="nginx", env="prod"}"#);
         assert_eq!(
@@ -208,31 +210,31 @@ mod tests {
         );
         assert_eq!(shards.iter().map(|shard| shard.entries).collect::<Vec<_>>(), [3, 2]);
         for shard in &shards {
-            assert_eq!(shard.hash, labels(&shard.labels).stable_hash());
+            assert_eq!(shard.hash, parse_labels(&shard.labels).stable_hash());
             assert_eq!(shard.hash_key_no_shard, 1_107_709_313_790_682_850);
         }
     }
 
     #[test]
     fn a_stream_that_needs_one_shard_keeps_its_labels() {
-        let stream = labels(r#"{app="a"}"#);
+        let stream = parse_labels(r#"{app="a"}"#);
         let mut tracker = ShardTracker::default();
         for shards in [0, 1] {
             let streams = shard_stream("fake", &stream, shards, 7, &mut tracker);
             assert_eq!(streams, [KeyedStream::new("fake", &stream, 7)]);
             assert_eq!((streams[0].hash_key, streams[0].entries), (3_175_417_015, 7));
         }
-        assert!(tracker.next.is_empty());
+        assert!(tracker.next_shard.is_empty());
     }
 
     #[test]
     fn small_pushes_rotate_through_shards_per_tenant() {
-        let stream = labels(r#"{app="a"}"#);
+        let stream = parse_labels(r#"{app="a"}"#);
         let mut tracker = ShardTracker::default();
         let mut push = |tenant: &str, shards, entries| {
             let streams = shard_stream(tenant, &stream, shards, entries, &mut tracker);
-            let number = |stream: &KeyedStream| stream.labels[19..20].to_owned();
-            streams.iter().map(number).collect::<String>()
+            let shard_number = |stream: &KeyedStream| stream.labels[19..20].to_owned();
+            streams.iter().map(shard_number).collect::<String>()
         };
         assert_eq!(push("fake", 4, 3), "012");
         assert_eq!(push("fake", 4, 3), "301");
@@ -245,14 +247,14 @@ mod tests {
     #[test]
     fn streams_with_equal_low_hash_bits_share_a_shard_counter() {
         let mut tracker = ShardTracker::default();
-        assert_eq!(tracker.take("fake", 5, 2), 0);
-        assert_eq!(tracker.take("fake", 5 + 1024, 2), 2);
-        assert_eq!(tracker.take("fake", 6, 2), 0);
+        assert_eq!(tracker.advance("fake", 5, 2), 0);
+        assert_eq!(tracker.advance("fake", 5 + 1024, 2), 2);
+        assert_eq!(tracker.advance("fake", 6, 2), 0);
     }
 
     #[test]
-    fn the_shard_number_lands_in_the_first_placeholder_of_the_string() {
-        let stream = labels(r#"{A="__placeholder__"}"#);
+    fn the_shard_number_replaces_the_first_placeholder_in_the_string() {
+        let stream = parse_labels(r#"{A="__placeholder__"}"#);
         let shards = shard_stream("fake", &stream, 2, 1, &mut ShardTracker::default());
         assert_eq!(shards[0].labels, r#"{A="0", __stream_shard__="__placeholder__"}"#);
         assert_eq!(shards[0].hash, stream.with(SHARD_LABEL, b"0").stable_hash());
@@ -274,11 +276,11 @@ mod tests {
     }
 
     #[test]
-    fn smoothing_weights_the_new_report_by_four_tenths() {
-        let report = StreamRate { rate: 1000, pushes: 2.0 };
-        let first = report.smoothed(None);
-        assert_eq!(first, report);
-        let idle = StreamRate::default().smoothed(Some(first));
+    fn smoothing_weights_the_new_sample_by_four_tenths() {
+        let sample = StreamRate { rate: 1000, pushes: 2.0 };
+        let first_average = sample.smoothed(None);
+        assert_eq!(first_average, sample);
+        let idle = StreamRate::default().smoothed(Some(first_average));
         assert_eq!(idle, StreamRate { rate: 600, pushes: 1.2 });
         assert_eq!(StreamRate { rate: 1, pushes: 2.0 }.smoothed(Some(idle)).rate, 360);
     }

@@ -19,7 +19,7 @@ pub const KEY_SPACE_SIZE: u64 = 1 << 32;
 pub struct RingStats {
     /// Every instance, sorted by ID.
     pub instances: Vec<InstanceStats>,
-    /// Reads of the whole ring; `None` for rings that are not read like that.
+    /// Reads of the whole ring; `None` for rings that are only looked up by key.
     pub reads: Option<ReadStats>,
     /// Writes (or lookups) over all keys.
     pub writes: WriteStats,
@@ -51,7 +51,7 @@ pub struct InstanceStats {
 pub struct ReadStats {
     /// Number of instances that are healthy for a read.
     pub healthy: usize,
-    /// How many instances or zones may still fail, or dskit's error.
+    /// How many more instances or zones may fail, or dskit's error.
     pub outcome: Result<usize, RingError>,
 }
 
@@ -60,7 +60,7 @@ pub struct ReadStats {
 pub struct WriteStats {
     /// Number of keys without a quorum.
     pub failing_keys: u64,
-    /// Number of keys that need every remaining instance to answer.
+    /// The number of keys whose writes tolerate no further failure.
     pub keys_without_slack: u64,
     /// One failing key and its error.
     pub example: Option<(u32, RingError)>,
@@ -97,19 +97,19 @@ pub fn instance_stats(ring: &Ring, now: WallTime) -> Vec<InstanceStats> {
         zone_tokens[topology.zone_of(index as u32)] += instance.tokens.len();
     }
     let to_stats = |(index, ((_, instance), owned_keys)): (usize, (&(Arc<str>, InstanceDesc), u64))| {
-        let tokens = instance.tokens.len();
+        let token_count = instance.tokens.len();
         let tokens_in_zone = zone_tokens[topology.zone_of(index as u32)];
         InstanceStats {
             index: index as u32,
             shown_state: DisplayedState::from_instance(instance, health),
             heartbeat_age: now.since(WallTime::from_unix_secs(instance.timestamp)),
-            tokens,
+            tokens: token_count,
             owned_keys,
             percent: ownership_percent(owned_keys),
             expected_percent: if tokens_in_zone == 0 {
                 0.0
             } else {
-                tokens as f64 / tokens_in_zone as f64 * 100.0
+                token_count as f64 / tokens_in_zone as f64 * 100.0
             },
         }
     };
@@ -132,8 +132,8 @@ pub fn write_stats(ring: &Ring, now: WallTime, is_responding: impl Fn(u32) -> bo
     estimate_write_stats(ring, now, usize::MAX, is_responding)
 }
 
-/// Like `write_stats`, but with at most `max_lookups` lookups. In a ring with more tokens, each lookup
-/// represents all keys up to the next one.
+/// Like `write_stats`, but with at most `max_lookups` lookups. In a ring with more tokens than that, the
+/// tokens are sampled, and each lookup represents all keys up to the next sample.
 pub fn estimate_write_stats(
     ring: &Ring,
     now: WallTime,
@@ -145,7 +145,7 @@ pub fn estimate_write_stats(
     let operation = if is_ingester_ring { Operation::WRITE_NO_EXTEND } else { Operation::WRITE };
     let tokens = ring.topology().tokens();
     let tokens = tokens.iter().step_by(tokens.len().div_ceil(max_lookups).max(1));
-    let Some(&last) = tokens.clone().next_back() else {
+    let Some(&last_token) = tokens.clone().next_back() else {
         return WriteStats {
             failing_keys: KEY_SPACE_SIZE,
             keys_without_slack: 0,
@@ -154,20 +154,20 @@ pub fn estimate_write_stats(
     };
     let mut stats = WriteStats { failing_keys: 0, keys_without_slack: 0, example: None };
     let mut buffer = LookupBuffer::default();
-    let mut previous = last;
+    let mut previous = last_token;
     for &token in tokens {
-        let keys = token_distance(previous, token);
+        let key_count = token_distance(previous, token);
         match ring.get(previous, operation, health, &mut buffer) {
             Ok(set) => {
                 let unresponsive = set.instances.iter().filter(|index| !is_responding(**index)).count();
                 match set.max_errors.checked_sub(unresponsive) {
-                    None => stats.failing_keys += keys,
-                    Some(0) => stats.keys_without_slack += keys,
+                    None => stats.failing_keys += key_count,
+                    Some(0) => stats.keys_without_slack += key_count,
                     Some(_) => {}
                 }
             }
             Err(error) => {
-                stats.failing_keys += keys;
+                stats.failing_keys += key_count;
                 stats.example.get_or_insert((previous, error));
             }
         }

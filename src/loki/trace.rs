@@ -1,7 +1,7 @@
 //! Traces a ring lookup step by step, from a key to its instances.
 //!
 //! The results come from [`Ring::get`] and [`Ring::replication_set_for_operation`]. This module also records
-//! the instances that they skip, and explains the quorum arithmetic in a sentence.
+//! the instances that those methods skip, and explains the quorum calculation in a sentence.
 
 use std::fmt;
 use std::time::Duration;
@@ -18,12 +18,12 @@ use crate::dskit::ring::{
 /// A stream's key, with the traces of a write and a read of that stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StreamTrace {
-    /// The labels as Loki writes them before hashing.
+    /// The canonical label string, from which Loki computes the key.
     pub canonical: String,
     pub key: u32,
     /// The write, as the distributor does it (`WriteNoExtend`).
     pub write: KeyTrace,
-    /// The query, as the querier does it: it asks the whole ring, whatever the stream.
+    /// The query, as the querier does it: every query goes to the whole ring, regardless of the stream.
     pub read: ReadTrace,
 }
 
@@ -36,14 +36,14 @@ pub struct KeyTrace {
     pub candidates: Vec<Candidate>,
     /// The replica set, or dskit's error.
     pub outcome: Result<Replicas, RingError>,
-    /// One sentence that explains the quorum arithmetic.
+    /// The explanation of the quorum calculation, for display.
     pub arithmetic: String,
 }
 
 /// An instance found on the walk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Candidate {
-    /// Index of the token's owner.
+    /// The instance's index in the ring.
     pub instance: u32,
     /// `Err` gives the reason if the instance does not count as healthy.
     pub health: Result<(), UnhealthyReason>,
@@ -56,7 +56,7 @@ pub struct Replicas {
     pub instances: Vec<u32>,
     /// How many instances may fail.
     pub max_errors: usize,
-    /// How many zones may fail, if zones are counted.
+    /// How many zones may fail, or `None` if failures are counted by instance.
     pub max_unavailable_zones: Option<usize>,
 }
 
@@ -65,11 +65,11 @@ pub struct Replicas {
 pub struct ReadTrace {
     /// The instances that the querier asks, or dskit's error.
     pub outcome: Result<Replicas, RingError>,
-    /// One sentence that explains the quorum arithmetic.
+    /// The explanation of the quorum calculation, for display.
     pub arithmetic: String,
 }
 
-/// Why an instance does not count for an operation.
+/// Why an instance does not count as healthy for an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnhealthyReason {
     /// The operation does not accept this state.
@@ -120,8 +120,8 @@ pub fn trace_key(ring: &Ring, key: u32, operation: Operation, now: WallTime) -> 
         max_errors: set.max_errors,
         max_unavailable_zones: None,
     });
-    let arithmetic = explain_write_quorum(ring, &candidates);
-    KeyTrace { walk, candidates, outcome, arithmetic }
+    let explanation = explain_write_quorum(ring, &candidates);
+    KeyTrace { walk, candidates, outcome, arithmetic: explanation }
 }
 
 /// Explains which instances a querier asks, and how many of them may fail.
@@ -156,47 +156,47 @@ pub(super) fn check_health(
 }
 
 fn explain_write_quorum(ring: &Ring, candidates: &[Candidate]) -> String {
-    let (candidate_count, factor) = (candidates.len(), ring.config().replication_factor);
-    let healthy = candidates.iter().filter(|candidate| candidate.health.is_ok()).count();
+    let (candidate_count, replication_factor) = (candidates.len(), ring.config().replication_factor);
+    let healthy_count = candidates.iter().filter(|candidate| candidate.health.is_ok()).count();
     if ring.topology().tokens().is_empty() {
         return "No instance has tokens, so no stream has an ingester.".to_owned();
     }
-    let required = ring.config().strategy.required(factor, candidate_count);
-    let instances = if candidate_count == 1 { "instance" } else { "instances" };
+    let required = ring.config().strategy.required(replication_factor, candidate_count);
+    let noun = if candidate_count == 1 { "instance" } else { "instances" };
     let intro = format!(
-        "This stream belongs to {candidate_count} {instances}, and the replication factor is {factor}:"
+        "This stream belongs to {candidate_count} {noun}, and the replication factor is {replication_factor}:"
     );
     let rule = match ring.config().strategy {
         ReplicationStrategy::Default => {
-            format!("{intro} ⌊max({factor}, {candidate_count}) / 2⌋ + 1 = {required} must be healthy")
+            format!("{intro} ⌊max({replication_factor}, {candidate_count}) / 2⌋ + 1 = {required} must be healthy")
         }
         ReplicationStrategy::IgnoreUnhealthy => {
             format!("{intro} 1 healthy one is enough")
         }
     };
-    format!("{rule}. {}.", describe_tolerance(healthy, required))
+    format!("{rule}. {}.", describe_tolerance(healthy_count, required))
 }
 
 fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
-    let factor = ring.config().replication_factor;
+    let replication_factor = ring.config().replication_factor;
     let instances = ring.instances();
     if ring.topology().tokens().is_empty() {
         return "No instance has tokens, so a query has no instance to ask.".to_owned();
     }
     let is_healthy = |index: usize| instances[index].1.is_healthy(Operation::READ, health);
     if !ring.config().zone_awareness_enabled {
-        let healthy = (0..instances.len()).filter(|&index| is_healthy(index)).count();
+        let healthy_count = (0..instances.len()).filter(|&index| is_healthy(index)).count();
         let required = ring.required_for_read_of_all();
-        let count = instances.len();
+        let instance_count = instances.len();
         return format!(
-            "A query asks the whole ring. It has {count} {}, and the replication factor is {factor}: max({count}, {factor}) - \
-             ⌊{factor}/2⌋ = {required} must be healthy. {}.",
-            if count == 1 { "instance" } else { "instances" },
-            describe_tolerance(healthy, required)
+            "A query asks the whole ring. It has {instance_count} {}, and the replication factor is {replication_factor}: max({instance_count}, {replication_factor}) - \
+             ⌊{replication_factor}/2⌋ = {required} must be healthy. {}.",
+            if instance_count == 1 { "instance" } else { "instances" },
+            describe_tolerance(healthy_count, required)
         );
     }
     let zones = ring.topology().zones();
-    let failing: Vec<&str> = zones
+    let failing_zones: Vec<&str> = zones
         .iter()
         .enumerate()
         .filter(|(zone, _)| {
@@ -205,25 +205,25 @@ fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
         })
         .map(|(_, name)| &**name)
         .collect();
-    let (count, spare_zones) = (zones.len(), query_spare_zones(zones.len(), factor));
-    let failing = match failing.len() {
+    let (zone_count, spare_zones) = (zones.len(), query_spare_zones(zones.len(), replication_factor));
+    let failing_text = match failing_zones.len() {
         0 => "None has an unhealthy instance".to_owned(),
-        1 => format!("1 has an unhealthy instance: {}", failing[0]),
-        failing_count => format!("{failing_count} have unhealthy instances: {}", failing.join(", ")),
+        1 => format!("1 has an unhealthy instance: {}", failing_zones[0]),
+        failing_count => format!("{failing_count} have unhealthy instances: {}", failing_zones.join(", ")),
     };
     format!(
-        "A query asks all {count} zones, and the replication factor is {factor}: ⌊min({count}, {factor}) / 2⌋ = \
-         {spare_zones} can fail. {failing}."
+        "A query asks all {zone_count} zones, and the replication factor is {replication_factor}: ⌊min({zone_count}, {replication_factor}) / 2⌋ = \
+         {spare_zones} can fail. {failing_text}."
     )
 }
 
-fn describe_tolerance(healthy: usize, required: usize) -> String {
-    match healthy.checked_sub(required) {
-        None => format!("The ring counts only {healthy} as healthy"),
-        Some(0) => format!("The ring counts {healthy} as healthy, so it tolerates no failure"),
+fn describe_tolerance(healthy_count: usize, required: usize) -> String {
+    match healthy_count.checked_sub(required) {
+        None => format!("The ring counts only {healthy_count} as healthy"),
+        Some(0) => format!("The ring counts {healthy_count} as healthy, so it tolerates no failure"),
         Some(spare) => {
             let failures = plain_plural(spare, "failure");
-            format!("The ring counts {healthy} as healthy, so it tolerates {failures}")
+            format!("The ring counts {healthy_count} as healthy, so it tolerates {failures}")
         }
     }
 }

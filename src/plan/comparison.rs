@@ -9,26 +9,26 @@ use super::settings::PlanSettings;
 use super::tolerance::{LossImpact, RingMember, Rings};
 use super::{PlanError, restarts};
 use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::config::{Change, ConfigValue, EffectiveValue, changes, unread_change};
+use crate::doctor::config::{Change, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change};
 
 /// All the data that a plan is built from.
 #[derive(Debug)]
 pub(crate) struct ClusterComparison {
-    /// `None` if a single file is being explained.
+    /// The cluster before the change; `None` if only one file was given.
     pub(super) old: Option<DeployedCluster>,
     pub(super) new: DeployedCluster,
     pub(super) changes: Vec<Change>,
-    /// The first part of the texts that differs but wasn’t read.
-    pub(super) unread: Option<String>,
+    /// A description of the first difference between the files that the plan can't analyze.
+    pub(super) unanalyzed_change: Option<String>,
     pub(super) settings: PlanSettings,
-    pub(super) page: Option<RingPage>,
+    pub(super) ring_page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
     /// The current ring.
-    pub(super) before: Rings,
+    pub(super) rings_before: Rings,
     /// The ring after the upgrade.
-    pub(super) after: Rings,
-    /// The ring after the upgrade, with the entries that removed ingesters leave behind. `None` if they leave
-    /// none.
+    pub(super) rings_after: Rings,
+    /// The ring after the upgrade, with the stale entries that removed ingesters leave behind. `None` if
+    /// there are no stale entries.
     pub(super) with_stale_entries: Option<Rings>,
     /// The ingesters that are permanently removed.
     pub(super) removed: Vec<RingMember>,
@@ -42,27 +42,27 @@ impl ClusterComparison {
         old: Option<DeployedCluster>,
         new: DeployedCluster,
         settings: PlanSettings,
-        page: Option<RingPage>,
+        ring_page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
         let mut changes = old
             .as_ref()
-            .map_or_else(Vec::new, |old| changes((&old.text, &old.report), (&new.text, &new.report)));
+            .map_or_else(Vec::new, |old| diff_configs((&old.text, &old.report), (&new.text, &new.report)));
         let chart_version =
-            |cluster: &DeployedCluster| cluster.updates().map(|updates| updates.release.clone());
+            |cluster: &DeployedCluster| cluster.rollout_settings().map(|rollout| rollout.release.clone());
         let (old_version, new_version) = (old.as_ref().and_then(chart_version), chart_version(&new));
         if old_version.is_some() && old_version != new_version {
             changes.insert(0, Change { key: "chart".into(), was: old_version, is: new_version, line: None });
         }
-        let unread = old.as_ref().and_then(|old| unread_change(&old.text, &new.text, &changes));
+        let unanalyzed_change = old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
         let upgrade = Upgrade::between(old.as_ref(), &new, &changes);
         let current = old.as_ref().unwrap_or(&new);
-        let real_members = page.as_ref().map(members_from_page);
+        let real_members = ring_page.as_ref().map(members_from_page);
         if real_members.as_ref().is_some_and(|members| members.iter().all(|member| member.tokens.is_empty()))
         {
             return Err(PlanError::NoTokens);
         }
         let initial_members = real_members.clone().unwrap_or_else(|| current.members());
-        let before = current.ring(&initial_members);
+        let rings_before = current.build_rings(&initial_members);
         let mut final_members = match real_members.filter(|_| upgrade.strategy != RolloutStrategy::Replaced) {
             Some(members) if current.has_same_sets(&new) => {
                 resize_members(&members, upgrade.ingester_counts.0, upgrade.ingester_counts.1)
@@ -80,7 +80,7 @@ impl ClusterComparison {
         if regenerates_tokens {
             final_members.iter_mut().for_each(RingMember::regenerate_tokens);
         }
-        let after = new.ring(&final_members);
+        let rings_after = new.build_rings(&final_members);
         let is_removed =
             |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
         let removed = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
@@ -88,17 +88,17 @@ impl ClusterComparison {
             removed.iter().filter(|member| current.leaves_entry(member)).cloned().collect();
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
         let with_stale_entries =
-            (!stale_entries.is_empty()).then(|| new.ring(&[final_members, stale_entries].concat()));
+            (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
         Ok(Self {
             old,
             new,
             changes,
-            unread,
+            unanalyzed_change,
             settings,
-            page,
+            ring_page,
             upgrade,
-            before,
-            after,
+            rings_before,
+            rings_after,
             with_stale_entries,
             removed,
             regenerates_tokens,
@@ -111,21 +111,21 @@ impl ClusterComparison {
         self.old.as_ref().unwrap_or(&self.new)
     }
 
-    /// What fails at the worst point of the upgrade, under the settings of `cluster`.
+    /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
     pub(super) fn worst_loss_during(&self, cluster: &DeployedCluster) -> LossImpact {
         let is_down = self.upgrade.down_at_worst(cluster);
         let members = cluster.members();
-        let while_stopped = cluster.ring(&members).impact_of_losing(&is_down);
+        let while_stopped = cluster.build_rings(&members).impact_of_losing(&is_down);
         if !cluster.options.lifecycler.unregister_on_shutdown {
             return while_stopped;
         }
-        // Ingesters that have unregistered no longer count. Until then, an ingester that is flushing only
-        // answers queries.
+        // Ingesters that have unregistered are out of the ring. Before that, an ingester that is flushing
+        // answers queries but rejects pushes.
         let remaining = members.into_iter().filter(|member| !is_down(&member.name, &member.zone));
         let after_leaving =
-            cluster.ring(&remaining.into_iter().collect::<Vec<_>>()).impact_of_losing(|_, _| false);
+            cluster.build_rings(&remaining.into_iter().collect::<Vec<_>>()).impact_of_losing(|_, _| false);
         LossImpact {
-            unwritable_share: if cluster.flushes() {
+            unwritable_share: if cluster.flushes_on_shutdown() {
                 after_leaving.unwritable_share.max(while_stopped.unwritable_share)
             } else {
                 after_leaving.unwritable_share
@@ -137,12 +137,12 @@ impl ClusterComparison {
     /// A sentence that explains the restart if only Loki's configuration changed; otherwise empty.
     pub(super) fn restart_reason(&self) -> String {
         let effective_changes = self.changes.iter().filter(|change| {
-            restarts::on_component(self.new.component(), [*change]) > RestartEffect::Nothing
+            restarts::effect_on_component(self.new.component(), [*change]) > RestartEffect::Nothing
         });
         let keys: Vec<_> = effective_changes.map(|change| change.key.as_str()).collect();
-        let restarts = matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+        let restarts_pods = matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         match keys.first() {
-            Some(key) if restarts && keys.iter().all(|key| restarts::is_configuration(key)) => {
+            Some(key) if restarts_pods && keys.iter().all(|key| restarts::is_configuration(key)) => {
                 format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
             }
             _ => String::new(),
@@ -150,34 +150,34 @@ impl ClusterComparison {
     }
 
     /// The ring immediately after the upgrade, including any stale entries.
-    pub(super) fn right_after(&self) -> &Rings {
-        self.with_stale_entries.as_ref().unwrap_or(&self.after)
+    pub(super) fn rings_right_after(&self) -> &Rings {
+        self.with_stale_entries.as_ref().unwrap_or(&self.rings_after)
     }
 
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
     /// yet.
     pub(super) fn loses_volumes(&self) -> bool {
         let current = self.current();
-        !(current.flushes() || current.is_persistent() && self.new.is_persistent())
+        !(current.flushes_on_shutdown() || current.is_persistent() && self.new.is_persistent())
     }
 
-    /// The new value of the first of `keys` that changed, or of the first key if none changed.
+    /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
     pub(super) fn deciding_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
         let is_changed = |key: &&&str| {
             let value = |cluster: &DeployedCluster| cluster.get(key).map(|effective| effective.value.clone());
             self.old.as_ref().is_some_and(|old| value(old) != value(&self.new))
         };
         let key = keys.iter().find(is_changed).or(keys.first())?;
-        match self.new.updates() {
+        match self.new.rollout_settings() {
             // The chart has its own value for zone awareness.
-            Some(updates) if *key == ZONE_AWARENESS_KEY && self.new.component() == "ingester" => {
-                Some(&updates.zones)
+            Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.component() == "ingester" => {
+                Some(&rollout.zones)
             }
             _ => self.new.get(key),
         }
     }
 
-    /// The value that decides how many ingesters may be lost.
+    /// The setting that is responsible for the ring's fault tolerance, preferring one that changed.
     pub(super) fn tolerance_setting(&self) -> Option<&EffectiveValue> {
         self.deciding_value(&[REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, self.replicas_key()])
     }
@@ -198,7 +198,7 @@ impl ClusterComparison {
         ];
         let loki_values = keys.iter().filter_map(|key| self.new.get(key));
         let chart_values =
-            self.new.updates().into_iter().flat_map(|updates| [&updates.strategy, &updates.operator]);
+            self.new.rollout_settings().into_iter().flat_map(|rollout| [&rollout.strategy, &rollout.operator]);
         let values = loki_values.chain(chart_values);
         values
             .filter(|effective| effective.value == ConfigValue::Unknown)

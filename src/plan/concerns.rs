@@ -1,5 +1,5 @@
-//! Finds the reasons against a change, most important first. Each concern is based on the files, on an exact
-//! calculation, or on a simulation.
+//! Finds the reasons not to merge a change, most important first. Each concern is based on the files, on an
+//! exact calculation, or on a simulation.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use crate::base::text::{capitalize, format_short_list, is_or_are, join_sentences
 use crate::base::time::DurationStyle;
 use crate::base::version::Version;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::platform::name_or;
+use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::{Change, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
 use crate::dskit::ring::DisplayedState;
 use crate::sim::experiment::rolling_update::RequestKind;
@@ -59,7 +59,7 @@ impl Concern {
     }
 }
 
-/// From this chart version on, each zone has its own headless service.
+/// Starting with this chart version, each zone has its own headless Service.
 const HEADLESS_SERVICES_SINCE: Version = Version::new(6, 34, 0);
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
@@ -80,13 +80,14 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         requests_interrupted(comparison),
         mixed_settings_fail(comparison),
         ring_mismatch(comparison),
-        templated_values(comparison).or_else(|| unread(comparison)),
+        templated_values(comparison).or_else(|| unanalyzed_difference(comparison)),
         load_increased(comparison),
     ];
     concerns.into_iter().flatten().collect()
 }
 
-/// A new finding that stops Helm or Loki, or makes every request fail.
+/// A configuration finding that is new with the change, and that stops Helm or Loki or makes every request
+/// fail.
 fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
     let blocking_findings = |cluster: &DeployedCluster| {
         let findings =
@@ -107,11 +108,11 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     if comparison.upgrade.strategy == RolloutStrategy::Replaced {
         return None;
     }
-    let kind = new.component();
+    let component = new.component();
     let is_persistent = [old, new].iter().any(|cluster| cluster.is_persistent());
-    let is_refused = |key: &str| restarts::for_key(key) == RestartEffect::Rejected(kind);
-    let change = comparison.changes.iter().find(|change| is_persistent && is_refused(&change.key));
-    let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.updates()?.release);
+    let is_rejected = |key: &str| restarts::effect_of_key(key) == RestartEffect::Rejected(component);
+    let change = comparison.changes.iter().find(|change| is_persistent && is_rejected(&change.key));
+    let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.rollout_settings()?.release);
     let adds_headless_services = new.has_set_per_zone()
         && chart_version(old)
             .zip(chart_version(new))
@@ -122,7 +123,7 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         None => return None,
     };
     let field = if change.is_some() { "the volumes" } else { "the service" };
-    let sets = new.stateful_sets().map(|set| name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
+    let sets = new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
     let delete = format!("Run kubectl delete statefulset --cascade=orphan {sets}: the pods keep running.");
     let concern =
         regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
@@ -136,7 +137,7 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Ingesters that are already unhealthy before the upgrade.
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
-    let page = comparison.page.as_ref()?;
+    let page = comparison.ring_page.as_ref()?;
     let ids = page.desc.ingesters.keys().filter(|id| page.shown_state(id) != DisplayedState::ACTIVE);
     let down: Vec<_> = ids.into_iter().collect();
     if down.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
@@ -194,7 +195,7 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
         // The old ingesters stop without unregistering.
         " The old entries stay in the ring, and queries fail until you forget them."
     };
-    let lost_logs_note = if old.flushes() {
+    let lost_logs_note = if old.flushes_on_shutdown() {
         ""
     } else {
         " Logs that are not in object storage yet are missing afterwards, because old ingesters don’t flush them."
@@ -226,7 +227,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         Some(ZoneMigration { pushes: false, queries: true, .. }) => None,
         Some(migration) => Some(1 + u8::from(migration.pushes) + u8::from(migration.queries)),
     };
-    let unknown = |summary: &str, explanation: &str| Concern {
+    let unknown_concern = |summary: &str, explanation: &str| Concern {
         verdict: PlanVerdict::Unknown,
         ..regression(summary, explanation)
     };
@@ -234,25 +235,25 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         (Some(1), Some(2)) => {
             let are_active = |page: &RingPage| {
                 let mut ids = page.desc.ingesters.keys();
-                ids.len() == old.ingesters() && ids.all(|id| page.shown_state(id) == DisplayedState::ACTIVE)
+                ids.len() == old.ingester_count() && ids.all(|id| page.shown_state(id) == DisplayedState::ACTIVE)
             };
-            let concern = unknown(
+            let concern = unknown_concern(
                 "the files don’t show whether the new ingesters are ACTIVE",
                 "Distributors restart, and then spread the copies of each stream over the zones. Pushes fail if too few \
                  zones have an ingester.",
             );
-            let order = ["Wait until the page /ring shows all ingesters as ACTIVE.", "Merge."];
-            (!comparison.page.as_ref().is_some_and(are_active)).then(|| concern.with_steps(&order))
+            let steps = ["Wait until the page /ring shows all ingesters as ACTIVE.", "Merge."];
+            (!comparison.ring_page.as_ref().is_some_and(are_active)).then(|| concern.with_steps(&steps))
         }
         (Some(2), Some(3)) => Some(
-            unknown(
+            unknown_concern(
                 "the files don’t show since when copies are spread over the zones",
                 "Queriers restart, and then do without one zone. They can miss recent logs from before writePath was set.",
             )
             .with_steps(&["Wait until writePath has been on for 3 hours (query_ingesters_within).", "Merge."]),
         ),
         (Some(from), Some(to)) if from.abs_diff(to) < 2 => None,
-        (Some(from), Some(to)) if from > to => Some(unknown(
+        (Some(from), Some(to)) if from > to => Some(unknown_concern(
             "this takes back several steps of the move to zones at once",
             "The files don’t show which ingesters have the recent logs. Take back one step at a time.",
         )),
@@ -266,13 +267,13 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
     }
 }
 
-/// Removed ingesters in zones leave their entries in the ring.
+/// Zone-aware ingesters that are removed leave stale entries in the ring.
 fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
     let (from, to) = comparison.upgrade.ingester_counts;
     let old = comparison.old.as_ref().filter(|_| to < from)?;
     let stale_count = comparison.removed.iter().filter(|member| old.leaves_entry(member)).count();
     let is_removed = |name: &str, _: &str| comparison.removed.iter().any(|member| member.name == name);
-    let loss = comparison.before.impact_of_losing(is_removed);
+    let loss = comparison.rings_before.impact_of_losing(is_removed);
     let (removed, entries) = match stale_count {
         0 => return None,
         1 => ("the removed ingester stops", "its entry".to_owned()),
@@ -295,8 +296,8 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
 /// The new cluster tolerates fewer losses than the old one.
 fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    let spare = |ring: &super::tolerance::Rings| [ring.push_tolerance(), ring.query_tolerance()];
-    let (before, after) = (spare(&comparison.before), spare(&comparison.after));
+    let tolerances = |ring: &super::tolerance::Rings| [ring.push_tolerance(), ring.query_tolerance()];
+    let (before, after) = (tolerances(&comparison.rings_before), tolerances(&comparison.rings_after));
     let is_weaker = before
         .iter()
         .zip(&after)
@@ -309,7 +310,7 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     } else {
         ("ingester", new.members().pop()?.name)
     };
-    let loss = new.ring(&new.members()).impact_of_losing(|name, zone| {
+    let loss = new.build_rings(&new.members()).impact_of_losing(|name, zone| {
         if unit == "zone" { *zone == first_lost } else { *name == first_lost }
     });
     let explanation = comparison
@@ -330,8 +331,9 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
 /// Requests that fail while pods restart.
 fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let new = &comparison.new;
-    // Each is the failing share and the duration in seconds. The duration is 0 without a simulation.
-    let (queries, streams) = match &comparison.simulation {
+    // Each pair holds the share that fails and the duration in seconds. The duration is 0 without a
+    // simulation.
+    let (query_failures, stream_failures) = match &comparison.simulation {
         Some(run) => {
             let failures_of = |kind| {
                 (table::peak_failure_share(comparison, kind), run.outcome.failure_duration(kind).as_secs())
@@ -343,13 +345,13 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             RolloutStrategy::Rolling | RolloutStrategy::Operator
         ) =>
         {
-            let LossImpact { unwritable_share: streams, queries_fail: queries } =
+            let LossImpact { unwritable_share: unwritable_share, queries_fail: queries_fail } =
                 comparison.worst_loss_during(new);
-            ((f64::from(u8::from(queries)), 0), (streams, 0))
+            ((f64::from(u8::from(queries_fail)), 0), (unwritable_share, 0))
         }
         None => return None,
     };
-    if queries.0 + streams.0 == 0.0 {
+    if query_failures.0 + stream_failures.0 == 0.0 {
         return rollout_stuck(comparison);
     }
     let duration_phrase = |seconds: u64| match seconds {
@@ -357,47 +359,47 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
         seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
     let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
-    let is_everything = queries.0 >= 0.99 && streams.0 >= 0.99 && queries.1.abs_diff(streams.1) <= 5;
+    let is_total_outage = query_failures.0 >= 0.99 && stream_failures.0 >= 0.99 && query_failures.1.abs_diff(stream_failures.1) <= 5;
     // Queries are named first, unless pushes fail for more than twice as long.
-    let (summary, extra_note) = if queries.0 > 0.0 && queries.1 * 2 >= streams.1 {
-        if is_everything {
-            (format!("all pushes and queries{}", duration_phrase(queries.1.max(streams.1))), String::new())
-        } else if streams.0 > 0.0 {
-            let extra_note = match streams.0 {
-                0.99.. => format!(" No stream can be written{}.", duration_phrase(streams.1)),
+    let (summary, extra_note) = if query_failures.0 > 0.0 && query_failures.1 * 2 >= stream_failures.1 {
+        if is_total_outage {
+            (format!("all pushes and queries{}", duration_phrase(query_failures.1.max(stream_failures.1))), String::new())
+        } else if stream_failures.0 > 0.0 {
+            let extra_note = match stream_failures.0 {
+                0.99.. => format!(" No stream can be written{}.", duration_phrase(stream_failures.1)),
                 share => {
                     let portion = capitalize(&describe_share(share, "streams"));
                     let push_note = describe_push_impact(comparison, share)
                         .map(|push_note| format!(", so {push_note}"))
                         .unwrap_or_default();
-                    format!(" {portion} can’t be written{}{push_note}.", duration_phrase(streams.1))
+                    format!(" {portion} can’t be written{}{push_note}.", duration_phrase(stream_failures.1))
                 }
             };
-            (format!("{}{}", describe_share(queries.0, "queries"), duration_phrase(queries.1)), extra_note)
+            (format!("{}{}", describe_share(query_failures.0, "queries"), duration_phrase(query_failures.1)), extra_note)
         } else {
-            (format!("{}{}", describe_share(queries.0, "queries"), duration_phrase(queries.1)), String::new())
+            (format!("{}{}", describe_share(query_failures.0, "queries"), duration_phrase(query_failures.1)), String::new())
         }
     } else {
         let pushes =
-            describe_failing_requests(LossImpact { unwritable_share: streams.0, queries_fail: false });
-        let extra_note = if queries.0 > 0.0 {
+            describe_failing_requests(LossImpact { unwritable_share: stream_failures.0, queries_fail: false });
+        let extra_note = if query_failures.0 > 0.0 {
             format!(
                 " {} fail{}.",
-                capitalize(&describe_share(queries.0, "queries")),
-                duration_phrase(queries.1)
+                capitalize(&describe_share(query_failures.0, "queries")),
+                duration_phrase(query_failures.1)
             )
         } else {
             String::new()
         };
-        let push_note = describe_push_impact(comparison, streams.0)
+        let push_note = describe_push_impact(comparison, stream_failures.0)
             .map(|push_note| format!(" {}.", capitalize(&push_note)))
             .unwrap_or_default();
-        (format!("{pushes}{}", duration_phrase(streams.1)), push_note + &extra_note)
+        (format!("{pushes}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
     };
     let (from, to) = comparison.upgrade.ingester_counts;
     let cause = match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart if to < from => "All ingesters that go away stop at the same time.",
-        RolloutStrategy::Rolling if new.ingesters() == 1 => "There is only 1 ingester.",
+        RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
         RolloutStrategy::Rolling if new.has_set_per_zone() => {
             "One ingester of each zone restarts at the same time."
         }
@@ -414,7 +416,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Requests that fail only while some pods still have the old settings.
 fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
-    let loss = table::fails_at_start(comparison)?;
+    let loss = table::initial_loss_impact(comparison)?;
     Some(Concern {
         is_unavoidable: true,
         ..regression(
@@ -424,11 +426,11 @@ fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
     })
 }
 
-/// Describes how many multi-stream pushes fail if the share `streams` of all streams can't be written.
-fn describe_push_impact(comparison: &ClusterComparison, streams: f64) -> Option<String> {
+/// Describes how many multi-stream pushes fail if `unwritable_share` of all streams can't be written.
+fn describe_push_impact(comparison: &ClusterComparison, unwritable_share: f64) -> Option<String> {
     let count = comparison.settings.count("streams_per_push").unwrap_or(super::DEFAULT_STREAMS_PER_PUSH);
-    let failure_share = 1.0 - (0..count).fold(1.0, |success, _| success * (1.0 - streams));
-    (count > 1 && streams < 0.99).then(|| match failure_share {
+    let failure_share = 1.0 - (0..count).fold(1.0, |success, _| success * (1.0 - unwritable_share));
+    (count > 1 && unwritable_share < 0.99).then(|| match failure_share {
         0.99.. => format!("nearly every push of {count} streams fails"),
         share => format!("{} of {count} streams fail", describe_share(share, "pushes")),
     })
@@ -444,7 +446,7 @@ fn rollout_stuck(comparison: &ClusterComparison) -> Option<Concern> {
     ))
 }
 
-/// The step that saves the logs of ingesters that wouldn't otherwise flush them.
+/// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise.
 pub(super) const FLUSH_STEP: &str =
     "POST /ingester/prepare_shutdown to every ingester: it then flushes its logs when it stops.";
 
@@ -460,22 +462,22 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
         return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
     }
     let removed: Vec<_> = comparison.removed.iter().map(|member| &member.name).collect();
-    if comparison.current().flushes()
+    if comparison.current().flushes_on_shutdown()
         || comparison.upgrade.strategy == RolloutStrategy::Replaced
         || removed.is_empty()
     {
         return None;
     }
-    let lost = comparison.before.share_only_on(|name| removed.iter().any(|removed| *removed == name));
+    let lost_share = comparison.rings_before.share_only_on(|name| removed.iter().any(|removed| *removed == name));
     let names = format_short_list(&removed, 3);
-    let (explanation, flush) = match removed.len() {
+    let (explanation, flush_effect) = match removed.len() {
         1 => ("goes away without flushing its logs", "it then flushes its logs when it stops"),
         _ => ("go away without flushing their logs", "they then flush their logs when they stop"),
     };
-    let flush = format!("POST /ingester/prepare_shutdown to {names}: {flush}.");
-    let summary = format!("afterwards, recent logs of {} are missing", describe_share(lost, "streams"));
+    let flush_step = format!("POST /ingester/prepare_shutdown to {names}: {flush_effect}.");
+    let summary = format!("afterwards, recent logs of {} are missing", describe_share(lost_share, "streams"));
     let explanation = format!("{names} {explanation}, and no other ingester has a copy of these.");
-    (lost > 0.0).then(|| regression(summary, explanation).with_steps(&[&flush, "Merge."]))
+    (lost_share > 0.0).then(|| regression(summary, explanation).with_steps(&[&flush_step, "Merge."]))
 }
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.
@@ -504,13 +506,13 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
 
 /// The `/ring` response has a different number of ingesters than the file deploys.
 fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
-    let (in_ring, current) = (comparison.page.as_ref()?.desc.ingesters.len(), comparison.current());
-    (current.has_replica_count && in_ring != current.ingesters()).then(|| Concern {
+    let (in_ring, current) = (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
+    (current.has_replica_count && in_ring != current.ingester_count()).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!(
             "the ring page has {}, and the file deploys {}",
             plain_plural(in_ring, "ingester"),
-            current.ingesters()
+            current.ingester_count()
         ),
         ..regression("", "Give the ring page of the cluster that runs with the old file.")
     })
@@ -531,8 +533,9 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     })
 }
 
-fn unread(comparison: &ClusterComparison) -> Option<Concern> {
-    let part = comparison.unread.as_ref()?;
+/// A difference between the files that the plan can't analyze.
+fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
+    let part = comparison.unanalyzed_change.as_ref()?;
     let explanation = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
@@ -542,7 +545,7 @@ fn unread(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// The busiest ingester gets noticeably more load.
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
-    let (before, after) = (comparison.before.busiest_share(), comparison.after.busiest_share());
+    let (before, after) = (comparison.rings_before.busiest_share(), comparison.rings_after.busiest_share());
     (comparison.old.is_some() && after > before * LOAD_WARNING_FACTOR).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         is_unavoidable: true,

@@ -1,4 +1,4 @@
-//! The cluster that a file deploys.
+//! `DeployedCluster`: the cluster that a Helm values file or a Loki configuration deploys.
 
 use super::PlanError;
 use super::tolerance::{RingMember, Rings};
@@ -29,7 +29,7 @@ pub(super) struct DeployedCluster {
     pub(super) has_replica_count: bool,
 }
 
-/// Examines `text` as values for the given chart version, unless the text names another version.
+/// Analyzes `text` as values for the given chart version, unless the text names another version.
 pub(super) fn examine_for_chart(
     text: &str,
     chart_version: Option<&str>,
@@ -46,7 +46,7 @@ impl DeployedCluster {
         report: ConfigReport,
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
-        let mut options = config::scenario(&report)?.scenario.options;
+        let mut options = config::build_scenario(&report)?.scenario.options;
         let topology = report.topology.as_ref();
         let has_replica_count = topology.is_some_and(|topology| topology.ingesters.is_some());
         if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
@@ -65,7 +65,7 @@ impl DeployedCluster {
         self.options.groups.iter().filter(|group| group.target.has_ingester())
     }
 
-    pub(super) fn ingesters(&self) -> usize {
+    pub(super) fn ingester_count(&self) -> usize {
         self.stateful_sets().map(|set| set.count).sum()
     }
 
@@ -84,9 +84,10 @@ impl DeployedCluster {
         self.stateful_sets().map(|set| &set.name).eq(other.stateful_sets().map(|set| &set.name))
     }
 
-    /// The state of the migration to zones, during which old ingesters without zones also run.
+    /// The state of the migration to zone-aware ingesters, if one is under way. During it, the old ingesters
+    /// without zones also run.
     pub(super) fn migration(&self) -> Option<ZoneMigration> {
-        self.updates()?.migration
+        self.rollout_settings()?.migration
     }
 
     /// Whether this ingester leaves its entry in the ring when it stops.
@@ -95,11 +96,11 @@ impl DeployedCluster {
         !self.options.lifecycler.unregister_on_shutdown && !is_old
     }
 
-    pub(super) fn updates(&self) -> Option<&RolloutSettings> {
+    pub(super) fn rollout_settings(&self) -> Option<&RolloutSettings> {
         self.report.topology.as_ref().map(|topology| &topology.updates)
     }
 
-    /// The chart's name for the pods with ingesters.
+    /// The Helm chart's name for the component that runs the ingesters.
     pub(super) fn component(&self) -> &'static str {
         match self.report.topology.as_ref().map(|topology| topology.mode) {
             Some(Mode::Distributed) => "ingester",
@@ -110,11 +111,11 @@ impl DeployedCluster {
 
     /// Whether the ingesters' volumes outlive their pods; true if that is unknown.
     pub(super) fn is_persistent(&self) -> bool {
-        self.updates().is_none_or(|updates| updates.persistence.value != ConfigValue::Bool(false))
+        self.rollout_settings().is_none_or(|rollout| rollout.persistence.value != ConfigValue::Bool(false))
     }
 
     /// Whether an ingester flushes its logs to object storage before it stops.
-    pub(super) fn flushes(&self) -> bool {
+    pub(super) fn flushes_on_shutdown(&self) -> bool {
         self.options.ingester.flush_on_shutdown || !self.options.ingester.wal
     }
 
@@ -137,7 +138,7 @@ impl DeployedCluster {
     }
 
     /// Builds a ring of `members` with this cluster's settings.
-    pub(super) fn ring(&self, members: &[RingMember]) -> Rings {
+    pub(super) fn build_rings(&self, members: &[RingMember]) -> Rings {
         let config = RingConfig {
             replication_factor: self.options.replication_factor.max(1),
             zone_awareness_enabled: self
@@ -147,12 +148,12 @@ impl DeployedCluster {
         };
         let (mut members, always_expired) = (members.to_vec(), self.heartbeats_always_expire());
         members.iter_mut().for_each(|member| member.is_healthy &= !always_expired);
-        let ring = Rings::new(&members, config, self.options.lifecycler.num_tokens);
+        let rings = Rings::new(&members, config, self.options.lifecycler.num_tokens);
         match self.migration() {
             Some(migration) if migration.pushes != migration.queries => {
-                ring.with_querier_view(migration.queries)
+                rings.with_querier_view(migration.queries)
             }
-            _ => ring,
+            _ => rings,
         }
     }
 
@@ -169,21 +170,22 @@ impl DeployedCluster {
     /// For example, `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
     pub(super) fn summary(&self) -> String {
         let mut parts = Vec::new();
-        match (self.report.flavour, self.updates()) {
-            (ConfigFlavour::Helm, Some(updates)) => {
-                let version = &updates.release;
-                parts.push(format!("chart {version}{}", if updates.is_named { "" } else { " (assumed)" }));
+        match (self.report.flavour, self.rollout_settings()) {
+            (ConfigFlavour::Helm, Some(rollout)) => {
+                let version = &rollout.release;
+                parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
                 parts.extend(self.get("deploymentMode").map(|mode| mode.value.to_string()));
             }
             (flavour, _) => parts.push(flavour.title()),
         }
         let zones = if self.is_zoned() { " in 3 zones" } else { "" };
-        parts.push(format!("{}{zones}", plain_plural(self.ingesters(), "ingester")));
+        parts.push(format!("{}{zones}", plain_plural(self.ingester_count(), "ingester")));
         parts.join(" · ")
     }
 }
 
-/// Returns the line that sets a value, if there is one, and a description of where the value comes from.
+/// Returns the number of the line that sets a value, if there is one, and a description of where the value
+/// comes from.
 pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, String) {
     let EffectiveValue { key, value, origin, .. } = effective;
     let text = match origin {
@@ -220,7 +222,7 @@ pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
 /// removed first.
 pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> Vec<RingMember> {
     let set_name = |name: &str| {
-        name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set_name, _)| set_name.to_owned())
+        name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned())
     };
     let mut sets = std::collections::BTreeMap::<String, Vec<&RingMember>>::new();
     members.iter().for_each(|member| sets.entry(set_name(&member.name)).or_default().push(member));
@@ -240,7 +242,8 @@ pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> 
     resized
 }
 
-/// The other pods that requests go through, one of each kind. More would only slow down the simulation.
+/// The non-ingester pod groups that requests go through, each reduced to one pod. More pods would only slow
+/// down the simulation.
 pub(super) fn request_path_groups(cluster: &DeployedCluster) -> Vec<PodGroup> {
     let serves_requests =
         |group: &&PodGroup| matches!(group.target, Target::Distributor | Target::Querier | Target::Read);

@@ -1,18 +1,18 @@
-//! Builds simulator links for the plan's rows: some ingesters are killed, and the simulator shows what
-//! breaks. Building a link doesn't run a simulation.
+//! Builds simulator links for the rows of a plan. Each linked scenario kills some ingesters, so that the user
+//! can watch what breaks. Building a link doesn't run a simulation.
 
 use std::time::Duration;
 
 use super::deployment::{DeployedCluster, request_path_groups};
 use crate::base::time::Instant;
-use crate::sim::{Command, Options, Scenario, Span, TimedCommand, WorkloadChange};
+use crate::sim::{Command, Options, Scenario, GoDuration, TimedCommand, WorkloadChange};
 use crate::simulator::share::Permalink;
 
-/// Larger clusters are too slow to watch.
+/// Larger clusters get no link, because they simulate too slowly to watch.
 const MAX_INGESTERS: usize = 60;
 const KILL_AT_SECS: u64 = 5;
 
-/// A link to the loss of `count` ingesters, or of `count` zones with zone awareness.
+/// A link to a simulation that kills `count` ingesters, or `count` zones with zone awareness.
 pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<String> {
     let zones = cluster.stateful_sets().flat_map(|set| &set.zones).map(|zone| format!("zone:{zone}"));
     let pods = cluster.members().into_iter().map(|member| member.name);
@@ -22,22 +22,23 @@ pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<Strin
         pods.into_iter().collect::<Vec<_>>()
     };
     let lost = lost.get(..count).filter(|lost| !lost.is_empty())?;
-    let title = if cluster.is_zoned() { "zones" } else { "ingesters" };
-    kill_link(cluster, format!("Before you merge: losing {title}"), lost, 5)
+    let unit = if cluster.is_zoned() { "zones" } else { "ingesters" };
+    kill_link(cluster, format!("Before you merge: losing {unit}"), lost, 5)
 }
 
 pub(super) fn zone_loss_link(cluster: &DeployedCluster) -> Option<String> {
     cluster.is_zoned().then(|| loss_link(cluster, 1)).flatten()
 }
 
-/// A link to the moment at which a dead ingester is marked as UNHEALTHY.
+/// A link to a simulation that kills one ingester. The link opens just after the ingester is marked as
+/// UNHEALTHY.
 pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Option<String> {
     let pod = cluster.members().pop()?.name;
     kill_link(cluster, "Before you merge: a dead ingester".into(), &[pod], timeout.as_secs().min(3_600) + 2)
 }
 
 fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_secs: u64) -> Option<String> {
-    if cluster.ingesters() > MAX_INGESTERS {
+    if cluster.ingester_count() > MAX_INGESTERS {
         return None;
     }
     let mut options = Options { settled: true, ..cluster.options.clone() };
@@ -45,22 +46,22 @@ fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_se
     options.groups.extend(request_path_groups(cluster));
     options.lifecycler.rings.clear();
     // Killed pods stay down.
-    options.deployment.restart_backoff = Span::ZERO;
-    let clients = WorkloadChange {
+    options.deployment.restart_backoff = GoDuration::ZERO;
+    let workload = WorkloadChange {
         pushes_per_second: Some(5),
         queries_per_second: Some(2),
         ..WorkloadChange::default()
     };
-    let step = |at, command| TimedCommand { at: Span::secs(at), command, note: String::new() };
+    let step = |at, command| TimedCommand { at: GoDuration::secs(at), command, note: String::new() };
     let kill = |pod: &String| step(KILL_AT_SECS, Command::Kill { pod: pod.clone(), dark: false });
     let scenario = Scenario {
         name: "before-you-merge".into(),
         title,
         about: String::new(),
         seed: 1,
-        until: Span::secs(KILL_AT_SECS + after_secs + 60),
+        until: GoDuration::secs(KILL_AT_SECS + after_secs + 60),
         options,
-        steps: std::iter::once(step(1, Command::Workload(clients))).chain(lost.iter().map(kill)).collect(),
+        steps: std::iter::once(step(1, Command::Workload(workload))).chain(lost.iter().map(kill)).collect(),
         watch: Vec::new(),
         expect: Vec::new(),
     };

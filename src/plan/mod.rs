@@ -1,6 +1,7 @@
-//! "Before you merge": what a change to a values file does to a cluster, during the rollout and afterwards.
+//! The "Before you merge" feature: what a change to a Helm values file does to a cluster, during the rollout
+//! and afterwards.
 //!
-//! Both files are examined as configurations. The cluster's fault tolerance is computed from its ring, the
+//! Both files are analyzed as configurations. The cluster's fault tolerance is computed from its ring, the
 //! rollout is simulated, and a fix is tested before it is offered.
 
 mod comparison;
@@ -61,12 +62,13 @@ pub struct PlanRequest {
 pub enum PlanVerdict {
     /// No request fails, and fault tolerance doesn't drop.
     Safe,
+    /// Requests fail during the rollout, or the cluster is worse off afterwards.
     Worse,
-    /// The files don't show enough.
+    /// The files don't contain enough information for a verdict.
     Unknown,
 }
 
-/// Why no plan can be made. Each message starts with the input that it is about.
+/// Why no plan can be made. Each message starts with the name of the input that is at fault.
 #[derive(Debug, thiserror::Error)]
 pub enum PlanError {
     #[error("old: {0}")]
@@ -75,10 +77,13 @@ pub enum PlanError {
     New(ConfigError),
     #[error("new: {0}")]
     Patch(#[from] PatchError),
+    /// The file configures a related product instead of Loki.
     #[error("new: this is {0}; a plan needs Loki’s, or values of its Helm chart")]
     Sibling(String),
+    /// The two files are in different formats.
     #[error("new: this is {new}, and the old file is {old}; compare two files of one kind")]
     Kinds { old: String, new: String },
+    /// The `/ring` response can't be parsed.
     #[error("ring: {0}")]
     Page(#[from] PageError),
     #[error(
@@ -129,7 +134,7 @@ impl PlanRequest {
         let (old, new) = self.resolve_texts()?;
         let page = self.ring.as_deref().filter(|ring| !ring.trim().is_empty());
         let page = page.map(ring::parse).transpose()?;
-        let after = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
+        let new_report = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
         let name = |preferred: &str, fallback: &str| {
             let name = [preferred, fallback].into_iter().find(|name| !name.is_empty());
             name.unwrap_or("values.yaml").to_owned()
@@ -138,18 +143,18 @@ impl PlanRequest {
             (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
         if old.trim().is_empty() {
-            reject_other_products(&after)?;
-            let new = DeployedCluster::new(&new_name, new, after, ingesters)?;
+            reject_other_products(&new_report)?;
+            let new = DeployedCluster::new(&new_name, new, new_report, ingesters)?;
             return ClusterComparison::new(None, new, settings, page);
         }
-        let before = examine_with_settings(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
-        let (before, after) = align_chart_versions(&old, before, &new, after);
-        reject_other_products(&after)?;
-        if before.flavour != after.flavour {
-            return Err(PlanError::Kinds { old: before.flavour.title(), new: after.flavour.title() });
+        let old_report = examine_with_settings(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
+        let (old_report, new_report) = align_chart_versions(&old, old_report, &new, new_report);
+        reject_other_products(&new_report)?;
+        if old_report.flavour != new_report.flavour {
+            return Err(PlanError::Kinds { old: old_report.flavour.title(), new: new_report.flavour.title() });
         }
-        let old = DeployedCluster::new(&old_name, old, before, ingesters)?;
-        let new = DeployedCluster::new(&new_name, new, after, ingesters)?;
+        let old = DeployedCluster::new(&old_name, old, old_report, ingesters)?;
+        let new = DeployedCluster::new(&new_name, new, new_report, ingesters)?;
         ClusterComparison::new(Some(old), new, settings, page)
     }
 }
@@ -164,23 +169,23 @@ fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {
 /// If a file doesn't name its chart version, assumes that both files use the same one.
 fn align_chart_versions(
     old: &str,
-    before: ConfigReport,
+    old_report: ConfigReport,
     new: &str,
-    after: ConfigReport,
+    new_report: ConfigReport,
 ) -> (ConfigReport, ConfigReport) {
-    let updates_of =
+    let rollout_settings_of =
         |report: &ConfigReport| report.topology.as_ref().map(|topology| topology.updates.clone());
-    let (Some(old_updates), Some(new_updates)) = (updates_of(&before), updates_of(&after)) else {
-        return (before, after);
+    let (Some(old_rollout), Some(new_rollout)) = (rollout_settings_of(&old_report), rollout_settings_of(&new_report)) else {
+        return (old_report, new_report);
     };
-    let common_version = match (old_updates.is_named, new_updates.is_named) {
-        (true, true) => return (before, after),
-        (true, false) => old_updates.release,
-        (false, true) => new_updates.release,
-        (false, false) if Version::parse(&old_updates.release) > Version::parse(&new_updates.release) => {
-            old_updates.release
+    let common_version = match (old_rollout.is_named, new_rollout.is_named) {
+        (true, true) => return (old_report, new_report),
+        (true, false) => old_rollout.release,
+        (false, true) => new_rollout.release,
+        (false, false) if Version::parse(&old_rollout.release) > Version::parse(&new_rollout.release) => {
+            old_rollout.release
         }
-        (false, false) => new_updates.release,
+        (false, false) => new_rollout.release,
     };
     let reexamine = |text: &str, is_named, report: ConfigReport| {
         if is_named {
@@ -189,7 +194,7 @@ fn align_chart_versions(
             mark_version_assumed(examine_for_chart(text, Some(&common_version)).unwrap_or(report))
         }
     };
-    (reexamine(old, old_updates.is_named, before), reexamine(new, new_updates.is_named, after))
+    (reexamine(old, old_rollout.is_named, old_report), reexamine(new, new_rollout.is_named, new_report))
 }
 
 /// Records that the chart version was assumed rather than named in the text.
@@ -200,8 +205,8 @@ fn mark_version_assumed(mut report: ConfigReport) -> ConfigReport {
     report
 }
 
-/// Examines values for the chart version in the setting `name`. Fails if the text itself names a different
-/// version.
+/// Analyzes `text` as values for the chart version given by the plan setting `name`. Fails if the text itself
+/// names a different version.
 fn examine_with_settings(
     text: &str,
     name: &'static str,
@@ -226,16 +231,16 @@ impl ClusterComparison {
         if !concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
             return;
         }
-        let streams = self.worst_loss_during(&self.new).unwritable_share;
-        self.simulation = self.upgrade.simulate(self.current(), &self.new, &self.settings, streams);
+        let unwritable_share = self.worst_loss_during(&self.new).unwritable_share;
+        self.simulation = self.upgrade.simulate(self.current(), &self.new, &self.settings, unwritable_share);
     }
 
     /// Repeats the comparison with a different new file; `None` if that file can't be parsed.
     fn with_new_file(&self, text: &str) -> Option<Self> {
-        let chart_version = self.new.updates().map(|updates| updates.release.as_str());
+        let chart_version = self.new.rollout_settings().map(|rollout| rollout.release.as_str());
         let report = examine_for_chart(text, chart_version).ok()?;
-        let count = Some(self.new.ingesters()).filter(|_| !self.new.has_replica_count);
+        let count = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
         let new = DeployedCluster::new(&self.new.name, text.to_owned(), report, count).ok()?;
-        Self::new(self.old.clone(), new, self.settings.clone(), self.page.clone()).ok()
+        Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()
     }
 }

@@ -19,9 +19,12 @@ pub enum PatchError {
     #[error(
         "line {at} of the diff is not one of a unified diff; make it with git diff or diff -u, and give all of it"
     )]
+    /// Line `at` of the diff isn't valid in a unified diff.
     Shape { at: usize },
+    /// The diff changes several files, and none has the given name.
     #[error("the diff changes {count} files, and none of them is called {name}; give the diff of one file")]
     Files { count: usize, name: String },
+    /// A diff was given without the file that it applies to.
     #[error("this is a diff, so the whole file that it changes is needed as well")]
     Alone,
 }
@@ -36,7 +39,8 @@ pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(St
     let count = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
     // Users who are working on a change often only have the new file.
     match (apply_hunks(file, &hunks, '-'), apply_hunks(file, &hunks, '+')) {
-        // A diff that appends lines also fits the file that has them, so the side that matches more lines wins.
+        // A diff that only appends lines also applies to a file that already has them, so the direction that
+        // matches more lines wins.
         (Ok(_), Ok(before)) if count('+') > count('-') => Ok((before, file.to_owned())),
         (Ok(after), _) => Ok((file.to_owned(), after)),
         (Err(_), Ok(before)) => Ok((before, file.to_owned())),
@@ -46,6 +50,7 @@ pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(St
 
 /// One hunk of a unified diff.
 struct Hunk<'a> {
+    /// The first line and the line count of the old side and of the new side.
     ranges: [(usize, usize); 2],
     /// Each line's number in the diff, its sign and its text.
     lines: Vec<(usize, char, &'a str)>,
@@ -68,7 +73,7 @@ fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchErro
     let mut files: Vec<(&str, Vec<Hunk<'a>>)> = Vec::new();
     let mut current_path = "";
     let mut lines = diff.lines().enumerate().peekable();
-    while let Some((number, line)) = lines.next() {
+    while let Some((header_index, line)) = lines.next() {
         if let Some(path) = line.strip_prefix("+++ ") {
             current_path = path.split('\t').next().unwrap_or(path).trim();
             files.push((current_path, Vec::new()));
@@ -81,7 +86,7 @@ fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchErro
         let mut remaining = ranges.map(|(_, count)| count);
         let mut hunk_lines = Vec::new();
         while remaining != [0, 0] {
-            let (index, line) = lines.next().ok_or(PatchError::Shape { at: number + 1 })?;
+            let (index, line) = lines.next().ok_or(PatchError::Shape { at: header_index + 1 })?;
             let sign = line.chars().next().unwrap_or(' ');
             // Editors and chat clients strip the space from an empty context line.
             let text = line.get(1..).unwrap_or_default();
@@ -100,8 +105,8 @@ fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchErro
         // A hunk that was edited by hand may be longer than its header says.
         let is_change =
             |line: &str| line.starts_with(['+', '-']) && !line.starts_with("--") && !line.starts_with("+++ ");
-        if let Some((at, _)) = lines.next_if(|(_, line)| is_change(line)) {
-            return Err(PatchError::Shape { at: at + 1 });
+        if let Some((index, _)) = lines.next_if(|(_, line)| is_change(line)) {
+            return Err(PatchError::Shape { at: index + 1 });
         }
         if let Some((_, hunks)) = files.last_mut() {
             hunks.push(Hunk { ranges, lines: hunk_lines });
@@ -126,16 +131,16 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
     let lines: Vec<_> = file.split_inclusive('\n').collect();
     let line_ending = if file.contains("\r\n") { "\r\n" } else { "\n" };
     let mut output = String::with_capacity(file.len() + 80);
-    let mut next = 0;
-    for Hunk { ranges: sides, lines: hunk_lines } in hunks {
-        let (first, count) = sides[side];
+    let mut next_line = 0;
+    for Hunk { ranges: ranges, lines: hunk_lines } in hunks {
+        let (first, count) = ranges[side];
         // An empty range is numbered by the line before it.
         let start = if count == 0 { first } else { first.saturating_sub(1) };
         let mismatch =
-            |line: usize| PatchError::Differs { at: hunk_lines.first().map_or(1, |part| part.0), line };
-        let unchanged = lines.get(next..start).ok_or_else(|| mismatch(start + 1))?;
+            |line: usize| PatchError::Differs { at: hunk_lines.first().map_or(1, |hunk_line| hunk_line.0), line };
+        let unchanged = lines.get(next_line..start).ok_or_else(|| mismatch(start + 1))?;
         output.extend(unchanged.iter().copied());
-        next = start;
+        next_line = start;
         for (diff_line, sign, text) in hunk_lines {
             let text = text.trim_end_matches('\r');
             if *sign != ' ' && *sign != remove_sign {
@@ -146,17 +151,17 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
                 let _ = write!(output, "{text}{line_ending}");
                 continue;
             }
-            let actual = lines.get(next).map(|line| line.trim_end_matches(['\n', '\r']));
+            let actual = lines.get(next_line).map(|line| line.trim_end_matches(['\n', '\r']));
             if actual.is_none_or(|actual| actual.trim_end() != text.trim_end()) {
-                return Err(PatchError::Differs { at: *diff_line, line: next + 1 });
+                return Err(PatchError::Differs { at: *diff_line, line: next_line + 1 });
             }
             if *sign == ' ' {
-                output.push_str(lines[next]);
+                output.push_str(lines[next_line]);
             }
-            next += 1;
+            next_line += 1;
         }
     }
-    output.extend(lines[next.min(lines.len())..].iter().copied());
+    output.extend(lines[next_line.min(lines.len())..].iter().copied());
     Ok(output)
 }
 
@@ -168,15 +173,15 @@ mod tests {
     const DIFF: &str = "diff --git a/x/values.yaml b/x/values.yaml\n--- a/x/values.yaml\n+++ b/x/values.yaml\n@@ -1,3 +1,2 @@ top\n-a: 1\n b: 2\n \n@@ -6 +5,2 @@\n-e: 5\n+e: 6\n+f: 7\n";
     const AFTER: &str = "b: 2\n\nc: 3\nd: 4\ne: 6\nf: 7\n";
 
-    fn pair(before: &str, after: &str) -> Result<(String, String), PatchError> {
+    fn ok_pair(before: &str, after: &str) -> Result<(String, String), PatchError> {
         Ok((before.to_owned(), after.to_owned()))
     }
 
     #[test]
     fn a_diff_applies_forwards_and_in_reverse() {
         assert!(is_diff(DIFF) && !is_diff(FILE));
-        assert_eq!(before_and_after(FILE, "values.yaml", DIFF), pair(FILE, AFTER));
-        assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), pair(FILE, AFTER));
+        assert_eq!(before_and_after(FILE, "values.yaml", DIFF), ok_pair(FILE, AFTER));
+        assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), ok_pair(FILE, AFTER));
     }
 
     #[test]
@@ -188,26 +193,26 @@ mod tests {
             ("@@ -1,2 +1 @@\n a: 1\n-b: 2\n", long, short),
             ("@@ -0,0 +1 @@\n+a: 1\n", "b: 2\n", long),
         ] {
-            assert_eq!(before_and_after(before, "", diff), pair(before, after), "{diff}");
-            assert_eq!(before_and_after(after, "", diff), pair(before, after), "{diff}");
+            assert_eq!(before_and_after(before, "", diff), ok_pair(before, after), "{diff}");
+            assert_eq!(before_and_after(after, "", diff), ok_pair(before, after), "{diff}");
         }
     }
 
     #[test]
-    fn a_change_beyond_the_length_of_its_hunk_is_refused() {
+    fn change_beyond_the_hunk_length_is_rejected() {
         assert_eq!(before_and_after(FILE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
     }
 
     #[test]
     fn line_endings_and_stripped_spaces_make_no_difference() {
-        let windows = |text: &str| text.replace('\n', "\r\n");
-        assert_eq!(before_and_after(&windows(FILE), "", DIFF), pair(&windows(FILE), &windows(AFTER)));
-        assert_eq!(before_and_after(FILE, "", &windows(DIFF)), pair(FILE, AFTER));
-        assert_eq!(before_and_after(FILE, "", &DIFF.replace("\n \n", "\n\n")), pair(FILE, AFTER));
+        let to_crlf = |text: &str| text.replace('\n', "\r\n");
+        assert_eq!(before_and_after(&to_crlf(FILE), "", DIFF), ok_pair(&to_crlf(FILE), &to_crlf(AFTER)));
+        assert_eq!(before_and_after(FILE, "", &to_crlf(DIFF)), ok_pair(FILE, AFTER));
+        assert_eq!(before_and_after(FILE, "", &DIFF.replace("\n \n", "\n\n")), ok_pair(FILE, AFTER));
     }
 
     #[test]
-    fn a_line_that_does_not_fit_is_named() {
+    fn errors_give_the_mismatched_line() {
         let other = FILE.replace("b: 2", "b: 3");
         assert_eq!(before_and_after(&other, "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
         assert_eq!(before_and_after("a: 1\n", "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
@@ -224,7 +229,7 @@ mod tests {
     #[test]
     fn a_multi_file_diff_uses_the_file_with_the_given_name() {
         let two_files = format!("{DIFF}--- a/other.yaml\n+++ b/other.yaml\n@@ -1 +1 @@\n-x\n+y\n");
-        assert_eq!(before_and_after(FILE, "deploy/values.yaml", &two_files), pair(FILE, AFTER));
+        assert_eq!(before_and_after(FILE, "deploy/values.yaml", &two_files), ok_pair(FILE, AFTER));
         let error = before_and_after(FILE, "loki.yaml", &two_files).unwrap_err();
         assert_eq!(error, PatchError::Files { count: 2, name: "loki.yaml".into() });
     }

@@ -1,5 +1,5 @@
-//! Finds a change of a line or two that removes all concerns. Each candidate is evaluated as a plan of its
-//! own before it is offered.
+//! Finds a small change to the new file that removes all concerns. Each candidate fix is evaluated as a plan
+//! of its own before it is offered.
 
 use serde::Serialize;
 
@@ -11,7 +11,7 @@ use super::rollout::RolloutStrategy;
 use super::{PlanVerdict, concerns};
 use crate::base::time::DurationStyle;
 use crate::doctor::config;
-use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, changes};
+use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// Each candidate may need a simulation, so only a few are tried.
 const MAX_CANDIDATES: usize = 3;
@@ -53,12 +53,12 @@ fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
         && comparison.upgrade.strategy == RolloutStrategy::NoRestart
         && !comparison.new.has_set_per_zone()
     {
-        // Removing ingesters one at a time leaves enough copies.
-        return config::set(&comparison.new.text, comparison.replicas_key(), &(from - 1).to_string())
+        // Removing ingesters one at a time leaves enough replicas.
+        return config::build_setting_fix(&comparison.new.text, comparison.replicas_key(), &(from - 1).to_string())
             .into_iter()
             .collect();
     }
-    let helps =
+    let is_helpful =
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
     let mut fixes = Vec::new();
     if let Some(period) =
@@ -74,17 +74,17 @@ fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
             _ => HEARTBEAT_TIMEOUT_KEY,
         };
         fixes.extend(
-            config::set(&comparison.new.text, key, &timeout_value).filter(|_| !timeout_value.is_empty()),
+            config::build_setting_fix(&comparison.new.text, key, &timeout_value).filter(|_| !timeout_value.is_empty()),
         );
     }
-    let findings = comparison.new.report.findings.iter().filter(helps);
+    let findings = comparison.new.report.findings.iter().filter(is_helpful);
     fixes.extend(findings.filter_map(|finding| finding.fix.clone()));
     fixes
 }
 
 fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fix: &Fix) -> Remedy {
     let (old, new) = (&comparison.new, &with_fix.new);
-    let fix_changes = changes((&old.text, &old.report), (&new.text, &new.report));
+    let fix_changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
     let format_change =
         |change: &config::Change| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
     let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
@@ -109,35 +109,35 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         }
         (None, None) => format!("With {subject} nothing gets worse."),
     };
-    let mut order = Vec::new();
+    let mut manual_steps = Vec::new();
     let (from, to) = comparison.upgrade.ingester_counts;
     if comparison.upgrade.strategy == RolloutStrategy::NoRestart
         && to < with_fix.upgrade.ingester_counts.1
         && to < from
     {
-        let flush = if comparison.current().flushes() {
+        let flush = if comparison.current().flushes_on_shutdown() {
             ""
         } else {
             ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
         };
-        order.push(format!(
+        manual_steps.push(format!(
             "Merge this first. Then remove the next ingesters in the same way, one at a time{flush}."
         ));
     }
     if with_fix.upgrade.strategy == RolloutStrategy::Operator
         && comparison.upgrade.strategy != RolloutStrategy::Operator
     {
-        order.push(
+        manual_steps.push(
             "Apply the rollout operator’s custom resource definitions before you merge: Helm doesn’t do that in an upgrade."
                 .to_owned(),
         );
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);
         let batch_size = super::rollout::operator_batch_size(new, zone_size);
         if zone_size > 1 {
-            order.push(format!(
+            manual_steps.push(format!(
             "The operator then restarts one zone after the other, {batch_size} of {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
         ));
         }
     }
-    Remedy { headline, lines, patch, order }
+    Remedy { headline, lines, patch, order: manual_steps }
 }

@@ -17,8 +17,10 @@ use super::{PlanError, PlanRequest};
 #[derive(Deserialize)]
 struct PlanWorkerRequest {
     plan: PlanInput,
+    /// Whether only the preliminary plan is requested.
     #[serde(default)]
     first: bool,
+    /// The site's base URL, for links in the response.
     #[serde(default)]
     address: String,
 }
@@ -40,18 +42,18 @@ pub fn respond(request: &str) -> String {
 }
 
 fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
-    let PlanWorkerRequest { plan, first, address } = request;
+    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url } = request;
     let (plan_request, is_from_link) = match plan {
         PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
         PlanInput::Files(plan_request) => (plan_request, false),
     };
-    let plan = if first { plan_request.preliminary_plan()? } else { plan_request.plan()? };
+    let plan = if is_preliminary { plan_request.preliminary_plan()? } else { plan_request.plan()? };
     let mut response = plan.to_json();
-    response["markdown"] = plan.to_markdown(&address).into();
+    response["markdown"] = plan.to_markdown(&site_url).into();
     if is_from_link {
         response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
-    response["html"] = plan.to_html(&address).to_json();
+    response["html"] = plan.to_html(&site_url).to_json();
     response["error"] = Value::Null;
     Ok(response)
 }

@@ -10,7 +10,7 @@ pub(super) enum RestartEffect {
     /// The pods of this component restart, such as `querier`.
     Restarts(&'static str),
     RestartsAll,
-    /// Kubernetes rejects the change for this component's existing StatefulSet.
+    /// Kubernetes rejects the change, because it modifies an immutable field of this component's StatefulSet.
     Rejected(&'static str),
 }
 
@@ -80,7 +80,7 @@ const CACHE_CLIENT_KEYS: [&str; 10] = [
 ];
 
 /// The effect of changing the chart value at `key`.
-pub(super) fn for_key(key: &str) -> RestartEffect {
+pub(super) fn effect_of_key(key: &str) -> RestartEffect {
     let mut path = key.split('.');
     let (first, second, third) =
         (path.next().unwrap_or_default(), path.next().unwrap_or_default(), path.next().unwrap_or_default());
@@ -131,15 +131,15 @@ pub(super) fn is_configuration(key: &str) -> bool {
 
     let section = key.strip_prefix("loki.").map(|rest| rest.split('.').next().unwrap_or(rest));
     section.is_some_and(|section| !NON_CONFIG_SECTIONS.contains(&section))
-        && for_key(key) == RestartEffect::RestartsAll
+        && effect_of_key(key) == RestartEffect::RestartsAll
 }
 
 /// The strongest effect that `changes` have on a component, such as `write`.
-pub(super) fn on_component<'a>(
+pub(super) fn effect_on_component<'a>(
     component: &str,
     changes: impl IntoIterator<Item = &'a Change>,
 ) -> RestartEffect {
-    let effects = changes.into_iter().map(|change| for_key(&change.key)).filter(|effect| match effect {
+    let effects = changes.into_iter().map(|change| effect_of_key(&change.key)).filter(|effect| match effect {
         RestartEffect::Restarts(other) | RestartEffect::Rejected(other) => *other == component,
         RestartEffect::Nothing | RestartEffect::RestartsAll => true,
     });
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_restarts_what_its_value_is_part_of() {
+    fn keys_map_to_the_expected_restart_effect() {
         for (key, effect) in [
             ("loki.image.tag", RestartEffect::RestartsAll),
             ("loki.limits_config.retention_period", RestartEffect::RestartsAll),
@@ -167,25 +167,25 @@ mod tests {
             ("global.image.registry", RestartEffect::RestartsAll),
             ("monitoring.dashboards.enabled", RestartEffect::Nothing),
         ] {
-            assert_eq!(for_key(key), effect, "{key}");
+            assert_eq!(effect_of_key(key), effect, "{key}");
         }
     }
 
     #[test]
-    fn only_settings_of_loki_are_configuration() {
+    fn only_loki_settings_count_as_configuration() {
         let keys =
             ["loki.limits_config.retention_period", "loki.image.tag", "loki.runtimeConfig.a", "write.a"];
         assert_eq!(keys.map(is_configuration), [true, false, false, false]);
     }
 
     #[test]
-    fn ingesters_do_not_restart_because_others_do() {
+    fn changes_to_other_components_do_not_restart_ingesters() {
         let change = |key: &str| Change { key: key.into(), was: None, is: None, line: None };
         let changes = [change("querier.resources"), change("ingester.replicas")];
         assert_eq!(
-            (on_component("ingester", &changes), on_component("querier", &changes)),
+            (effect_on_component("ingester", &changes), effect_on_component("querier", &changes)),
             (RestartEffect::Nothing, RestartEffect::Restarts("querier"))
         );
-        assert_eq!(on_component("write", &[change("loki.image.tag")]), RestartEffect::RestartsAll);
+        assert_eq!(effect_on_component("write", &[change("loki.image.tag")]), RestartEffect::RestartsAll);
     }
 }

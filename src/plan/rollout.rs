@@ -10,12 +10,12 @@ use super::settings::PlanSettings;
 use crate::base::time::Instant;
 use crate::doctor::config::{Change, ConfigFlavour, ConfigValue};
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome, RolloutRun};
-use crate::sim::{Command, Options, PodGroup, Scenario, Span, TimedCommand, WorkloadChange};
+use crate::sim::{Command, Options, PodGroup, Scenario, GoDuration, TimedCommand, WorkloadChange};
 use crate::simulator::share::Permalink;
 
 /// When the upgrade starts in the simulation.
 const UPGRADE_START_SECS: u64 = 5;
-/// Larger StatefulSets make the simulation slow to watch.
+/// Larger StatefulSets are scaled down to this size, because they simulate too slowly to watch.
 const MAX_PODS_PER_SET: usize = 30;
 /// The time from a pod's exit until its successor runs. The pod is deleted, recreated and scheduled, and may
 /// have to pull an image.
@@ -49,29 +49,29 @@ pub(super) struct Upgrade {
 impl Upgrade {
     /// Without an old file, the upgrade is assumed to only restart the ingesters.
     pub(super) fn between(old: Option<&DeployedCluster>, new: &DeployedCluster, changes: &[Change]) -> Self {
-        let counts = (old.unwrap_or(new).ingesters(), new.ingesters());
+        let counts = (old.unwrap_or(new).ingester_count(), new.ingester_count());
         let is_replaced = old.is_some_and(|old| {
             let is_migrating = old.migration().or(new.migration()).is_some();
             !old.has_same_sets(new) && !is_migrating && counts.0 > 0
         });
-        let chart_changed = old.and_then(DeployedCluster::updates).map(|updates| &updates.release)
-            != new.updates().map(|updates| &updates.release);
-        let restarts = match (old, new.report.flavour) {
+        let chart_changed = old.and_then(DeployedCluster::rollout_settings).map(|rollout| &rollout.release)
+            != new.rollout_settings().map(|rollout| &rollout.release);
+        let restarts_pods = match (old, new.report.flavour) {
             (None, _) => true,
             // The chart version is a label on every pod.
             (Some(_), ConfigFlavour::Helm) => {
-                chart_changed || restarts::on_component(new.component(), changes) > RestartEffect::Nothing
+                chart_changed || restarts::effect_on_component(new.component(), changes) > RestartEffect::Nothing
             }
             (Some(_), _) => !changes.is_empty(),
         };
         let is_text =
             |value: &ConfigValue, text: &str| matches!(value, ConfigValue::Text(actual) if actual == text);
-        let is_on_delete = new.updates().is_some_and(|updates| is_text(&updates.strategy.value, "OnDelete"));
+        let is_on_delete = new.rollout_settings().is_some_and(|rollout| is_text(&rollout.strategy.value, "OnDelete"));
         let has_operator =
-            new.updates().is_some_and(|updates| updates.operator.value == ConfigValue::Bool(true));
+            new.rollout_settings().is_some_and(|rollout| rollout.operator.value == ConfigValue::Bool(true));
         let strategy = if is_replaced {
             RolloutStrategy::Replaced
-        } else if !restarts {
+        } else if !restarts_pods {
             RolloutStrategy::NoRestart
         } else if is_on_delete && has_operator && new.has_set_per_zone() {
             RolloutStrategy::Operator
@@ -83,7 +83,8 @@ impl Upgrade {
         Self { strategy, ingester_counts: counts }
     }
 
-    /// A predicate on name and zone that matches the ingesters that are down together at the worst point.
+    /// Returns a predicate on an ingester's name and zone. It matches the ingesters that are down together at
+    /// the worst point of the upgrade.
     pub(super) fn down_at_worst<'a>(
         &self,
         new: &'a DeployedCluster,
@@ -131,10 +132,10 @@ impl Upgrade {
         let scale_down =
             |count: usize| if largest > max_pods { (count * max_pods).div_ceil(largest) } else { count };
         let mut commands = Vec::new();
-        for (set, before) in new.stateful_sets().zip(old.stateful_sets()) {
-            let (group, before, count) = (set.name.clone(), scale_down(before.count), scale_down(set.count));
-            options.groups.push(PodGroup { count: before, ..set.clone() });
-            if before != count {
+        for (set, old_set) in new.stateful_sets().zip(old.stateful_sets()) {
+            let (group, old_count, count) = (set.name.clone(), scale_down(old_set.count), scale_down(set.count));
+            options.groups.push(PodGroup { count: old_count, ..set.clone() });
+            if old_count != count {
                 commands.push(Command::Scale { group, count });
             }
         }
@@ -149,21 +150,21 @@ impl Upgrade {
             _ => {}
         }
         let step =
-            |command| TimedCommand { at: Span::secs(UPGRADE_START_SECS), command, note: String::new() };
+            |command| TimedCommand { at: GoDuration::secs(UPGRADE_START_SECS), command, note: String::new() };
         let mut steps: Vec<_> = commands.into_iter().map(step).collect();
         if to < from {
-            // Removed ingesters take requests until they have flushed, so this no-op step keeps the run going
-            // until then.
+            // Removed ingesters receive requests until they have flushed, so this no-op step keeps the
+            // simulation running until then.
             let flushed_at = UPGRADE_START_SECS + assumed_seconds(settings, "flush", old) + 2;
             let command = Command::Workload(WorkloadChange::default());
-            steps.push(TimedCommand { at: Span::secs(flushed_at), ..step(command) });
+            steps.push(TimedCommand { at: GoDuration::secs(flushed_at), ..step(command) });
         }
         Some(Scenario {
             name: "before-you-merge".into(),
             title: "Before you merge: the upgrade".into(),
             about: String::new(),
             seed: 1,
-            until: Span::secs(600),
+            until: GoDuration::secs(600),
             options,
             steps,
             watch: Vec::new(),
@@ -210,10 +211,10 @@ impl Upgrade {
             .iter()
             .find(|period| period.what == RequestKind::Queries)
             .or(outcome.failing.first());
-        let at =
+        let link_offset =
             failing.map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
         let full_scenario = self.scenario(old, new, settings, MAX_PODS_PER_SET)?;
-        let simulator_link = rollout_link(full_scenario, at, outcome.lasts);
+        let simulator_link = rollout_link(full_scenario, link_offset, outcome.lasts);
         Some(SimulatedUpgrade { outcome, simulator_link })
     }
 
@@ -221,10 +222,10 @@ impl Upgrade {
         let mut options = Options { groups: Vec::new(), settled: true, ..new.options.clone() };
         // The pods that stop still have the old settings.
         options.ingester.flush_on_shutdown = old.options.ingester.flush_on_shutdown;
-        options.ingester.flush_duration = Span::secs(assumed_seconds(settings, "flush", old));
-        options.ingester.wal_replay = Span::secs(assumed_seconds(settings, "wal_replay", new));
-        options.deployment.replacement = Span::secs(POD_REPLACEMENT_SECS);
-        // Only the ingesters' ring matters here.
+        options.ingester.flush_duration = GoDuration::secs(assumed_seconds(settings, "flush", old));
+        options.ingester.wal_replay = GoDuration::secs(assumed_seconds(settings, "wal_replay", new));
+        options.deployment.replacement = GoDuration::secs(POD_REPLACEMENT_SECS);
+        // Only the ingester ring matters here, so the other rings are disabled.
         options.lifecycler.rings.clear();
         options
     }
@@ -232,7 +233,7 @@ impl Upgrade {
 
 /// How many pods the rollout operator restarts at once in a zone with `count` pods.
 pub(super) fn operator_batch_size(new: &DeployedCluster, count: usize) -> usize {
-    let percent = match new.updates().map(|updates| &updates.percent_at_once.value) {
+    let percent = match new.rollout_settings().map(|rollout| &rollout.percent_at_once.value) {
         Some(ConfigValue::Int(percent)) => usize::try_from(*percent).unwrap_or(0).min(100),
         _ => 33,
     };
@@ -243,7 +244,7 @@ pub(super) fn operator_batch_size(new: &DeployedCluster, count: usize) -> usize 
 /// default.
 pub(super) fn assumed_seconds(settings: &PlanSettings, name: &str, cluster: &DeployedCluster) -> u64 {
     let is_applicable = match name {
-        "flush" => cluster.flushes(),
+        "flush" => cluster.flushes_on_shutdown(),
         // If the volume is deleted with its pod, there is no WAL to replay.
         _ => cluster.options.ingester.wal && cluster.is_persistent(),
     };
@@ -275,19 +276,19 @@ fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batch
     outcome.lasts = duration;
 }
 
-/// A link to `scenario` with clients added. It opens `at` after the first restart.
-fn rollout_link(mut scenario: Scenario, at: Duration, duration: Duration) -> Option<String> {
-    let clients = WorkloadChange {
+/// A link to `scenario` with a client workload added. The link opens at `offset` after the first restart.
+fn rollout_link(mut scenario: Scenario, offset: Duration, duration: Duration) -> Option<String> {
+    let workload = WorkloadChange {
         pushes_per_second: Some(5),
         queries_per_second: Some(2),
         ..WorkloadChange::default()
     };
-    let at_start = Span::secs(1);
-    let command = Command::Workload(clients);
+    let at_start = GoDuration::secs(1);
+    let command = Command::Workload(workload);
     scenario.steps.insert(0, TimedCommand { at: at_start, command, note: String::new() });
     let start = Duration::from_secs(UPGRADE_START_SECS);
-    scenario.until = Span(start + duration + Duration::from_secs(30));
-    let permalink = Permalink { at: Instant::START + start + at, ..Permalink::new(scenario) };
+    scenario.until = GoDuration(start + duration + Duration::from_secs(30));
+    let permalink = Permalink { at: Instant::START + start + offset, ..Permalink::new(scenario) };
     permalink.to_link().ok().filter(|link| link.len() <= MAX_LINK_LEN)
 }
 
@@ -296,7 +297,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_longer_rollout_fails_as_often_as_it_has_steps() {
+    fn extrapolation_repeats_failure_periods() {
         let secs = Duration::from_secs;
         let failing = FailurePeriod { what: RequestKind::Queries, from: secs(5), to: secs(45), share: 1.0 };
         let mut outcome = RolloutOutcome { lasts: secs(50), failing: vec![failing], finished: true };

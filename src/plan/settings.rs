@@ -1,4 +1,4 @@
-//! Facts that no values file contains, and that the user can supply.
+//! Optional inputs for a plan that no values file contains, such as the WAL replay time or the chart version.
 
 use std::collections::BTreeMap;
 

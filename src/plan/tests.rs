@@ -1,3 +1,5 @@
+//! Tests of "Before you merge" plans: their verdicts, texts, links and error handling.
+
 use std::fmt::Write as _;
 
 use super::*;
@@ -16,7 +18,7 @@ write:
 read: {replicas: 2}
 backend: {replicas: 3}
 ";
-/// Three zones that restart in parallel.
+/// A values file with three zones that restart in parallel.
 const ZONES: &str = "deploymentMode: Distributed
 loki:
   image: {tag: 3.7.2}
@@ -64,7 +66,7 @@ fn edited(text: &str, changes: &[(&str, &str)]) -> String {
 }
 
 fn plan_request(old: &str, new: &str) -> PlanRequest {
-    // A short restart is quick to simulate.
+    // Short WAL replays and flushes keep the simulation fast.
     let settings =
         [("wal_replay", "5"), ("flush", "5")].map(|(key, value)| (key.to_owned(), value.to_owned()));
     PlanRequest { old: old.into(), new: new.into(), settings: settings.into(), ..PlanRequest::default() }
@@ -72,20 +74,20 @@ fn plan_request(old: &str, new: &str) -> PlanRequest {
 
 /// Renders the text of a plan for the snapshot.
 fn snapshot_text(plan: &Plan) -> String {
-    let Plan { verdict, headline, reason, rows, fix, order, .. } = plan;
+    let Plan { verdict, headline, reason, rows, fix, order: manual_steps, .. } = plan;
     let mut text = format!("{verdict:?}: {headline}\n  {reason}\n");
-    for PlanRow { what, now, after, is_worse, line, because, .. } in rows {
+    for PlanRow { what: label, now, after, is_worse, line, because: cause, .. } in rows {
         let cell = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
         let (mark, line) = (
             if *is_worse { "!" } else { " " },
             line.map_or_else(String::new, |line| format!(", line {line}")),
         );
-        let _ = writeln!(text, "  {mark} {what}: {} > {} ({because}{line})", cell(now), cell(after));
+        let _ = writeln!(text, "  {mark} {label}: {} > {} ({cause}{line})", cell(now), cell(after));
     }
     if let Some(fix) = fix {
         let _ = writeln!(text, "  {}\n    {}", fix.headline, fix.lines.join("\n    "));
     }
-    order.iter().for_each(|step| text += &format!("  - {step}\n"));
+    manual_steps.iter().for_each(|step| text += &format!("  - {step}\n"));
     text
 }
 
@@ -414,8 +416,8 @@ fn a_ring_page_reveals_unhealthy_ingesters_and_a_size_mismatch() {
         PlanRequest { ring: page(last_state), ..plan_request(SCALABLE, &image) }.preliminary_plan().unwrap()
     };
     assert_eq!(plan("ACTIVE").verdict, PlanVerdict::Safe);
-    let missing = plan("UNHEALTHY");
-    assert!(missing.headline.contains("write-2 is not ACTIVE"), "{}", missing.headline);
+    let with_unhealthy = plan("UNHEALTHY");
+    assert!(with_unhealthy.headline.contains("write-2 is not ACTIVE"), "{}", with_unhealthy.headline);
     let larger = edited(SCALABLE, &[("replicas: 3", "replicas: 6")]);
     let mismatched =
         PlanRequest { ring: page("ACTIVE"), ..plan_request(&larger, &edited(&larger, &[NEW_IMAGE])) }
@@ -476,7 +478,7 @@ fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
 }
 
 #[test]
-fn the_web_ui_gets_the_plan_as_json() {
+fn worker_request_returns_the_plan_as_json() {
     let new = edited(SCALABLE, &[("replicas: 3", "replicas: 2")]);
     let plan = serde_json::json!({ "old": SCALABLE, "new": new });
     let request = serde_json::json!({ "plan": plan, "first": true, "address": "https://ringside.example/" });
@@ -484,9 +486,9 @@ fn the_web_ui_gets_the_plan_as_json() {
         serde_json::from_str(&crate::whatif::respond(&request.to_string())).unwrap();
     let keys: Vec<_> =
         response["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()).collect();
-    let order =
+    let expected_keys =
         ["lose_pushes", "lose_queries", "lose_zone", "rollout", "failing", "moved", "load", "noticed"];
-    assert_eq!(keys, order);
+    assert_eq!(keys, expected_keys);
     assert_eq!((&response["verdict"], &response["error"]), (&"worse".into(), &serde_json::Value::Null));
     let error_response = crate::whatif::respond(r#"{"plan": {"old": "a", "new": ""}}"#);
     assert!(error_response.contains("error"), "{error_response}");
@@ -499,36 +501,36 @@ fn linked_simulations_match_their_rows() {
         let permalink = Permalink::from_link(row.watch.as_ref().unwrap()).unwrap().unwrap();
         let mut simulation = Simulation::from_scenario(&permalink.scenario).unwrap();
         simulation.run_until(Instant::from_nanos(permalink.at.nanos() + 5_000_000_000));
-        let tally = simulation.world.ledger.tally;
+        let totals = simulation.world.ledger.tally;
         // Losing one zone is tolerated. The other links lose one more than the cluster tolerates.
-        let fails = tally.pushes_failed + tally.queries_failed > 0;
-        assert_eq!(fails, row.key != "lose_zone", "{}: {tally:?}", row.key);
-        assert!(tally.queries_ok > 0, "{}", row.key);
+        let fails = totals.pushes_failed + totals.queries_failed > 0;
+        assert_eq!(fails, row.key != "lose_zone", "{}: {totals:?}", row.key);
+        assert!(totals.queries_ok > 0, "{}", row.key);
     }
 }
 
-/// `SCALABLE` as a Flux release of this chart.
-fn flux(chart: &str, version: &str) -> String {
+/// `SCALABLE` wrapped in a Flux `HelmRelease` of the given chart and version.
+fn flux_release(chart: &str, version: &str) -> String {
     let values: String = SCALABLE.lines().map(|line| format!("    {line}\n")).collect();
     format!(
         "kind: HelmRelease\nspec:\n  suspend: false\n  chart: {{spec: {{chart: {chart}, version: {version}}}}}\n  values:\n{values}"
     )
 }
 
-fn terraform() -> String {
+fn terraform_release() -> String {
     format!(
         "resource \"helm_release\" \"loki\" {{\n  chart = \"loki\"\n  version = \"6.54.0\"\n  namespace = \"a\"\n  values = [<<EOT\n{SCALABLE}EOT\n  ]\n}}\n"
     )
 }
 
 #[test]
-fn a_difference_that_was_not_read_is_named_and_never_safe() {
+fn unanalyzed_difference_is_reported_and_never_safe() {
     for (old, change, part) in [
         (format!("{SCALABLE}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
         (format!("{SCALABLE}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
-        (flux("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
-        (flux("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
-        (terraform(), ("\"a\"", "\"b\""), "line 4"),
+        (flux_release("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
+        (flux_release("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
+        (terraform_release(), ("\"a\"", "\"b\""), "line 4"),
         (format!("{SCALABLE}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
         (format!("{SCALABLE}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
     ] {
@@ -548,16 +550,16 @@ fn a_difference_that_was_not_read_is_named_and_never_safe() {
 }
 
 #[test]
-fn comments_layout_and_a_version_that_was_read_are_not_unread() {
-    let release = flux("loki", "6.54.0");
+fn comments_layout_and_chart_version_changes_are_safe() {
+    let release = flux_release("loki", "6.54.0");
     let secret = "kind: Secret\ndata: {a: b, c: d}\n";
     let reordered = "# Why\ndata:\n  c: 'd'\n  a: b\nkind: Secret\n";
     for (old, new) in [
         (format!("{release}---\n{secret}"), format!("---\n{reordered}---\n{release}---\n")),
         (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
-        (release, flux("loki", "6.55.0")),
-        (terraform(), edited(&terraform(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
-        (terraform(), edited(&terraform(), &[("6.54.0", "6.55.0")])),
+        (release, flux_release("loki", "6.55.0")),
+        (terraform_release(), edited(&terraform_release(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
+        (terraform_release(), edited(&terraform_release(), &[("6.54.0", "6.55.0")])),
     ] {
         let plan = plan_request(&old, &new).preliminary_plan().unwrap();
         assert_eq!(plan.verdict, PlanVerdict::Safe, "{new}: {}", plan.headline);
@@ -565,12 +567,12 @@ fn comments_layout_and_a_version_that_was_read_are_not_unread() {
 }
 
 #[test]
-fn values_of_loki_are_read_beside_keys_and_releases_of_other_charts() {
-    let tempo = flux("tempo-distributed", "1.0.0")
+fn loki_values_are_found_among_those_of_other_charts() {
+    let tempo = flux_release("tempo-distributed", "1.0.0")
         .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
     let compactor =
         edited(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
-    for old in [format!("{tempo}---\n{}", flux("loki", "6.55.0")), compactor + "compactor: {enabled: true}\n"]
+    for old in [format!("{tempo}---\n{}", flux_release("loki", "6.55.0")), compactor + "compactor: {enabled: true}\n"]
     {
         let plan = plan_request(&old, &edited(&old, &[("  replicas: 3", "  replicas: 1")]))
             .preliminary_plan()
@@ -580,9 +582,9 @@ fn values_of_loki_are_read_beside_keys_and_releases_of_other_charts() {
 }
 
 #[test]
-fn a_name_that_a_shell_would_interpret_is_in_no_command() {
+fn names_with_shell_syntax_are_kept_out_of_commands() {
     let old = format!("{ZONES}fullnameOverride: a$(b)\n");
     let new = edited(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
-    let order = plan_request(&old, &new).preliminary_plan().unwrap().order;
-    assert!(order[0].contains("--cascade=orphan STATEFULSET"), "{order:?}");
+    let manual_steps = plan_request(&old, &new).preliminary_plan().unwrap().order;
+    assert!(manual_steps[0].contains("--cascade=orphan STATEFULSET"), "{manual_steps:?}");
 }

@@ -12,8 +12,8 @@ use crate::dskit::ring::{
 };
 use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
-/// The maximum number of lookups per result. In a ring with more tokens, each lookup stands for all keys up
-/// to the next lookup.
+/// The maximum number of ring lookups per calculation. In a ring with more tokens, each lookup represents all
+/// keys up to the next sampled key.
 const MAX_LOOKUPS: usize = 8_000;
 /// The timestamp of all healthy heartbeats.
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
@@ -95,7 +95,7 @@ impl Rings {
         self.0.health_at(NOW)
     }
 
-    /// The keys at which replicas change, thinned out to at most `MAX_LOOKUPS`.
+    /// The keys at which the replica set changes, sampled down to at most `MAX_LOOKUPS`.
     fn boundary_keys(&self) -> Vec<u32> {
         let tokens = self.0.topology().tokens();
         tokens.iter().copied().step_by(tokens.len().div_ceil(MAX_LOOKUPS).max(1)).collect()
@@ -142,7 +142,7 @@ impl Rings {
         LossImpact { unwritable_share: failing as f64 / KEY_SPACE_SIZE as f64, queries_fail }
     }
 
-    /// The share of streams whose copies are all on ingesters that match `is_selected`.
+    /// The share of streams whose replicas are all on ingesters that match `is_selected`.
     pub(super) fn share_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
         let exclusive = key_shares(&sample_keys).filter(|(key, _)| {
@@ -173,8 +173,8 @@ impl Rings {
         let mut moved = 0.0;
         for (key, share) in key_shares(&sample_keys) {
             let mut replica_ids = |ring: &Ring| {
-                let taken = ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-                taken.into_iter().map(|index| Arc::clone(ring.id(index))).collect::<Vec<_>>()
+                let replicas = ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
+                replicas.into_iter().map(|index| Arc::clone(ring.id(index))).collect::<Vec<_>>()
             };
             let (old, new) = (replica_ids(&before.0), replica_ids(&self.0));
             let added = new.iter().filter(|id| !old.contains(id)).count();
@@ -223,7 +223,7 @@ mod tests {
 
     #[test]
     fn tolerance_matches_exhaustive_search() {
-        for (ingesters, zones, factor) in [
+        for (ingesters, zones, replication_factor) in [
             (1, 0, 1),
             (1, 0, 3),
             (2, 0, 3),
@@ -238,24 +238,24 @@ mod tests {
             (6, 2, 3),
             (10, 5, 5),
         ] {
-            let ring = ring(ingesters, zones, factor);
+            let ring = ring(ingesters, zones, replication_factor);
             let units = if zones == 0 { ingesters } else { zones };
             let max_tolerated = |select: fn((bool, bool)) -> bool| {
                 let tolerated =
                     (0..=units).take_while(|lost| !select(any_loss_fails(&ring, units, *lost, zones > 0)));
                 tolerated.last()
             };
-            let found = (ring.push_tolerance(), ring.query_tolerance());
+            let computed = (ring.push_tolerance(), ring.query_tolerance());
             assert_eq!(
-                found,
+                computed,
                 (max_tolerated(|fails| fails.0), max_tolerated(|fails| fails.1)),
-                "{ingesters} {zones} {factor}"
+                "{ingesters} {zones} {replication_factor}"
             );
         }
     }
 
     #[test]
-    fn new_ingesters_take_their_share_and_the_others_keep_theirs() {
+    fn doubling_the_ingesters_moves_half_of_the_load() {
         let (three, six) = (ring(3, 0, 3), ring(6, 0, 3));
         assert!((six.moved_share(&three) - 0.5).abs() < 0.05);
         assert!(three.moved_share(&three) < 1e-9);

@@ -1,8 +1,8 @@
 //! A key-value store outside the cluster (Consul, etcd), or in one process's own memory.
 //!
 //! Models dskit kv/{consul/client,etcd/etcd,consul/mock}.go: read, modify, and write unless the value has
-//! changed in between. Differs: the store is a single machine that responds in order; Consul's rate limit on
-//! watches is not modelled.
+//! changed in between. Differences from dskit: the store is a single machine that responds in order, and
+//! Consul's rate limit on watches is not modelled.
 
 use std::sync::Arc;
 
@@ -14,6 +14,7 @@ use crate::dskit::ring::{Desc, InstanceState};
 
 #[derive(Debug, Clone, Default)]
 pub struct CentralStore {
+    /// The version and the value for each pair of owner and key.
     values: LiteMap<(u32, Key), (u64, Arc<Desc>)>,
     last_version: u64,
     is_down: bool,
@@ -70,7 +71,7 @@ impl CentralStore {
 }
 
 impl StoreKind {
-    /// The error of a compare-and-swap that lost every race (dskit kv/consul/client.go:201,
+    /// The error of a compare-and-swap that ran out of retries (dskit kv/consul/client.go:201,
     /// kv/etcd/etcd.go:200).
     pub fn cas_exhausted_error(self, key: &str) -> String {
         format!("failed to CAS {key}")
@@ -92,7 +93,7 @@ mod tests {
     use crate::dskit::ring::InstanceDesc;
 
     #[test]
-    fn a_write_on_an_old_version_is_refused_and_changes_nothing() {
+    fn cas_with_a_stale_version_fails_and_changes_nothing() {
         let mut store = CentralStore::default();
         let key = Key(0);
         let edit = |id: &str| RingEdit::put(&id.into(), InstanceDesc::default());
@@ -105,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn no_process_sees_the_memory_of_another() {
+    fn in_memory_stores_are_isolated_per_process() {
         let mut store = CentralStore::default();
         assert!(store.cas(1, Key(0), 0, &RingEdit::put(&"a".into(), InstanceDesc::default())));
         assert_eq!(store.get(2, Key(0)), (0, None));

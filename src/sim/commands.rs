@@ -1,3 +1,6 @@
+//! Validates, schedules and executes the commands that control a simulation, such as faults, restarts and
+//! scaling.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,7 +10,7 @@ use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver;
-use super::{Command, CommandError, Options, Simulation, Span, TimedCommand};
+use super::{Command, CommandError, Options, Simulation, GoDuration, TimedCommand};
 use crate::base::prng::Ratio;
 use crate::base::sort;
 use crate::loki::Labels;
@@ -16,16 +19,16 @@ impl Simulation {
     /// Schedules a command for one nanosecond from now.
     pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
         self.check_now(&command)?;
-        let at = Span(Duration::from_nanos(self.world.now.nanos().saturating_add(1)));
+        let at = GoDuration(Duration::from_nanos(self.world.now.nanos().saturating_add(1)));
         self.schedule_command(TimedCommand { at, command, note: String::new() })
     }
 
-    /// Schedules a future command. It runs before all other events at its instant, so the result doesn't
-    /// depend on when it was scheduled.
+    /// Schedules a future command. It runs before all other events with the same timestamp, so the result
+    /// doesn't depend on when it was scheduled.
     pub fn schedule_command(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
         self.check(&timed.command)?;
         let at = crate::base::time::Instant::START + timed.at.0;
-        if at < self.world.now || at == self.world.now && self.steps() > 0 {
+        if at < self.world.now || at == self.world.now && self.event_count() > 0 {
             return Err(CommandError::Past { at: timed.at });
         }
         self.commands.push(timed);
@@ -241,10 +244,10 @@ impl Simulation {
 
     fn apply_to_pods(&mut self, command: &Command) -> Result<(), CommandError> {
         match command {
-            Command::Kill { pod, dark } => {
+            Command::Kill { pod, dark: is_host_down } => {
                 for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].exit(ExitReason::Killed, &mut self.world);
-                    self.world.hosts[pod as usize].dark = *dark;
+                    self.world.hosts[pod as usize].dark = *is_host_down;
                 }
             }
             Command::Terminate { pod } => {
@@ -275,27 +278,27 @@ impl Simulation {
                     self.pods[pod as usize].disk_full = *full;
                 }
             }
-            Command::WalReplay { pod, takes } => {
+            Command::WalReplay { pod, takes: duration } => {
                 let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].wal_replay = Some(*takes);
+                self.pods[pod as usize].wal_replay = Some(*duration);
             }
-            Command::Init { pod, takes, modules } => {
+            Command::Init { pod, takes: memberlist_delay, modules: modules_delay } => {
                 let pod = self.find_pod(pod)?;
                 self.pods[pod as usize].next_init = super::kubernetes::pod::InitOverride {
-                    memberlist_delay: Some(*takes),
-                    modules_delay: Some(*modules),
+                    memberlist_delay: Some(*memberlist_delay),
+                    modules_delay: Some(*modules_delay),
                 };
             }
-            Command::FinalSleep { pod, takes } => {
+            Command::FinalSleep { pod, takes: duration } => {
                 let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].final_sleep = Some(*takes);
+                self.pods[pod as usize].final_sleep = Some(*duration);
             }
-            Command::Bind { pod, bind, advertise, taken } => {
+            Command::Bind { pod, bind, advertise, taken: is_port_taken } => {
                 let pod = self.find_pod(pod)?;
                 self.pods[pod as usize].bind = super::kubernetes::pod::BindConfig {
                     bind_addr: bind.clone(),
                     advertise_addr: advertise.clone(),
-                    is_port_taken: *taken,
+                    is_port_taken: *is_port_taken,
                 };
             }
             _ => unreachable!("`apply_now` passes only commands for pods"),
@@ -306,15 +309,15 @@ impl Simulation {
     fn apply_to_network(&mut self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Partition { parts } => {
-                let mut part_of_pod = vec![0; self.pods.len()];
-                for (part_index, names) in parts.iter().enumerate() {
+                let mut partition_of_pod = vec![0; self.pods.len()];
+                for (partition_index, names) in parts.iter().enumerate() {
                     for name in names {
                         self.select_pods(name)?
                             .into_iter()
-                            .for_each(|pod| part_of_pod[pod as usize] = part_index as u16);
+                            .for_each(|pod| partition_of_pod[pod as usize] = partition_index as u16);
                     }
                 }
-                self.world.network.partition(part_of_pod);
+                self.world.network.partition(partition_of_pod);
             }
             Command::Cut { from, to } => {
                 self.for_each_link(from, to, |network, from, to| network.cut(from, to))?
@@ -395,7 +398,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Unpauses a process and delivers all the events that it missed at once.
+    /// Unpauses a process, and immediately delivers all the events that it missed.
     fn resume(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
         pod.paused = false;

@@ -1,6 +1,6 @@
-//! Invariants that must hold in every run, whatever goes wrong in it.
+//! Invariants that must hold in every run, regardless of the faults in it.
 //!
-//! The checker runs next to a simulation, and after each event checks the pod involved.
+//! The checker steps a simulation, and after each event checks the pod that the event was for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,12 +41,13 @@ struct EntrySummary {
     state: InstanceState,
 }
 
+/// On a violation, the error holds the name of the rule and the details.
 type RuleResult = Result<(), (&'static str, String)>;
 
 impl Checker {
     /// Runs the simulation up to `until`, and checks the invariants after every event.
     pub fn run(&mut self, simulation: &mut Simulation, until: Instant) -> Result<(), Violation> {
-        while let Some(next) = simulation.next_at().filter(|at| *at <= until) {
+        while let Some(next) = simulation.next_event_at().filter(|at| *at <= until) {
             if next < simulation.now() {
                 let detail = format!("something was planned for {next:?} only now");
                 return Err(Violation { at: simulation.now(), rule: "nothing happens in the past", detail });
@@ -80,9 +81,9 @@ impl Checker {
         if snapshot.epoch != pod.epoch {
             *snapshot = PodSnapshot { epoch: pod.epoch, ..PodSnapshot::default() };
         }
-        if let Some(swim) = &process.swim
+        if let Some(memberlist) = &process.swim
             && process.kv_state != ServiceState::Stopping
-            && let Some(local_member) = swim.member(swim.name())
+            && let Some(local_member) = memberlist.member(memberlist.name())
             && local_member.state != MemberState::Alive
         {
             return Err((
@@ -125,9 +126,9 @@ impl Checker {
             // An already expired tombstone removes the entry on arrival, so the checker may never observe the
             // tombstone.
             let timeout = simulation.world.options.memberlist.left_ingesters_timeout.0;
-            let wall = process.wall_time(&simulation.world);
+            let wall_time = process.wall_time(&simulation.world);
             for (id, summary) in summaries.iter().filter(|(id, _)| !desc.ingesters.contains_key(id)) {
-                let age = wall.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
+                let age = wall_time.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
                 if age <= timeout {
                     let detail = format!("{} dropped {id}, {} of {age:?} ago", pod.name, summary.state);
                     return Err(("only what is older than a tombstone's time is dropped", detail));
@@ -186,8 +187,8 @@ impl Simulation {
         self.world.ledger.check_accounting(wal_records.chain(memory_records))
     }
 
-    /// The processes of a component must know each other as members and have each other's recent heartbeats,
-    /// and no two instances may own the same token.
+    /// Checks a connected component: its processes must know each other as members and have each other's
+    /// recent heartbeats, and no two instances may own the same token.
     fn check_component(&self, component: &[u32]) -> Result<(), String> {
         const MAX_HEARTBEAT_AGE: Duration = Duration::from_secs(60);
 
@@ -205,16 +206,16 @@ impl Simulation {
             }
             for other in component {
                 let Some(peer) = self.pods[*other as usize].process.as_ref() else { continue };
-                if let (Some(own_swim), Some(peer_swim)) = (&process.swim, &peer.swim)
-                    && own_swim.member(peer_swim.name()).is_none_or(|member| member.dead_or_left())
+                if let (Some(own_memberlist), Some(peer_memberlist)) = (&process.swim, &peer.swim)
+                    && own_memberlist.member(peer_memberlist.name()).is_none_or(|member| member.dead_or_left())
                 {
                     return Err(format!("{} does not know {}", name(process.pod), name(*other)));
                 }
                 let entry = desc.ingesters.get(name(*other));
                 if self.is_active(*other)
                     && let Some(entry) = entry
-                    && let wall = peer.wall_time(&self.world)
-                    && let age = wall.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
+                    && let wall_time = peer.wall_time(&self.world)
+                    && let age = wall_time.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
                     && age > MAX_HEARTBEAT_AGE
                 {
                     let (reader, writer) = (name(process.pod), name(*other));
@@ -278,10 +279,10 @@ impl Simulation {
 
     fn are_connected(&self, a: u32, b: u32) -> bool {
         let sees_alive = |a: u32, b: u32| {
-            let swim =
+            let memberlist_of =
                 |pod: u32| self.pods[pod as usize].process.as_ref().and_then(|process| process.swim.as_ref());
-            swim(a).zip(swim(b)).is_some_and(|(swim_a, swim_b)| {
-                swim_a.member(swim_b.name()).is_some_and(|member| member.state == MemberState::Alive)
+            memberlist_of(a).zip(memberlist_of(b)).is_some_and(|(memberlist_a, memberlist_b)| {
+                memberlist_a.member(memberlist_b.name()).is_some_and(|member| member.state == MemberState::Alive)
             })
         };
         sees_alive(a, b) || sees_alive(b, a)
@@ -308,7 +309,7 @@ mod tests {
     use crate::sim::Scenario;
 
     #[test]
-    fn a_checked_run_ends_at_the_given_time_and_not_at_its_last_event() {
+    fn checked_run_advances_to_the_given_time() {
         let scenario: Scenario =
             serde_json::from_str(include_str!("../../public/scenarios/healthy-3.json")).unwrap();
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();

@@ -43,7 +43,7 @@ pub use network::traffic::{MessageKind, Traffic, TrafficTotals};
 pub use network::transport::{TransportCounters, WriterPool};
 pub use network::{DialResult, Network};
 pub use process::Process;
-pub use process::gossip::state_name;
+pub use process::gossip::member_state_label;
 pub use process::joiner::Joiner;
 pub use process::modules::{Module, ModuleInstance, RingRole, ServiceState};
 pub use process::ring_slot::RingSlot;
@@ -53,7 +53,7 @@ pub use scenario::options::{
     CentralStoreOptions, DeploymentOptions, DnsOptions, IngesterOptions, LifecyclerOptions,
     MemberlistOptions, NetworkOptions, Options, PodGroup, PodManagement, StoreKind, Target, WorkloadOptions,
 };
-pub use scenario::span::Span;
+pub use scenario::span::GoDuration;
 pub use scenario::validate::MAX_PODS;
 pub use scenario::{
     Command, Condition, Expectation, OptionsError, Scenario, ScenarioError, TimedCommand, WorkloadChange,

@@ -1,3 +1,5 @@
+//! `Simulation`: the cluster's state, and the event loop that advances it.
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,8 +36,8 @@ pub struct Simulation {
     is_push_scheduled: bool,
     /// Whether the workload's next query is scheduled.
     is_query_scheduled: bool,
-    steps: u64,
-    /// See [`Self::work`].
+    event_count: u64,
+    /// The approximate CPU time used so far, in microseconds; see [`Self::work`].
     work: u64,
 }
 
@@ -85,7 +87,7 @@ pub(super) struct OperatorSet {
 /// Why a call to `advance` returned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AdvanceResult {
-    /// The simulation reached the requested instant.
+    /// The simulation reached the requested time.
     Reached,
     /// The work budget is used up.
     OutOfBudget,
@@ -119,14 +121,14 @@ impl Simulation {
             commands_done: 0,
             is_push_scheduled: false,
             is_query_scheduled: false,
-            steps: 0,
+            event_count: 0,
             work: 0,
             world: World::new(Arc::clone(&options), seed, rings),
         };
         for group in 0..options.groups.len() {
             simulation.create_group(group);
         }
-        simulation.settle();
+        simulation.start_settled_pods();
         simulation.schedule_clients();
         Ok(simulation)
     }
@@ -255,14 +257,14 @@ impl Simulation {
         self.world.now
     }
 
-    /// When the next event happens.
-    pub fn next_at(&self) -> Option<Instant> {
+    /// The time of the next event.
+    pub fn next_event_at(&self) -> Option<Instant> {
         self.world.scheduler.next_at()
     }
 
-    /// How many events have happened.
-    pub fn steps(&self) -> u64 {
-        self.steps
+    /// How many events have been processed.
+    pub fn event_count(&self) -> u64 {
+        self.event_count
     }
 
     /// The approximate work so far, in microseconds of an ordinary processor. It never affects results.
@@ -317,7 +319,7 @@ impl Simulation {
             if let EventKind::Packet(arrival) = event
                 && let Some(batch) = &arrival.packet.batch
             {
-                batch.mark(&mut needed);
+                batch.mark_needed(&mut needed);
             }
         }
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
@@ -341,12 +343,12 @@ impl Simulation {
         if self.world.updates.is_full() {
             self.free_unused_updates();
         }
-        if self.steps.is_multiple_of(prefetch::BATCH_SIZE) {
+        if self.event_count.is_multiple_of(prefetch::BATCH_SIZE) {
             prefetch::prefetch_batch(&self.pods, &self.world.scheduler);
         }
         let due = self.world.scheduler.pop_until(until)?;
         self.world.now = due.at;
-        self.steps += 1;
+        self.event_count += 1;
         self.work += self.estimate_work(&due.event);
         self.world.add_to_fingerprint(due.at.nanos() ^ u64::from(due.event.pod));
         let pod = due.event.pod;
@@ -452,12 +454,12 @@ impl Simulation {
         let is_eligible = |pod: &&mut Pod| {
             !pod.foreign && !pod.paused && pod.process.as_ref().is_some_and(|process| can_serve(process))
         };
-        let draw = self.client_prng.next_u64();
+        let random = self.client_prng.next_u64();
         let count = self.pods.iter_mut().filter(is_eligible).count() as u64;
         if count == 0 {
             return;
         }
-        let chosen = ((u128::from(draw) * u128::from(count)) >> 64) as usize;
+        let chosen = ((u128::from(random) * u128::from(count)) >> 64) as usize;
         if let Some(pod) = self.pods.iter_mut().filter(is_eligible).nth(chosen)
             && let Some(process) = &mut pod.process
         {
@@ -501,11 +503,11 @@ impl super::process::Process {
     fn handle(&mut self, event_kind: EventKind, pod: &mut Pod, world: &mut World) {
         match event_kind {
             EventKind::Packet(arrival) => self.on_packet(arrival, pod, world),
-            EventKind::Swim(timer) => self.on_swim_timer(timer, pod, world),
+            EventKind::Swim(timer) => self.on_memberlist_timer(timer, pod, world),
             EventKind::Begin => self.on_config_loaded(pod, world),
             EventKind::Terminate => self.terminate(pod, world),
             EventKind::Modules => self.on_modules_built(pod, world),
-            EventKind::StreamIn(stream) => self.on_stream_request(*stream, pod, world),
+            EventKind::StreamIn(request) => self.on_stream_request(*request, pod, world),
             EventKind::StreamBack(reply) => self.on_stream_reply(&reply, pod, world),
             EventKind::StreamFailed { exchange, error } => self.on_stream_failed(exchange, error, pod, world),
             EventKind::WriteFailed { to } => self.on_write_failed(to, world),
@@ -515,9 +517,9 @@ impl super::process::Process {
                     lifecycler.on_timer(timer, ctx, effects)
                 });
             }
-            EventKind::Cas { run } => self.retry_cas(run, pod, world),
-            EventKind::CentralRead { run, answer } => self.on_central_read(run, answer, pod, world),
-            EventKind::CentralWritten { run, written } => self.on_central_written(run, written, pod, world),
+            EventKind::Cas { run: cas_id } => self.retry_cas(cas_id, pod, world),
+            EventKind::CentralRead { run: cas_id, answer: response } => self.on_central_read(cas_id, response, pod, world),
+            EventKind::CentralWritten { run: cas_id, written } => self.on_central_written(cas_id, written, pod, world),
             EventKind::CentralNotice { ring, desc } => self.on_central_change(ring, desc, world),
             EventKind::Join { token } => {
                 self.with_joiner(pod, world, |joiner, ctx| joiner.resume(token, ctx))

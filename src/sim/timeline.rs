@@ -1,13 +1,13 @@
-//! A run that can be viewed at any instant, by keeping checkpoints and replaying the events between them.
+//! `Timeline`: a run that can seek to any time, by keeping checkpoints and replaying the events between them.
 //!
-//! Branches share checkpoints, whose number is limited by memory.
+//! Branches share checkpoints, whose number is limited by a memory budget.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::commands::execution_order;
 use super::{
-    AdvanceResult, Command, CommandError, Scenario, Simulation, SimulationError, Span, TimedCommand,
+    AdvanceResult, Command, CommandError, Scenario, Simulation, SimulationError, GoDuration, TimedCommand,
 };
 use crate::base::time::Instant;
 
@@ -16,13 +16,13 @@ use crate::base::time::Instant;
 pub struct Timeline {
     /// `scenario.steps` holds the current commands, which older checkpoints may lack.
     scenario: Scenario,
-    present: Simulation,
+    simulation: Simulation,
     /// Clones of the simulation, oldest first. The first is the start of the run.
     checkpoints: Vec<Arc<Simulation>>,
-    /// The size of one more checkpoint, and a running mean of its extra size for tables that changed since
-    /// the previous one. Measuring these takes longer than a slice of a large run, so they are only updated
-    /// with each new checkpoint.
+    /// The size of one more checkpoint. Measuring it takes longer than a time slice of a large run, so it is
+    /// only updated with each new checkpoint.
     checkpoint_bytes: u64,
+    /// A running mean of a checkpoint's extra size for tables that changed since the previous checkpoint.
     changed_bytes: u64,
 }
 
@@ -33,7 +33,7 @@ fn max_checkpoints(bytes: u64) -> usize {
     (MEMORY_BUDGET / bytes.max(1)).clamp(2, 256) as usize
 }
 
-/// The work of cloning a cluster of size `bytes`.
+/// The work of cloning a simulation of size `bytes`, in the units of `Simulation::work`.
 const fn clone_work(bytes: u64) -> u64 {
     const BYTES_PER_MICRO: u64 = 500;
 
@@ -51,8 +51,8 @@ fn min_spacing(bytes: u64) -> u64 {
     (clone_work(bytes) * if bytes < LARGE_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR }).max(1_000)
 }
 
-/// How much of the journal a checkpoint keeps. No message is in flight for longer, and older entries have
-/// already been read.
+/// How much of the journal a checkpoint keeps. No message is in flight for longer, and the viewer has already
+/// consumed older entries.
 const JOURNAL_RETENTION: Duration = Duration::from_secs(4);
 /// When stepping back, a checkpoint is saved this many events before the target, to make further steps back
 /// cheap.
@@ -61,32 +61,32 @@ const STEP_BACK_MARGIN: u64 = 300;
 impl Timeline {
     /// Creates a timeline at the start of `scenario`.
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
-        let present = Simulation::from_scenario(&scenario)?;
-        let (bytes, checkpoints) = (present.bytes_per_clone(), vec![Arc::new(present.clone())]);
-        Ok(Self { scenario, present, checkpoints, checkpoint_bytes: bytes, changed_bytes: 0 })
+        let simulation = Simulation::from_scenario(&scenario)?;
+        let (bytes, checkpoints) = (simulation.bytes_per_clone(), vec![Arc::new(simulation.clone())]);
+        Ok(Self { scenario, simulation, checkpoints, checkpoint_bytes: bytes, changed_bytes: 0 })
     }
 
-    /// The cluster at the current position.
-    pub fn present(&self) -> &Simulation {
-        &self.present
+    /// The simulation at the current position.
+    pub fn simulation(&self) -> &Simulation {
+        &self.simulation
     }
 
-    /// The present cluster, for requests that only change the responding process.
-    pub fn present_mut(&mut self) -> &mut Simulation {
-        &mut self.present
+    /// Mutable access to the current simulation, for HTTP requests that only change the responding process.
+    pub fn simulation_mut(&mut self) -> &mut Simulation {
+        &mut self.simulation
     }
 
     pub fn now(&self) -> Instant {
-        self.present.now()
+        self.simulation.now()
     }
 
     /// All commands, past and scheduled, in the order in which they were added.
-    pub fn steps(&self) -> &[TimedCommand] {
+    pub fn commands(&self) -> &[TimedCommand] {
         &self.scenario.steps
     }
 
     /// The length of the scenario.
-    pub fn until(&self) -> Span {
+    pub fn until(&self) -> GoDuration {
         self.scenario.until
     }
 
@@ -95,11 +95,11 @@ impl Timeline {
     pub fn advance(&mut self, until: Instant, budget: u64) -> AdvanceResult {
         let mut remaining = budget;
         loop {
-            let due = self.next_checkpoint();
-            let before = self.present.work();
-            let result = self.present.advance(until, remaining.min(due.saturating_sub(before)));
-            remaining -= (self.present.work() - before).min(remaining);
-            if self.next_checkpoint() <= self.present.work() {
+            let checkpoint_due_at = self.next_checkpoint_work();
+            let before = self.simulation.work();
+            let result = self.simulation.advance(until, remaining.min(checkpoint_due_at.saturating_sub(before)));
+            remaining -= (self.simulation.work() - before).min(remaining);
+            if self.next_checkpoint_work() <= self.simulation.work() {
                 self.save_checkpoint();
                 remaining = remaining.saturating_sub(clone_work(self.checkpoint_bytes));
             }
@@ -111,64 +111,64 @@ impl Timeline {
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
-        if self.next_checkpoint() <= self.present.work() {
+        if self.next_checkpoint_work() <= self.simulation.work() {
             self.save_checkpoint();
         }
-        self.present.step();
+        self.simulation.step();
     }
 
     /// Goes back by one event.
     pub fn step_back(&mut self) {
-        let target = self.present.steps().saturating_sub(1);
+        let target = self.simulation.event_count().saturating_sub(1);
         self.rewind_to_step(target);
         while !self.advance_to_step(target, u64::MAX) {}
     }
 
-    /// Restores the newest checkpoint with at most `steps` events, without running anything.
-    /// [`Self::advance_to_step`] does the rest.
-    pub fn rewind_to_step(&mut self, steps: u64) {
-        self.restore(|checkpoint| checkpoint.steps() <= steps);
+    /// Restores the newest checkpoint with at most `event_count` events, without running anything. Call
+    /// [`Self::advance_to_step`] to run the remaining events.
+    pub fn rewind_to_step(&mut self, event_count: u64) {
+        self.restore(|checkpoint| checkpoint.event_count() <= event_count);
     }
 
-    /// Runs until the event count reaches `steps`, using at most a `budget` of [`Simulation::work`]. Returns
-    /// whether it finished.
-    pub fn advance_to_step(&mut self, steps: u64, budget: u64) -> bool {
-        let work_limit = self.present.work().saturating_add(budget);
-        while self.present.steps() < steps && self.present.work() < work_limit {
+    /// Runs until `event_count` events have been processed, using at most a `budget` of [`Simulation::work`].
+    /// Returns whether it finished.
+    pub fn advance_to_step(&mut self, event_count: u64, budget: u64) -> bool {
+        let work_limit = self.simulation.work().saturating_add(budget);
+        while self.simulation.event_count() < event_count && self.simulation.work() < work_limit {
             // A user who steps back once often steps back again, so a checkpoint here soon pays off.
-            if self.present.steps() + STEP_BACK_MARGIN == steps {
+            if self.simulation.event_count() + STEP_BACK_MARGIN == event_count {
                 self.save_checkpoint_after(clone_work(self.checkpoint_bytes) / 2);
             }
-            if self.present.step().is_none() {
+            if self.simulation.step().is_none() {
                 return true;
             }
         }
-        self.present.steps() >= steps
+        self.simulation.event_count() >= event_count
     }
 
-    /// Moves to an instant in the past or the future.
+    /// Moves to the time `to`, which may be in the past or the future.
     pub fn seek(&mut self, to: Instant) {
         self.rewind(to);
         while self.advance(to, u64::MAX) == AdvanceResult::OutOfBudget {}
     }
 
-    /// Moves as close to `to` as checkpoints allow, without passing it or running anything. [`Self::advance`]
-    /// does the rest.
+    /// Moves as close to `to` as checkpoints allow, without passing it or running anything. Call
+    /// [`Self::advance`] to run the remaining events.
     pub fn rewind(&mut self, to: Instant) {
-        let break_even = self.present.work() + clone_work(self.checkpoint_bytes);
+        let break_even = self.simulation.work() + clone_work(self.checkpoint_bytes);
         let has_shortcut = self
             .checkpoints
             .iter()
             .any(|checkpoint| checkpoint.work() > break_even && checkpoint.now() <= to);
-        if to < self.present.now() || has_shortcut {
+        if to < self.simulation.now() || has_shortcut {
             self.restore(|checkpoint| checkpoint.now() <= to);
         }
     }
 
     /// Schedules a command for one nanosecond from now. Later commands stay scheduled.
     pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
-        self.present.check_now(&command)?;
-        let at = Span(Duration::from_nanos(self.present.now().nanos().saturating_add(1)));
+        self.simulation.check_now(&command)?;
+        let at = GoDuration(Duration::from_nanos(self.simulation.now().nanos().saturating_add(1)));
         self.schedule(TimedCommand { at, command, note: String::new() })
     }
 
@@ -176,47 +176,47 @@ impl Timeline {
     pub fn schedule(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
         let extra = std::slice::from_ref(&timed);
         self.scenario.check_with(extra).map_err(CommandError::Options)?;
-        self.present.schedule_command(timed.clone())?;
+        self.simulation.schedule_command(timed.clone())?;
         let at = Instant::START + timed.at.0;
-        self.checkpoints.retain(|checkpoint| checkpoint.steps() == 0 || checkpoint.now() < at);
+        self.checkpoints.retain(|checkpoint| checkpoint.event_count() == 0 || checkpoint.now() < at);
         self.scenario.steps.push(timed);
         Ok(())
     }
 
-    /// The same run with different commands, without rerunning the common part. The result is at the present
-    /// if all differences lie in the future, and otherwise at the last checkpoint before them.
+    /// Returns this run with different commands, without rerunning the common prefix. The result is at the
+    /// current time if all differences lie in the future, and otherwise at the last checkpoint before them.
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
         let scenario = Scenario { steps, ..self.scenario.clone() };
         // Reject the commands that a scenario file would be rejected for.
         Simulation::from_scenario(&scenario)?;
         let differs_at = first_difference(&self.scenario.steps, &scenario.steps);
         let is_still_valid = |checkpoint: &Simulation| {
-            checkpoint.steps() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
+            checkpoint.event_count() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
         };
         let checkpoints: Vec<_> =
             self.checkpoints.iter().filter(|checkpoint| is_still_valid(checkpoint)).map(Arc::clone).collect();
-        let newest = checkpoints.last().map_or(&self.present, |checkpoint| &**checkpoint);
-        let mut present = if is_still_valid(&self.present) { &self.present } else { newest }.clone();
-        present.replace_commands(&scenario.steps);
-        present.world.copy_viewer_settings(&self.present.world);
-        Ok(Self { scenario, present, checkpoints, ..*self })
+        let latest_checkpoint = checkpoints.last().map_or(&self.simulation, |checkpoint| &**checkpoint);
+        let mut simulation = if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
+        simulation.replace_commands(&scenario.steps);
+        simulation.world.copy_viewer_settings(&self.simulation.world);
+        Ok(Self { scenario, simulation, checkpoints, ..*self })
     }
 
-    /// Branches off at the present.
+    /// Creates an independent branch at the current time.
     pub fn fork(&self) -> Self {
         self.clone()
     }
 
     /// The run so far, as a scenario that reproduces it.
-    pub fn export(&self) -> Scenario {
+    pub fn to_scenario(&self) -> Scenario {
         self.scenario.clone()
     }
 
     /// The total work at which the next checkpoint is due. Checkpoints are spread evenly over work rather
-    /// than time, because a cluster does as much in one second of startup as in a minute later on.
-    fn next_checkpoint(&self) -> u64 {
+    /// than time, because a cluster does as much work in one second of startup as in a minute later on.
+    fn next_checkpoint_work(&self) -> u64 {
         let max_count = self.max_checkpoints() as u64;
-        let spacing = (self.present.work() / max_count).max(min_spacing(self.checkpoint_bytes));
+        let spacing = (self.simulation.work() / max_count).max(min_spacing(self.checkpoint_bytes));
         let index = self.past_checkpoint_count();
         let before = self.checkpoints[index - 1].work();
         match self.checkpoints.get(index) {
@@ -225,9 +225,9 @@ impl Timeline {
         }
     }
 
-    /// The number of checkpoints at or before the present.
+    /// The number of checkpoints at or before the current position.
     fn past_checkpoint_count(&self) -> usize {
-        self.checkpoints.partition_point(|checkpoint| checkpoint.steps() <= self.present.steps()).max(1)
+        self.checkpoints.partition_point(|checkpoint| checkpoint.event_count() <= self.simulation.event_count()).max(1)
     }
 
     /// Saves a checkpoint unless there is a recent one, for a user who is about to move back and forth.
@@ -237,13 +237,13 @@ impl Timeline {
 
     /// Saves a checkpoint if at least `work` has been done since the last one.
     fn save_checkpoint_after(&mut self, work: u64) {
-        if self.present.work() - self.checkpoints[self.past_checkpoint_count() - 1].work() >= work {
+        if self.simulation.work() - self.checkpoints[self.past_checkpoint_count() - 1].work() >= work {
             self.save_checkpoint();
         }
     }
 
     fn save_checkpoint(&mut self) {
-        let mut checkpoint = self.present.clone();
+        let mut checkpoint = self.simulation.clone();
         checkpoint
             .pods
             .iter_mut()
@@ -274,9 +274,9 @@ impl Timeline {
         let Some(checkpoint) = self.checkpoints.iter().rev().find(|checkpoint| predicate(checkpoint)) else {
             return;
         };
-        let previous = std::mem::replace(&mut self.present, Simulation::clone(checkpoint));
-        self.present.replace_commands(&self.scenario.steps);
-        self.present.world.copy_viewer_settings(&previous.world);
+        let previous = std::mem::replace(&mut self.simulation, Simulation::clone(checkpoint));
+        self.simulation.replace_commands(&self.scenario.steps);
+        self.simulation.world.copy_viewer_settings(&previous.world);
     }
 }
 
@@ -288,7 +288,7 @@ pub fn first_difference(old: &[TimedCommand], new: &[TimedCommand]) -> Option<In
         let at = match pair {
             (Some(a), Some(b)) if (a.at, &a.command) == (b.at, &b.command) => continue,
             (Some(a), Some(b)) => a.at.min(b.at),
-            (Some(only), None) | (None, Some(only)) => only.at,
+            (Some(extra), None) | (None, Some(extra)) => extra.at,
             (None, None) => return None,
         };
         return Some(Instant::START + at.0);
@@ -309,29 +309,29 @@ mod tests {
 
     fn fingerprint_at(timeline: &mut Timeline, secs: u64) -> u64 {
         timeline.seek(at(secs));
-        timeline.present().fingerprint()
+        timeline.simulation().fingerprint()
     }
 
     #[test]
     fn seeking_back_and_forth_matches_a_straight_run() {
-        let straight = fingerprint_at(&mut timeline(), 60);
-        let mut wandering = timeline();
+        let expected = fingerprint_at(&mut timeline(), 60);
+        let mut seeking = timeline();
         for secs in [45, 7, 59, 0, 33] {
-            wandering.seek(at(secs));
+            seeking.seek(at(secs));
         }
-        assert_eq!(fingerprint_at(&mut wandering, 60), straight);
+        assert_eq!(fingerprint_at(&mut seeking, 60), expected);
     }
 
     #[test]
-    fn one_event_back_and_one_ahead_changes_nothing() {
+    fn step_back_then_step_restores_the_state() {
         let mut timeline = timeline();
         timeline.seek(at(25));
         timeline.step();
-        let (steps, fingerprint) = (timeline.present().steps(), timeline.present().fingerprint());
+        let (steps, fingerprint) = (timeline.simulation().event_count(), timeline.simulation().fingerprint());
         timeline.step_back();
-        assert_eq!(timeline.present().steps(), steps - 1);
+        assert_eq!(timeline.simulation().event_count(), steps - 1);
         timeline.step();
-        assert_eq!(timeline.present().fingerprint(), fingerprint);
+        assert_eq!(timeline.simulation().fingerprint(), fingerprint);
     }
 
     #[test]
@@ -340,27 +340,27 @@ mod tests {
         live.seek(at(20));
         live.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
         let fingerprint = fingerprint_at(&mut live, 50);
-        let mut replay = Timeline::new(live.export()).unwrap();
+        let mut replay = Timeline::new(live.to_scenario()).unwrap();
         assert_eq!(fingerprint_at(&mut replay, 50), fingerprint);
         live.seek(at(10));
         assert_eq!(fingerprint_at(&mut live, 50), fingerprint);
     }
 
     #[test]
-    fn a_fork_has_its_own_future() {
+    fn fork_diverges_without_affecting_the_original() {
         let mut original = timeline();
         original.seek(at(20));
         let mut fork = original.fork();
         fork.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
         assert_ne!(fingerprint_at(&mut fork, 25), fingerprint_at(&mut original, 25));
-        assert!(original.present().pods[1].is_up() && !fork.present().pods[1].is_up());
+        assert!(original.simulation().pods[1].is_up() && !fork.simulation().pods[1].is_up());
     }
 
     #[test]
-    fn a_command_in_the_past_is_refused() {
+    fn command_in_the_past_is_rejected() {
         let mut timeline = timeline();
         timeline.seek(at(20));
-        let late = TimedCommand { at: Span::secs(5), command: Command::Heal {}, note: String::new() };
+        let late = TimedCommand { at: GoDuration::secs(5), command: Command::Heal {}, note: String::new() };
         assert!(matches!(timeline.schedule(late), Err(CommandError::Past { .. })));
     }
 
@@ -376,7 +376,7 @@ mod tests {
         );
         let work_marks: Vec<_> = timeline.checkpoints.iter().map(|checkpoint| checkpoint.work()).collect();
         let max_gap = work_marks.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
-        let even_gap = timeline.present().work() / max_count as u64;
+        let even_gap = timeline.simulation().work() / max_count as u64;
         assert!(max_gap <= 4 * even_gap, "{max_gap} instead of {even_gap}");
     }
 
@@ -385,13 +385,13 @@ mod tests {
         let mut timeline = timeline();
         timeline.seek(at(600));
         timeline.step_back();
-        let target = timeline.present().steps() - 1;
+        let target = timeline.simulation().event_count() - 1;
         timeline.rewind_to_step(target);
-        assert!(target - timeline.present().steps() <= 2 * STEP_BACK_MARGIN);
+        assert!(target - timeline.simulation().event_count() <= 2 * STEP_BACK_MARGIN);
     }
 
     #[test]
-    fn the_larger_a_run_the_fewer_checkpoints() {
+    fn larger_simulations_keep_fewer_checkpoints() {
         let counts = [20 << 10, 3 << 20, 12 << 20, 80 << 20, 1 << 30].map(max_checkpoints);
         assert_eq!((counts[0], counts[4]), (256, 2));
         assert!(counts.is_sorted_by(|a, b| a >= b), "{counts:?}");
@@ -399,7 +399,7 @@ mod tests {
 
     fn kill(secs: u64, pod: &str) -> TimedCommand {
         let command = Command::Kill { pod: pod.into(), dark: false };
-        TimedCommand { at: Span::secs(secs), command, note: String::new() }
+        TimedCommand { at: GoDuration::secs(secs), command, note: String::new() }
     }
 
     #[test]
@@ -420,8 +420,8 @@ mod tests {
             let mut fresh = timeline().with_steps(steps.clone()).unwrap();
             assert_eq!(fingerprint_at(&mut edited, 110), fingerprint_at(&mut fresh, 110), "{case}");
             edited.seek(at(50));
-            assert_eq!(fingerprint_at(&mut edited, 110), fresh.present().fingerprint(), "{case}");
-            assert_eq!(edited.export().steps, steps);
+            assert_eq!(fingerprint_at(&mut edited, 110), fresh.simulation().fingerprint(), "{case}");
+            assert_eq!(edited.to_scenario().steps, steps);
         }
     }
 
@@ -433,8 +433,8 @@ mod tests {
         assert_eq!(ahead.now(), at(100));
         let behind = old.with_steps(vec![kill(96, "loki-1")]).unwrap();
         assert!(behind.now() > at(30) && behind.now() < at(95), "{:?}", behind.now());
-        let wrong = old.with_steps(vec![kill(95, "loki-1"), kill(96, "loki-9")]);
-        assert!(matches!(wrong, Err(SimulationError::Command { index: 1, .. })));
+        let invalid = old.with_steps(vec![kill(95, "loki-1"), kill(96, "loki-9")]);
+        assert!(matches!(invalid, Err(SimulationError::Command { index: 1, .. })));
     }
 
     #[test]
@@ -442,16 +442,16 @@ mod tests {
         let mut timeline = timeline();
         let fingerprint = fingerprint_at(&mut timeline, 80);
         timeline.seek(at(200));
-        timeline.present_mut().world.watch_packets = true;
+        timeline.simulation_mut().world.watch_packets = true;
         timeline.rewind(at(80));
         assert!(timeline.now() > at(30) && timeline.now() < at(80), "{:?}", timeline.now());
-        assert!(timeline.present().world.watch_packets, "who watches goes on watching");
+        assert!(timeline.simulation().world.watch_packets, "who watches goes on watching");
         let mut slices = 0;
         while timeline.advance(at(80), 100) == AdvanceResult::OutOfBudget {
             slices += 1;
         }
         assert!(slices > 1);
-        assert_eq!(timeline.present().fingerprint(), fingerprint);
+        assert_eq!(timeline.simulation().fingerprint(), fingerprint);
         timeline.rewind(at(190));
         assert!(timeline.now() > at(100), "a checkpoint ahead is nearer than {:?}", timeline.now());
     }
@@ -466,25 +466,25 @@ mod tests {
         let fingerprint = fingerprint_at(&mut timeline, 60);
         timeline.seek(at(10));
         assert_eq!(fingerprint_at(&mut timeline, 60), fingerprint);
-        assert_eq!(timeline.present().pods[3].epoch, 2, "killed, and started again");
-        let mut replay = Timeline::new(timeline.export()).unwrap();
+        assert_eq!(timeline.simulation().pods[3].epoch, 2, "killed, and started again");
+        let mut replay = Timeline::new(timeline.to_scenario()).unwrap();
         assert_eq!(fingerprint_at(&mut replay, 60), fingerprint);
     }
 
     #[test]
     fn only_messages_in_flight_can_be_dropped_or_delayed() {
         let mut scenario = Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap();
-        scenario.options.network.latency_min = Span::millis(200);
-        scenario.options.network.latency_max = Span::millis(200);
+        scenario.options.network.latency_min = GoDuration::millis(200);
+        scenario.options.network.latency_max = GoDuration::millis(200);
         let mut timeline = Timeline::new(scenario).unwrap();
         timeline.seek(at(20));
-        let in_flight = timeline.present().world.traffic.messages() - 1;
+        let in_flight = timeline.simulation().world.traffic.message_count() - 1;
         let mut fork = timeline.fork();
         timeline.apply(Command::Drop { message: in_flight }).unwrap();
         timeline.seek(at(21));
         let second_drop = timeline.apply(Command::Drop { message: in_flight });
         assert_eq!(second_drop, Err(CommandError::NoSuchMessage { message: in_flight }));
-        fork.apply(Command::Delay { message: in_flight, by: Span::secs(1) }).unwrap();
+        fork.apply(Command::Delay { message: in_flight, by: GoDuration::secs(1) }).unwrap();
         fork.seek(Instant::START + Duration::from_millis(21_100));
         fork.apply(Command::Drop { message: in_flight }).unwrap();
         let (fingerprint, other_fingerprint) =
@@ -493,7 +493,7 @@ mod tests {
         for (live, fingerprint) in [(&mut timeline, fingerprint), (&mut fork, other_fingerprint)] {
             live.seek(at(5));
             assert_eq!(fingerprint_at(live, 40), fingerprint);
-            assert_eq!(fingerprint_at(&mut Timeline::new(live.export()).unwrap(), 40), fingerprint);
+            assert_eq!(fingerprint_at(&mut Timeline::new(live.to_scenario()).unwrap(), 40), fingerprint);
         }
     }
 }

@@ -1,3 +1,5 @@
+//! `World`: the state that all pods of a simulation share, and `Host`, a pod's machine.
+
 use std::sync::Arc;
 
 use super::events::event::{Event, EventKind, PacketArrival};
@@ -42,7 +44,7 @@ pub struct World {
     pub followed: Option<TracedHeartbeat>,
     /// The deliveries of the traced heartbeat, in chronological order.
     pub news: Vec<HeartbeatDelivery>,
-    /// The memberlist node names, indexed by `Name`.
+    /// The memberlist node names, indexed by `NodeName`.
     pub names: Vec<Arc<str>>,
     /// The zone names, by index. The first is the empty zone.
     pub zones: Vec<Arc<str>>,
@@ -65,9 +67,9 @@ pub struct World {
 pub(super) struct PacketBuffers {
     /// An empty vector for memberlist's outputs.
     pub(super) outputs: Vec<NodeOutput<MemberlistKv>>,
-    /// The boxes of packets that have already arrived.
+    /// A pool of boxes from packets that have already arrived, for reuse.
     #[expect(clippy::vec_box, reason = "the boxes are what is used again")]
-    pub(super) envelopes: Vec<Box<PacketArrival>>,
+    pub(super) arrival_boxes: Vec<Box<PacketArrival>>,
 }
 
 impl Clone for PacketBuffers {
@@ -126,11 +128,11 @@ impl World {
     /// does.
     pub(super) fn trace_send(&mut self, payload: GossipPayload<'_>) -> bool {
         let Some(heartbeat) = &mut self.followed else { return false };
-        let carries = payload.contains(heartbeat, &self.updates);
-        if carries {
+        let carries_heartbeat = payload.contains(heartbeat, &self.updates);
+        if carries_heartbeat {
             heartbeat.sent.get_or_insert(self.now);
         }
-        carries
+        carries_heartbeat
     }
 
     /// Creates a world without pods.
@@ -345,14 +347,14 @@ impl World {
     }
 
     /// Writes a process's log line to the journal, and adds it to the fingerprint.
-    pub fn log(&mut self, pod: u32, offset: i64, line: LogLine) {
+    pub fn log(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
         self.add_to_fingerprint(u64::from(pod) << 32 | line.message.len() as u64);
-        self.log_unfingerprinted(pod, offset, line);
+        self.log_unfingerprinted(pod, clock_offset, line);
     }
 
     /// Writes a log line without changing the fingerprint, for events that the fingerprint already covers.
-    pub(super) fn log_unfingerprinted(&mut self, pod: u32, offset: i64, line: LogLine) {
-        let clock = self.clock(offset).at(self.now);
+    pub(super) fn log_unfingerprinted(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
+        let clock = self.clock(clock_offset).at(self.now);
         self.record(Some(pod), JournalEvent::Log { line: Arc::new(line), clock });
     }
 

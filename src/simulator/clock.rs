@@ -1,3 +1,5 @@
+//! The playback speed, and the clock that converts real time into virtual time.
+
 use std::fmt;
 use std::time::Duration;
 
@@ -13,7 +15,7 @@ impl Speed {
     /// 1/10×.
     pub const TENTH: Self = Self(-3);
     /// Real time.
-    pub const REAL: Self = Self(0);
+    pub const REAL_TIME: Self = Self(0);
     /// 10×.
     pub const TEN: Self = Self(3);
 
@@ -47,13 +49,13 @@ impl Speed {
     /// The speed on the scale that is nearest to `factor` virtual seconds per real second.
     pub fn nearest(factor: f64) -> Self {
         let distance = |speed: &Self| (speed.factor() / factor).max(factor / speed.factor());
-        Self::all().min_by(|a, b| distance(a).total_cmp(&distance(b))).unwrap_or(Self::REAL)
+        Self::all().min_by(|a, b| distance(a).total_cmp(&distance(b))).unwrap_or(Self::REAL_TIME)
     }
 
     /// The virtual time that passes in this much real time.
-    pub fn virtual_time(self, real: Duration) -> Duration {
+    pub fn virtual_time(self, real_time: Duration) -> Duration {
         let (numerator, denominator) = self.ratio();
-        Duration::from_nanos((real.as_nanos() * u128::from(numerator) / u128::from(denominator)) as u64)
+        Duration::from_nanos((real_time.as_nanos() * u128::from(numerator) / u128::from(denominator)) as u64)
     }
 
     /// Virtual seconds per real second.
@@ -63,10 +65,10 @@ impl Speed {
     }
 
     fn ratio(self) -> (u32, u32) {
-        let step = |index: u32| [1, 2, 5][index as usize % 3] * 10_u32.pow(index / 3);
+        let scale_value = |index: u32| [1, 2, 5][index as usize % 3] * 10_u32.pow(index / 3);
         match self.0 {
-            0.. => (step(self.0 as u32), 1),
-            _ => (1, step(u32::from(self.0.unsigned_abs()))),
+            0.. => (scale_value(self.0 as u32), 1),
+            _ => (1, scale_value(u32::from(self.0.unsigned_abs()))),
         }
     }
 }
@@ -86,7 +88,7 @@ pub struct PlaybackClock {
     pub playing: bool,
     /// The requested speed.
     pub speed: Speed,
-    /// Whether time passes faster while nothing happens. False if the user has chosen the speed.
+    /// Whether playback speeds up while the cluster is idle. False if the user has chosen the speed.
     pub skips_idle: bool,
     /// Exponentially decaying sums of the virtual and the real time of recent frames, in nanoseconds.
     recent_nanos: (f64, f64),
@@ -102,23 +104,24 @@ const LAG_THRESHOLD: f64 = 0.85;
 impl PlaybackClock {
     /// A paused clock.
     pub fn new() -> Self {
-        Self { playing: false, speed: Speed::REAL, skips_idle: false, recent_nanos: (0.0, 0.0) }
+        Self { playing: false, speed: Speed::REAL_TIME, skips_idle: false, recent_nanos: (0.0, 0.0) }
     }
 
-    /// The virtual time to simulate for a frame that took `real` time. Missed time isn't made up for.
-    pub fn frame_budget(&self, real: Duration) -> Duration {
-        if self.playing { self.speed.virtual_time(Self::clamp_frame_time(real)) } else { Duration::ZERO }
+    /// The virtual time to simulate for a frame that took `real_time`. The clock doesn't catch up after a
+    /// long frame.
+    pub fn frame_budget(&self, real_time: Duration) -> Duration {
+        if self.playing { self.speed.virtual_time(Self::clamp_frame_time(real_time)) } else { Duration::ZERO }
     }
 
-    pub(crate) fn clamp_frame_time(real: Duration) -> Duration {
-        real.min(MAX_FRAME_TIME)
+    pub(crate) fn clamp_frame_time(real_time: Duration) -> Duration {
+        real_time.min(MAX_FRAME_TIME)
     }
 
     /// Records how much virtual time a frame simulated.
-    pub fn record_frame(&mut self, real: Duration, simulated: Duration) {
+    pub fn record_frame(&mut self, real_time: Duration, simulated: Duration) {
         let add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
         self.recent_nanos =
-            (add(self.recent_nanos.0, simulated), add(self.recent_nanos.1, Self::clamp_frame_time(real)));
+            (add(self.recent_nanos.0, simulated), add(self.recent_nanos.1, Self::clamp_frame_time(real_time)));
     }
 
     /// Forgets earlier frames.
@@ -160,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_page_is_not_made_up_for() {
+    fn the_clock_does_not_catch_up_after_a_long_frame() {
         let clock = PlaybackClock { playing: true, ..PlaybackClock::new() };
         assert_eq!(clock.frame_budget(Duration::from_secs(3600)), MAX_FRAME_TIME);
         assert_eq!(PlaybackClock::new().frame_budget(FRAME), Duration::ZERO);

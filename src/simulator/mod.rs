@@ -1,6 +1,8 @@
-//! Simulate without its user interface: runs that a user plays, breaks, branches and shares.
+//! The model behind the Simulate page, without its UI: runs that a user can play, inject faults into, branch
+//! and share.
 //!
-//! Nothing here uses the browser or a clock. The page says how much time has passed and how much work may be done.
+//! This module uses neither the browser nor a real clock. The web UI passes in the elapsed time and the work
+//! budget.
 
 pub mod actions;
 pub(crate) mod clock;
@@ -14,7 +16,7 @@ pub mod story;
 pub mod view;
 
 pub use clock::{PlaybackClock, Speed};
-pub use health::verdicts::{PushOutcomeCache, RequestVerdict, Verdicts, verdicts};
+pub use health::verdicts::{PushOutcomeCache, RequestVerdict, Verdicts, compute_verdicts};
 pub use playback::run_until::{SearchHit, StopCondition};
 pub use playback::{FrameResult, Simulator, SimulatorError};
 pub use run::branch::Branch;

@@ -51,7 +51,7 @@ pub(super) fn App() -> impl IntoView {
         }
     });
     // Dispatched by theme.js.
-    listen(Custom::<web_sys::Event>::new("theme"), move |_| page.dark.set(browser::is_dark()));
+    listen(Custom::<web_sys::Event>::new("theme"), move |_| page.is_dark.set(browser::is_dark()));
     listen(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
 
     let is_home = Memo::new(move |_| current_route.get() == Route::Home);
@@ -93,7 +93,7 @@ fn submit_home_paste(session: ClusterSession) {
     };
     show_error("");
     if address::looks_like_address(&text) {
-        match address::complete(&text) {
+        match address::complete_address(&text) {
             Ok(address) => session.watch_user_source("", &address, Default::default(), false),
             Err(error) => return show_error(&error.to_string()),
         }

@@ -1,4 +1,5 @@
-//! Small wrappers for browser APIs. If one is missing they return `None`, and the page works without it.
+//! Small wrappers for browser APIs. If an API is missing, its wrapper returns `None` or does nothing, and the
+//! web UI works without it.
 
 use wasm_bindgen::prelude::*;
 use web_sys::{
@@ -17,7 +18,7 @@ pub(super) fn element(id: &str) -> Option<Element> {
 }
 
 /// Dispatches a `CustomEvent` with this detail.
-pub(super) fn emit(target: &EventTarget, name: &str, detail: &JsValue) {
+pub(super) fn dispatch_custom_event(target: &EventTarget, name: &str, detail: &JsValue) {
     let options = CustomEventInit::new();
     options.set_detail(detail);
     if let Ok(event) = CustomEvent::new_with_event_init_dict(name, &options) {
@@ -57,7 +58,7 @@ pub(super) fn scroll_down_to_end(element: &Element) {
 }
 
 /// Copies text to the clipboard. Returns whether that worked.
-pub(super) async fn copy(text: String) -> bool {
+pub(super) async fn copy_to_clipboard(text: String) -> bool {
     let write = || {
         let clipboard = js_sys::Reflect::get(&window()?.navigator(), &"clipboard".into()).ok()?;
         let write = js_sys::Reflect::get(&clipboard, &"writeText".into()).ok()?;
@@ -141,8 +142,8 @@ pub(super) fn is_embedded() -> bool {
 fn has_url_param(param: &str) -> bool {
     let search = window().and_then(|window| window.location().search().ok()).unwrap_or_default();
     let hash = hash();
-    let in_hash = hash.split_once('?').map_or("", |(_, query)| query);
-    [search.trim_start_matches('?'), in_hash]
+    let hash_query = hash.split_once('?').map_or("", |(_, query)| query);
+    [search.trim_start_matches('?'), hash_query]
         .into_iter()
         .flat_map(|query| query.split('&'))
         .any(|pair| pair == param)
@@ -236,16 +237,16 @@ pub(super) fn wall_clock() -> WallTime {
 }
 
 /// Formats a time in the browser's time zone, such as `10:58:02`.
-pub(super) fn time_of_day(at: WallTime) -> String {
+pub(super) fn format_time_of_day(at: WallTime) -> String {
     let date = js_sys::Date::new(&JsValue::from_f64(at.unix_nanos() as f64 / 1e6));
     format!("{:02}:{:02}:{:02}", date.get_hours(), date.get_minutes(), date.get_seconds())
 }
 
-pub(super) fn read_stored(key: &str) -> Option<String> {
+pub(super) fn local_storage_get(key: &str) -> Option<String> {
     window()?.local_storage().ok()??.get_item(key).ok()?
 }
 
-pub(super) fn store(key: &str, value: &str) {
+pub(super) fn local_storage_set(key: &str, value: &str) {
     if let Some(storage) = window().and_then(|window| window.local_storage().ok()).flatten() {
         let _ = storage.set_item(key, value);
     }

@@ -49,14 +49,14 @@ pub(super) fn draw(
     }
 }
 
-/// Drawn without scaling, so that it stays sharp.
+/// Draws a raster image without scaling, so that it stays sharp.
 fn put_image(context: &Context, image: &Image, colours: &[String], buffer: &mut Vec<u8>, pixel_ratio: f64) {
-    let table = tints_to_rgba(&image.tints, colours);
-    let Some(&first) = table.first() else { return };
+    let palette = tints_to_rgba(&image.tints, colours);
+    let Some(&fallback) = palette.first() else { return };
     buffer.clear();
     buffer.resize(image.texels.len() * 4, 0);
     for (pixel, &texel) in buffer.chunks_exact_mut(4).zip(&image.texels) {
-        pixel.copy_from_slice(table.get(usize::from(texel)).unwrap_or(&first));
+        pixel.copy_from_slice(palette.get(usize::from(texel)).unwrap_or(&fallback));
     }
     if let Ok(data) = ImageData::new_with_u8_clamped_array(Clamped(buffer), image.columns as u32) {
         let (x, y) = (image.at.x * pixel_ratio, image.at.y * pixel_ratio);

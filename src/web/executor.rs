@@ -1,13 +1,16 @@
-//! Stops the code of a view from running after its reactive values are disposed, because reading one then panics.
+//! Stops a view's code from running after its reactive values are disposed, because reading a disposed value
+//! panics.
 //!
-//! Leptos disposes of a view’s values first and takes the view down afterwards. Two things can run in between:
+//! Leptos disposes of a view's values first and unmounts the view afterwards. Two things can run in between:
 //!
-//! - A nested effect that was already queued. So every task ends with the owner under which it was spawned.
-//! - An event handler: Chromium fires `change` and `focusout` while it removes the focused element. So these events
-//!   wait until the task is done, and only reach elements that are still in the document.
+//! - A nested effect that was already queued. Every task therefore ends with the owner under which it was
+//!   spawned.
+//! - An event handler: Chromium fires `change` and `focusout` while it removes the focused element. These
+//!   events are therefore deferred until the task is done, and only reach elements that are still in the
+//!   document.
 //!
-//! A task that must outlive its view uses `wasm_bindgen_futures::spawn_local`. Like timers and animation frames, it
-//! must not assume that the view’s values still exist.
+//! A task that must outlive its view uses `wasm_bindgen_futures::spawn_local`. Like timers and animation
+//! frames, such a task must not assume that the view's values still exist.
 
 use std::cell::RefCell;
 use std::future::poll_fn;
@@ -25,11 +28,11 @@ use super::browser;
 const DEFERRED_EVENTS: [&str; 3] = ["blur", "change", "focusout"];
 
 thread_local! {
-    /// `Some` while a task runs.
+    /// The events that were deferred during the current task; `None` outside a task.
     static DEFERRED: RefCell<Option<Vec<DeferredEvent>>> = const { RefCell::new(None) };
 }
 
-/// Call this before mounting, which would otherwise install Leptos’ default executor.
+/// Installs the executor. Call this before mounting, which would otherwise install Leptos' default executor.
 pub(super) fn install() {
     let _ = Executor::init_custom_executor(ScopedExecutor);
     let Some(window) = browser::window() else { return };
@@ -68,7 +71,7 @@ impl CustomExecutor for ScopedExecutor {
 
 struct DeferredEvent {
     event: Event,
-    /// The first of these that is still in the document gets the event.
+    /// The event's possible targets. It is dispatched to the first one that is still in the document.
     targets: Vec<Node>,
 }
 
@@ -85,7 +88,8 @@ fn defer(event: Event) {
         let Some(deferred) = deferred else { return };
         event.stop_propagation();
         let path = event.composed_path().into_iter().filter_map(|target| target.dyn_into().ok());
-        // A popover closes on `focusout`, so it must also hear of a focused element that was removed from it.
+        // A popover closes on `focusout`, so that event must reach the ancestors of a focused element that
+        // was removed.
         let targets = if event.type_() == "focusout" { path.collect() } else { path.take(1).collect() };
         deferred.push(DeferredEvent { event, targets });
     });

@@ -1,4 +1,4 @@
-//! Fetches a page once, and diagnoses why a request failed. Only sends GET.
+//! Fetches an endpoint once, and diagnoses why a request failed. Only sends GET requests.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -100,7 +100,7 @@ async fn send_and_read(
     read_body(&response).await.map_err(Some)
 }
 
-/// Reads at most `MAX_PAGE_BYTES`.
+/// Reads the response body, and fails if it is longer than `MAX_PAGE_BYTES`.
 async fn read_body(response: &Response) -> Result<String, FetchFailure> {
     let Some(stream) = response.body() else { return Ok(String::new()) };
     let reader: ReadableStreamDefaultReader =
@@ -137,7 +137,7 @@ async fn probe(request_info: &FailedRequest) -> ProbeResults {
     ProbeResults {
         answers_unread: Some(responds_opaque),
         answers_without_headers: without_headers,
-        local_network: permission("local-network-access").await,
+        local_network: query_permission("local-network-access").await,
     }
 }
 
@@ -148,8 +148,8 @@ async fn responds(request: RequestBuilder) -> bool {
     request.send().await.is_ok()
 }
 
-/// The state of a permission that not all browsers have.
-async fn permission(name: &str) -> BrowserPermission {
+/// Queries the state of a browser permission; `Unknown` if this browser doesn't have it.
+async fn query_permission(name: &str) -> BrowserPermission {
     let query = || {
         let permissions = Reflect::get(&browser::window()?.navigator(), &"permissions".into()).ok()?;
         let query = Reflect::get(&permissions, &"query".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;

@@ -25,7 +25,8 @@ mod worker;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-/// Starts the application. In a worker, which has no window, it handles the page's messages instead.
+/// Starts the application. In a web worker, which has no window, it handles the main thread's messages
+/// instead.
 pub fn start() {
     if browser::window().is_none() {
         return worker::serve();

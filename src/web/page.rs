@@ -9,26 +9,26 @@ use super::browser;
 #[derive(Clone, Copy)]
 pub(super) struct PageContext {
     /// Whether the application is embedded in another page.
-    pub(super) embedded: bool,
+    pub(super) is_embedded: bool,
     /// Announcements for screen readers.
     pub(super) announcement: RwSignal<String>,
     /// Whether the dark theme is on.
-    pub(super) dark: RwSignal<bool>,
+    pub(super) is_dark: RwSignal<bool>,
 }
 
 impl PageContext {
     pub(super) fn new() -> Self {
         Self {
-            embedded: browser::is_embedded(),
+            is_embedded: browser::is_embedded(),
             announcement: RwSignal::default(),
-            dark: RwSignal::new(browser::is_dark()),
+            is_dark: RwSignal::new(browser::is_dark()),
         }
     }
 
     /// Copies text and announces the result. `fallback_hint` says what to do if the browser refuses.
     pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
-            let message = if browser::copy(text).await {
+            let message = if browser::copy_to_clipboard(text).await {
                 "Copied".to_owned()
             } else {
                 format!("The browser blocked copying. {fallback_hint}")

@@ -1,5 +1,5 @@
-//! After a panic stops the WASM module, only the page's scripts still run. This module notifies them, with
-//! links to the instants that were shown last.
+//! Crash recovery. After a panic stops the WASM module, only the host page's JavaScript still runs. This
+//! module sends that JavaScript an event with a permalink to the last frame that each simulation drew.
 
 use std::cell::RefCell;
 
@@ -17,15 +17,16 @@ thread_local! {
 
 struct Slot {
     target: EventTarget,
-    /// The version of the run, and the last instant that was drawn.
+    /// The version of the run, and a permalink to the last frame that was drawn.
     last_drawn: Option<(u64, Permalink)>,
 }
 
-/// A handle to the slot with the instant that one element showed last. Dropping it frees the slot.
+/// A handle to the slot that stores the permalink of one element's last frame. Dropping the handle frees the
+/// slot.
 pub(super) struct RecoveryPoint(usize);
 
 impl RecoveryPoint {
-    /// For a place that shows nothing yet.
+    /// Allocates an empty slot for the element `target`.
     pub(super) fn register(target: EventTarget) -> Self {
         SLOTS.with_borrow_mut(|slots| {
             slots.push(Some(Slot { target, last_drawn: None }));
@@ -33,8 +34,9 @@ impl RecoveryPoint {
         })
     }
 
-    /// Stores the current instant. It must already have been drawn, or a run restored from it might hit the
-    /// same panic. `version` changes whenever anything but the time has changed.
+    /// Stores a permalink to the current time of `run`. Call this only after that frame has been drawn, or a
+    /// run restored from the link might hit the same panic. `version` changes whenever anything but the time
+    /// has changed.
     pub(super) fn update(&self, version: u64, run: &Branch) {
         SLOTS.with_borrow_mut(|slots| {
             let Some(Some(slot)) = slots.get_mut(self.0) else { return };
@@ -55,27 +57,27 @@ impl Drop for RecoveryPoint {
     }
 }
 
-/// Installs a panic hook that dispatches an event called `name` at the window. Its detail maps elements to
-/// links for the simulator.
-pub fn install_panic_hook(name: &'static str) {
+/// Installs a panic hook that dispatches an event called `event_name` at the window. The event's `detail`
+/// maps each registered element to its simulator permalink.
+pub fn install_panic_hook(event_name: &'static str) {
     std::panic::set_hook(Box::new(move |panic| {
         console_error_panic_hook::hook(panic);
-        emit_links(name);
+        emit_links(event_name);
     }));
-    // An exception from a browser API isn't a panic, but also stops the module half-way. The page's script
-    // notices that, and requests the links with this event.
+    // An exception from a browser API isn't a panic, but also aborts the WASM module mid-call. The host
+    // page's JavaScript detects the exception, and requests the links with the event `<event_name>?`.
     if let Some(window) = browser::window() {
-        let on_request = Closure::<dyn Fn()>::new(move || emit_links(name));
+        let on_request = Closure::<dyn Fn()>::new(move || emit_links(event_name));
         let _ =
-            window.add_event_listener_with_callback(&format!("{name}?"), on_request.as_ref().unchecked_ref());
+            window.add_event_listener_with_callback(&format!("{event_name}?"), on_request.as_ref().unchecked_ref());
         on_request.forget();
     }
 }
 
-fn emit_links(name: &str) {
+fn emit_links(event_name: &str) {
     let links = js_sys::Map::new();
     SLOTS.with(|slots| {
-        // If the module stopped while changing the slots, they can't be read.
+        // If the WASM module aborted while the slots were mutably borrowed, they can't be read.
         for slot in slots.try_borrow().iter().flat_map(|slots| slots.iter()).flatten() {
             if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_link()) {
                 links.set(&slot.target, &link.into());
@@ -83,6 +85,6 @@ fn emit_links(name: &str) {
         }
     });
     if let Some(window) = browser::window() {
-        browser::emit(&window, name, &links);
+        browser::dispatch_custom_event(&window, event_name, &links);
     }
 }

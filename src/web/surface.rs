@@ -50,7 +50,7 @@ impl Surface {
         self.set_colours(theme_colours());
     }
 
-    /// `colours` has one entry per role.
+    /// `colours` has one CSS colour per `Role`.
     pub(super) fn set_colours(&mut self, colours: Vec<String>) {
         self.colours = colours;
     }
@@ -72,10 +72,10 @@ impl Surface {
         Some(size)
     }
 
-    /// Fills the scene and draws it.
-    pub(super) fn paint(&mut self, fill: impl FnOnce(&mut Scene)) {
+    /// Calls `build_scene` to populate the scene, then draws the scene on the canvas.
+    pub(super) fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
         let start = self.frame_times.as_ref().map(|_| browser::performance_now());
-        fill(&mut self.scene);
+        build_scene(&mut self.scene);
         let Size { width, height } = self.size;
         canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.buffer, width, height);
         if std::mem::take(&mut self.is_blank) {
@@ -115,7 +115,7 @@ pub(super) fn watch_size(canvas: &HtmlCanvasElement, on_resize: impl FnMut() + '
     }
 }
 
-/// The colour of every role in the current theme.
+/// The CSS colour of every `Role` in the current theme.
 pub(super) fn theme_colours() -> Vec<String> {
     palette::theme_colours(browser::is_dark())
 }

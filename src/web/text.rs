@@ -1,4 +1,4 @@
-//! Text formatting that several pages use.
+//! Text formatting that is shared across the web UI.
 
 use leptos::prelude::*;
 
@@ -6,7 +6,7 @@ use crate::base::markdown::{TextSpan, parse_spans};
 
 /// Renders text between backticks as code, and keeps short hyphenated names such as `ingester-0` on one line.
 pub(super) fn prose_nowrap(text: &str) -> impl IntoView + use<> {
-    // Longer names may be wider than a phone.
+    // Longer names must be allowed to wrap, because they may be wider than a phone's screen.
     const MAX_NOWRAP_BYTES: usize = 24;
     let render_word = |word: &str| {
         if word.contains('-') && word.len() <= MAX_NOWRAP_BYTES {
@@ -16,7 +16,7 @@ pub(super) fn prose_nowrap(text: &str) -> impl IntoView + use<> {
         }
     };
     let render_span = |span: TextSpan<'_>| match span {
-        TextSpan::Words(words) => words.split_inclusive(' ').map(render_word).collect_view().into_any(),
+        TextSpan::Words(plain_text) => plain_text.split_inclusive(' ').map(render_word).collect_view().into_any(),
         TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     };
     parse_spans(text).into_iter().map(render_span).collect_view()

@@ -1,5 +1,5 @@
-//! The WASM module's entry point in a web worker, which parses logs for My cluster and answers What if
-//! queries. `public/worker.js` starts it.
+//! The WASM module's entry point in a web worker, which parses logs for the "My cluster" page and answers
+//! queries for the "What if" page. `public/worker.js` starts the worker.
 
 use js_sys::Array;
 use wasm_bindgen::prelude::*;

@@ -1,5 +1,5 @@
-//! Builds links that open an answer's cluster in the simulator, at a time when it shows what the headline
-//! describes.
+//! Builds simulator permalinks that demonstrate a what-if answer. Each link opens the answer's cluster at a
+//! time when the effect is visible.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ pub(super) const FIRST_STEP_AT: Duration = Duration::from_secs(60);
 /// Some chat and mail clients truncate longer links.
 const MAX_LINK_LEN: usize = 2048;
 
-/// A cluster whose pods are called `loki-0`, `loki-1` and so on.
+/// The cluster that a permalink simulates. Its pods are called `loki-0`, `loki-1` and so on.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LinkedCluster {
     pub ingesters: usize,
@@ -44,27 +44,28 @@ impl LinkedCluster {
     }
 }
 
-/// A link to a simulation with these options and steps. It opens `after_secs` seconds after the first step.
+/// A link to a simulation with the given options and steps. Each step is an action with its offset in seconds
+/// from `FIRST_STEP_AT`. The link opens `after_secs` seconds after `FIRST_STEP_AT`.
 pub(super) fn steps_link(
     title: &str,
     mut options: Value,
     steps: &[(u64, Value)],
     after_secs: u64,
 ) -> Option<String> {
-    let start = FIRST_STEP_AT.as_secs();
-    let clients = json!({ "workload": { "pushes_per_second": 5, "queries_per_second": 2 } });
+    let start_secs = FIRST_STEP_AT.as_secs();
+    let start_workload = json!({ "workload": { "pushes_per_second": 5, "queries_per_second": 2 } });
     let step = |(at, action): (u64, &Value)| json!({ "at": format!("{at}s"), "do": action });
-    let shifted_steps = steps.iter().map(|(at, action)| (start + at, action));
+    let shifted_steps = steps.iter().map(|(at, action)| (start_secs + at, action));
     // Killed pods stay down.
     options["deployment"] = json!({ "restart_backoff": "0s" });
     let scenario = json!({
         "name": "what-if",
         "title": title,
-        "until": format!("{}s", start + after_secs + 60),
+        "until": format!("{}s", start_secs + after_secs + 60),
         "options": options,
-        "steps": std::iter::once((40, &clients)).chain(shifted_steps).map(step).collect::<Vec<_>>(),
+        "steps": std::iter::once((40, &start_workload)).chain(shifted_steps).map(step).collect::<Vec<_>>(),
     });
-    scenario_link(Scenario::from_value(&scenario).ok()?, start + after_secs)
+    scenario_link(Scenario::from_value(&scenario).ok()?, start_secs + after_secs)
 }
 
 /// A link to the first run in which a request failed, just after the failure. If none failed, the link opens

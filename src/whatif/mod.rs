@@ -1,9 +1,9 @@
-//! What if: questions about a ring that are answered with numbers, either computed exactly or estimated by
-//! running the real protocol many times.
+//! The "What if" feature: questions about a ring that are answered with numbers, either computed exactly or
+//! estimated by running the real protocol many times.
 //!
-//! A question has parameters and an axis. Work that involves randomness is split into jobs. Each run of a job
-//! depends only on the seed and the run's number, so the result is the same however the runs are spread over
-//! processes and cores.
+//! A question has parameters, one of which varies along the chart's axis. Work that involves randomness is
+//! split into jobs. Each run of a job depends only on the seed and the run's index, so the result doesn't
+//! depend on how the runs are distributed over processes and cores.
 
 mod chart;
 mod counting;
@@ -38,7 +38,7 @@ pub struct WhatIfQuery {
     pub question: &'static Question,
     /// One value for each of the question's parameters, in the same order.
     values: Vec<String>,
-    /// The number of runs for each point, if the answer comes from runs.
+    /// The number of simulation runs for each data point. Unused if the answer is computed exactly.
     pub runs: u32,
     /// The seed for every random choice.
     pub seed: u64,
@@ -57,14 +57,14 @@ pub struct Question {
     pub knobs: &'static [Parameter],
     /// The default number of runs for each point; 0 if the answer is computed exactly.
     pub runs: u32,
-    jobs: fn(&WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError>,
-    conclude: fn(&WhatIfQuery, &[Samples]) -> WhatIfAnswer,
+    create_jobs: fn(&WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError>,
+    build_answer: fn(&WhatIfQuery, &[Samples]) -> WhatIfAnswer,
 }
 
 /// The replication factor for questions that don't have it as a parameter.
 const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
-/// The results for one point: a list of numbers for each run.
+/// The raw results for one data point: one list of measurements per run.
 pub type Samples = Vec<Vec<f64>>;
 
 /// The simulation behind one point of the axis.
@@ -82,7 +82,7 @@ enum JobKind {
     Load(questions::hot_stream::LoadModel),
 }
 
-/// The answer to a question: a sentence, and the numbers behind it.
+/// The answer to a question: a summary in prose, and the data points behind it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct WhatIfAnswer {
     /// The answer in a sentence or two.
@@ -123,7 +123,7 @@ impl WhatIfAnswer {
     fn points_with_rows(&self) -> impl Iterator<Item = (&DataPoint, Option<&str>)> {
         let rows = self.grid.as_ref().map_or(&[][..], |grid| &grid.rows);
         let columns = self.points.len() / rows.len().max(1);
-        let indexed = move |(indexed, point)| (point, rows.get(indexed / columns.max(1)).map(String::as_str));
+        let indexed = move |(index, point)| (point, rows.get(index / columns.max(1)).map(String::as_str));
         self.points.iter().enumerate().map(indexed)
     }
 }
@@ -158,15 +158,19 @@ fn build_points<'v>(
     values.into_iter().zip(samples).map(point).collect()
 }
 
-/// Why a question has no answer.
+/// An error in a what-if query, or in the simulations that answer it.
 #[derive(Debug, thiserror::Error)]
 pub enum WhatifError {
+    /// The question name is unknown.
     #[error("there is no question {0:?}: ask for {names}", names = question_names())]
     Question(String),
+    /// The question has no parameter with this name.
     #[error("{question} has no setting {name:?}: there {are}", are = describe_parameters(question))]
     Setting { question: &'static str, name: String },
+    /// The ingester name is unknown. `known` lists the valid names.
     #[error("No ingester called {name:?}. Use {known}.")]
     Ingester { name: String, known: String },
+    /// A parameter has an invalid value.
     #[error("{name} can't be {value:?}: it takes {allowed}")]
     Value { name: String, value: String, allowed: String },
     #[error(
@@ -178,8 +182,10 @@ pub enum WhatifError {
     Simulation(#[from] SimulationError),
     #[error(transparent)]
     Link(#[from] crate::simulator::share::LinkError),
+    /// The `/ring` response can't be parsed.
     #[error("the ring: {0}")]
     Page(#[from] PageError),
+    /// The named question doesn't support a real ring as its input.
     #[error("{0} can't start from the ring of a page; lose-ingesters can")]
     NoStart(&'static str),
     #[error(
@@ -250,9 +256,9 @@ impl WhatIfQuery {
         Ok(())
     }
 
-    /// Starts from a real ring, and asks what happens if one more ingester is lost. If the ring has several
-    /// zones, zone awareness is assumed unless `zones` is set to 0.
-    pub fn start_from(&mut self, page: RingPage) -> Result<(), WhatifError> {
+    /// Uses a real ring instead of a random one, and asks what happens if one more ingester is lost. If the
+    /// ring has several zones, zone awareness is assumed unless `zones` is set to 0.
+    pub fn use_real_ring(&mut self, page: RingPage) -> Result<(), WhatifError> {
         if self.question.name != questions::ingester_loss::LOSE_INGESTERS.name {
             return Err(WhatifError::NoStart(self.question.name));
         }
@@ -306,12 +312,12 @@ impl WhatIfQuery {
 
     /// The simulations to run, one for each point; empty if the answer is computed exactly.
     pub fn jobs(&self) -> Result<Vec<WhatIfJob>, WhatifError> {
-        (self.question.jobs)(self)
+        (self.question.create_jobs)(self)
     }
 
     /// Builds the answer from the results of the jobs.
-    pub fn conclude(&self, samples: &[Samples]) -> WhatIfAnswer {
-        let answer = (self.question.conclude)(self, samples);
+    pub fn build_answer(&self, samples: &[Samples]) -> WhatIfAnswer {
+        let answer = (self.question.build_answer)(self, samples);
         match samples.iter().map(Vec::len).max() {
             Some(1) => WhatIfAnswer { method: "First estimate, from one run of each point".into(), ..answer },
             _ => answer,
@@ -322,22 +328,22 @@ impl WhatIfQuery {
     pub fn answer(&self) -> Result<WhatIfAnswer, WhatifError> {
         let run = |job: &WhatIfJob| job.run(self.seed, 0..self.runs);
         let samples = self.jobs()?.iter().map(run).collect::<Result<Vec<_>, _>>()?;
-        Ok(self.conclude(&samples))
+        Ok(self.build_answer(&samples))
     }
 }
 
 impl WhatIfJob {
-    /// Performs the runs with the given numbers.
-    pub fn run(&self, seed: u64, numbers: Range<u32>) -> Result<Samples, WhatifError> {
-        let run = |number: u32| match &self.kind {
-            JobKind::Scenario(simulated) => simulated.run(seed, number),
-            JobKind::RollingRestart(rolling) => questions::restart::sample(rolling, seed, number),
+    /// Executes the runs whose indices are in `run_indices`.
+    pub fn run(&self, seed: u64, run_indices: Range<u32>) -> Result<Samples, WhatifError> {
+        let run = |run_index: u32| match &self.kind {
+            JobKind::Scenario(job) => job.run(seed, run_index),
+            JobKind::RollingRestart(rollout) => questions::restart::simulate_rollout(rollout, seed, run_index),
             JobKind::GossipSpread { nodes } => {
-                Ok(questions::timing::measure_gossip_spread(*nodes, seed, number))
+                Ok(questions::timing::measure_gossip_spread(*nodes, seed, run_index))
             }
-            JobKind::Growth(growth) => Ok(growth.sample(seed, number)),
-            JobKind::Load(load) => Ok(load.sample(seed, number)),
+            JobKind::Growth(growth) => Ok(growth.sample(seed, run_index)),
+            JobKind::Load(load) => Ok(load.sample(seed, run_index)),
         };
-        numbers.map(run).collect()
+        run_indices.map(run).collect()
     }
 }

@@ -13,7 +13,7 @@ use crate::cluster::endpoints::ring;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::dskit::ring::InstanceDesc;
 
-/// The maximum number of runs per point. More would only cost time.
+/// The maximum number of runs per data point. More runs would take longer without improving the estimate.
 const MAX_RUNS: u32 = 100_000;
 
 /// The JSON form of a query, as saved in a file or sent by the web UI.
@@ -30,16 +30,16 @@ pub(super) struct QueryJson {
 
 impl QueryJson {
     pub(super) fn into_query(self) -> Result<WhatIfQuery, WhatifError> {
-        let mut whatif = WhatIfQuery::new(&self.name)?;
+        let mut query = WhatIfQuery::new(&self.name)?;
         if let Some(ring) = &self.ring {
-            whatif.start_from(ring::parse(&ring.to_string())?)?;
+            query.use_real_ring(ring::parse(&ring.to_string())?)?;
         }
         for (name, value) in &self.settings {
-            whatif.set(name, value.as_str().unwrap_or(&value.to_string()))?;
+            query.set(name, value.as_str().unwrap_or(&value.to_string()))?;
         }
-        whatif.runs = self.runs.unwrap_or(whatif.runs).min(MAX_RUNS);
-        whatif.seed = self.seed.unwrap_or(whatif.seed);
-        Ok(whatif)
+        query.runs = self.runs.unwrap_or(query.runs).min(MAX_RUNS);
+        query.seed = self.seed.unwrap_or(query.seed);
+        Ok(query)
     }
 }
 
@@ -58,14 +58,14 @@ impl WhatIfQuery {
         let link = link.split('#').next().unwrap_or_default();
         let (path, settings) = link.split_once('?').unwrap_or((link, ""));
         let name = path.rsplit('/').next().unwrap_or_default();
-        let mut whatif = Self::new(name.strip_suffix(".html").unwrap_or(name))?;
+        let mut parsed_query = Self::new(name.strip_suffix(".html").unwrap_or(name))?;
         // `embed` and `theme` only control how the web UI looks in an iframe.
         let settings = query::decode(settings).filter(|(name, _)| !matches!(*name, "embed" | "theme"));
         for (name, value) in settings {
             // A value that can't be decoded becomes U+FFFD, which isn't a valid value of any parameter.
-            whatif.set(name, &value.unwrap_or_else(|| "\u{fffd}".to_owned()))?;
+            parsed_query.set(name, &value.unwrap_or_else(|| "\u{fffd}".to_owned()))?;
         }
-        Ok(whatif)
+        Ok(parsed_query)
     }
 
     fn to_json(&self) -> Value {
@@ -85,9 +85,10 @@ impl WhatIfQuery {
 }
 
 impl WhatIfAnswer {
-    /// `{"experiment", "headline", "detail", "method", "points": [{"at": {…}, "metrics": {name: {"value", "low", "high", "runs"}}}]}`.
-    pub fn to_json(&self, whatif: &WhatIfQuery) -> Value {
-        let settings: Vec<_> = whatif
+    /// Serializes the answer and its query as `{"experiment", "headline", "detail", "method", "points":
+    /// [{"at": {…}, "metrics": {name: {"value", "low", "high", "runs"}}}]}`.
+    pub fn to_json(&self, query: &WhatIfQuery) -> Value {
+        let settings: Vec<_> = query
             .settings()
             .map(|(parameter, value)| (parameter.name.to_owned(), number_or_string(value)))
             .collect();
@@ -102,7 +103,7 @@ impl WhatIfAnswer {
             json!({ "at": coordinates, "metrics": Map::from_iter(point.metrics.iter().map(metric)) })
         };
         json!({
-            "experiment": whatif.to_json(),
+            "experiment": query.to_json(),
             "headline": self.headline,
             "detail": self.detail,
             "method": self.method,
@@ -110,8 +111,8 @@ impl WhatIfAnswer {
         })
     }
 
-    /// Writes one line for each point and metric. Numbers get nine decimals, because later digits depend on
-    /// how often a number was serialized.
+    /// Writes one line for each data point and metric. Numbers are rounded to nine decimals, because later
+    /// digits can change in a JSON round trip.
     pub fn to_csv(&self) -> String {
         let second_axis_header =
             if self.grid.is_some() { format!("{}_too,", self.axis) } else { String::new() };

@@ -1,3 +1,5 @@
+//! The input parameters of what-if questions: their allowed values, suggestions and validation.
+
 use super::WhatifError;
 use crate::simulator::share::MAX_LINK_BYTES;
 
@@ -34,12 +36,13 @@ pub struct SuggestedValue {
     pub value: String,
     /// The label that is displayed for the value.
     pub words: String,
-    /// If `value` names a setting to vary, a list of values for that setting that show a difference.
+    /// If `value` is the path of a setting to vary, a comma-separated list of values for that setting that
+    /// produce different results.
     pub values: &'static str,
 }
 
-/// The whole cluster's ingestion rate, for questions about load.
-pub(super) const MEGABYTES: Parameter =
+/// The whole cluster's ingestion rate in MB/s, for questions about load.
+pub(super) const INGEST_RATE_MB: Parameter =
     Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10")
         .with_suggestions(&["1", "10", "100", "1000"]);
 

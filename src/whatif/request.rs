@@ -29,6 +29,7 @@ const NARROW_CHART: Size = Size { width: 350.0, height: 300.0 };
 
 #[derive(Deserialize)]
 struct WorkerRequest {
+    /// The what-if query.
     #[serde(flatten)]
     experiment: QueryJson,
     width: Option<f64>,
@@ -38,11 +39,12 @@ struct WorkerRequest {
     #[serde(default)]
     to: u32,
     samples: Option<Vec<Samples>>,
+    /// A second request, whose chart is rendered on the same scale for comparison.
     beside: Option<Box<WorkerRequest>>,
 }
 
-/// Handles a JSON request from the web UI. A request with a `plan` field is about a change to a values file;
-/// the same worker handles both kinds.
+/// Handles a JSON request from the web UI. A request with a `plan` field asks about a change to a Helm values
+/// file, and is forwarded to `plan::respond`.
 pub fn respond(request: &str) -> String {
     #[derive(Deserialize)]
     struct PlanMarker {
@@ -67,14 +69,14 @@ fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
         let samples = jobs.get(job).map_or_else(|| Ok(Vec::new()), |job| job.run(query.seed, runs))?;
         return Ok(json!({ "samples": samples }));
     }
-    let Some(answer) = try_conclude(&query, &jobs, request.samples) else {
+    let Some(answer) = try_build_answer(&query, &jobs, request.samples) else {
         return Ok(json!({ "jobs": jobs.len(), "runs": query.runs }));
     };
     let width = request.width.unwrap_or(WIDE_CHART.width);
     let mut response = answer.to_web_json(&query, width);
     if let Some(WorkerRequest { experiment, samples, .. }) = request.beside.map(|beside| *beside) {
         let query = experiment.into_query()?;
-        if let Some(other) = try_conclude(&query, &query.jobs()?, samples) {
+        if let Some(other) = try_build_answer(&query, &query.jobs()?, samples) {
             let compared = [&other, &answer];
             (response["svg"], response["beside"]) = (
                 answer.render_compared(&compared, width).into(),
@@ -86,7 +88,7 @@ fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
 }
 
 /// Builds the answer, or returns `None` if jobs have to run first.
-fn try_conclude(
+fn try_build_answer(
     query: &WhatIfQuery,
     jobs: &[WhatIfJob],
     samples: Option<Vec<Samples>>,
@@ -94,7 +96,7 @@ fn try_conclude(
     let is_complete =
         |samples: &Vec<Samples>| samples.len() == jobs.len() && samples.iter().all(|runs| !runs.is_empty());
     let samples = samples.filter(is_complete).unwrap_or_default();
-    (jobs.is_empty() || !samples.is_empty()).then(|| query.conclude(&samples))
+    (jobs.is_empty() || !samples.is_empty()).then(|| query.build_answer(&samples))
 }
 
 /// A row of the table below an answer’s chart.
@@ -107,7 +109,8 @@ pub struct AnswerRow<'a> {
 }
 
 impl WhatIfAnswer {
-    /// Renders the chart in the web UI's colours, for a column of about this width.
+    /// Renders the chart as SVG in the web UI's colours. `width` is the available width in pixels, which
+    /// selects the narrow or the wide chart.
     pub fn svg(&self, width: f64) -> String {
         self.render_compared(&[self], width)
     }
@@ -117,7 +120,7 @@ impl WhatIfAnswer {
         let size = if width < 600.0 { NARROW_CHART } else { WIDE_CHART };
         let mut scene = Scene::default();
         match &self.grid {
-            Some(grid) => HeatMap(self, grid, compared).paint(size, &mut scene),
+            Some(row_axis) => HeatMap(self, row_axis, compared).paint(size, &mut scene),
             None => ComparisonChart { answer: self, compared }.paint(size, &mut scene),
         }
         svg::render_svg(&scene, size, &self.headline, SvgColours::OfPage)
@@ -179,19 +182,19 @@ mod tests {
             extra_fields.as_object().unwrap().iter().for_each(|(key, value)| request[key] = value.clone());
             send(request)
         };
-        let plan = send_with(json!({}));
-        assert_eq!(plan["runs"], 6);
-        let job_samples = |job_samples: u64, cuts: &[u64]| {
-            let parts = cuts.windows(2).flat_map(|cut| {
-                send_with(json!({ "job": job_samples, "from": cut[0], "to": cut[1] }))["samples"]
+        let job_list = send_with(json!({}));
+        assert_eq!(job_list["runs"], 6);
+        let job_samples = |job: u64, boundaries: &[u64]| {
+            let samples = boundaries.windows(2).flat_map(|bounds| {
+                send_with(json!({ "job": job, "from": bounds[0], "to": bounds[1] }))["samples"]
                     .as_array()
                     .unwrap()
                     .clone()
             });
-            parts.into_iter().collect::<Vec<_>>()
+            samples.into_iter().collect::<Vec<_>>()
         };
-        let all_samples = |cuts: &[u64]| {
-            (0..plan["jobs"].as_u64().unwrap()).map(|index| job_samples(index, cuts)).collect::<Vec<_>>()
+        let all_samples = |boundaries: &[u64]| {
+            (0..job_list["jobs"].as_u64().unwrap()).map(|index| job_samples(index, boundaries)).collect::<Vec<_>>()
         };
         let (one_worker, three_workers) = (
             send_with(json!({ "samples": all_samples(&[0, 6]) })),

@@ -1,4 +1,4 @@
-//! Sharing an answer: its link, and snippets that embed it in other pages.
+//! Builds the shareable link to a what-if answer, and snippets that embed the answer in other web pages.
 
 use serde::Serialize;
 
@@ -23,22 +23,22 @@ pub struct AnswerSnippets {
 }
 
 impl WhatIfAnswer {
-    pub fn share_snippets(&self, whatif: &WhatIfQuery) -> AnswerSnippets {
-        let name = whatif.question.name;
-        let non_empty = whatif
+    pub fn share_snippets(&self, whatif_query: &WhatIfQuery) -> AnswerSnippets {
+        let name = whatif_query.question.name;
+        let non_empty = whatif_query
             .settings()
             .filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
         let settings = query::encode(non_empty.map(|(parameter, value)| (parameter.name, value)));
         let link = format!("{SITE_PLACEHOLDER}whatif/{name}.html?{settings}");
-        // In pixels: the height on a desktop, and on a phone the sum of the needed height and the viewport's
-        // width.
-        let (height, phone_extent) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
+        // Both values are in pixels. `height` is the iframe's height on a desktop. On a phone, the iframe's
+        // height is `phone_height_base` minus the viewport's width, because narrower text needs more lines.
+        let (height, phone_height_base) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
         let (title, escaped_link, escaped_settings) =
             (escape_xml(&self.headline), escape_xml(&link), escape_xml(&settings));
         AnswerSnippets {
             frame: format!(
                 "<iframe src=\"{escaped_link}&amp;embed=1&amp;theme=light\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
-                 style=\"border: 0; height: max({height}px, {phone_extent}px - 100vw)\"></iframe>"
+                 style=\"border: 0; height: max({height}px, {phone_height_base}px - 100vw)\"></iframe>"
             ),
             element: format!(
                 "<script type=\"module\" src=\"{SITE_PLACEHOLDER}answer.js\"></script>\n\
@@ -56,18 +56,18 @@ mod tests {
 
     #[test]
     fn shared_link_keeps_the_question_and_every_setting() {
-        let mut whatif = WhatIfQuery::new("lose-ingesters").unwrap();
-        whatif.set("ingesters", "12").unwrap();
-        let mut answer = whatif.answer().unwrap();
-        let link = answer.share_snippets(&whatif).link;
+        let mut whatif_query = WhatIfQuery::new("lose-ingesters").unwrap();
+        whatif_query.set("ingesters", "12").unwrap();
+        let mut answer = whatif_query.answer().unwrap();
+        let link = answer.share_snippets(&whatif_query).link;
         assert!(!link.contains("=&") && !link.ends_with('='), "{link}");
         for url in [link.clone(), format!("{link}&embed=1&theme=light")] {
             let parsed = WhatIfQuery::from_link(&url).unwrap();
-            assert_eq!(parsed.values, whatif.values, "{url}");
+            assert_eq!(parsed.values, whatif_query.values, "{url}");
         }
 
         answer.headline = "\"><script>](x)".into();
-        let AnswerSnippets { frame, element, picture, .. } = answer.share_snippets(&whatif);
+        let AnswerSnippets { frame, element, picture, .. } = answer.share_snippets(&whatif_query);
         assert!(frame.contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{frame}");
         assert!(element.contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{element}");
         assert!(picture.starts_with("[![\"\\>\\<script\\>\\](x)](lose-ingesters.svg)]("));

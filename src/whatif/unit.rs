@@ -1,11 +1,11 @@
-//! The units of the numbers in an answer.
+//! The units of the numbers in a what-if answer, and their formatting.
 
 use std::time::Duration;
 
 use crate::base::text::{format_short_number, format_short_percent};
 use crate::base::time::DurationStyle;
 
-/// A month has 30 days here.
+/// Assumes a month of 30 days.
 pub(super) const MINUTES_PER_MONTH: f64 = 43_200.0;
 
 /// The unit of a chart.
@@ -80,7 +80,7 @@ pub(super) fn describe_share(share: f64, singular: &str, plural: &str) -> String
 }
 
 /// Formats a measured or computed number of seconds for use in a sentence.
-pub(super) fn duration_in_words(seconds: f64) -> String {
+pub(super) fn format_long_duration(seconds: f64) -> String {
     DurationStyle::Decimal.format(Duration::try_from_secs_f64(seconds).unwrap_or_default())
 }
 
@@ -107,7 +107,7 @@ mod tests {
         for (unit, value, text) in cases {
             assert_eq!(unit.format(value).replace('\u{202f}', " "), text);
         }
-        let durations = [1.0, 58.4, 166.0, 3600.0, 130_380.0, 864_000.0].map(duration_in_words);
+        let durations = [1.0, 58.4, 166.0, 3600.0, 130_380.0, 864_000.0].map(format_long_duration);
         assert_eq!(durations, ["1 second", "58 seconds", "2.8 minutes", "60 minutes", "36 hours", "10 days"]);
     }
 }

@@ -12,7 +12,7 @@ use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState};
 use ringside::sim::{
     Command, JournalEntry, JournalEvent, Options, Pod, Process, RequestTotals, Response, Scenario,
-    Simulation, Span, http_get,
+    Simulation, GoDuration, http_get,
 };
 
 /// A simulated cluster that a test drives.
@@ -42,12 +42,12 @@ impl Cluster {
         let mut options = Options { journal: usize::MAX, ..Options::default() };
         options.groups[0].count = count;
         options.lifecycler.rings.clear();
-        options.deployment.restart_backoff = Span::ZERO;
+        options.deployment.restart_backoff = GoDuration::ZERO;
         Self { sim: Simulation::new(options.clone(), 1).unwrap(), options, seed: 1 }
     }
 
-    pub(crate) fn with_seed(mut self, with_seed: u64) -> Self {
-        self.seed = with_seed;
+    pub(crate) fn with_seed(mut self, seed: u64) -> Self {
+        self.seed = seed;
         self.rebuild()
     }
 
@@ -58,7 +58,7 @@ impl Cluster {
     }
 
     fn rebuild(mut self) -> Self {
-        assert_eq!(self.sim.steps(), 0, "the run has begun");
+        assert_eq!(self.sim.event_count(), 0, "the run has begun");
         self.sim = Simulation::new(self.options.clone(), self.seed).unwrap();
         self
     }
@@ -84,7 +84,7 @@ impl Cluster {
         let began = self.sim.now();
         while !condition(self) {
             assert!(
-                self.sim.next_at().is_some_and(|at| at <= began + limit),
+                self.sim.next_event_at().is_some_and(|at| at <= began + limit),
                 "not within {limit:?}: {description}"
             );
             self.sim.step();
@@ -289,7 +289,7 @@ impl Drop for Cluster {
             title: String::new(),
             about: String::new(),
             seed: self.seed,
-            until: Span(self.now()),
+            until: GoDuration(self.now()),
             options: self.options.clone(),
             steps: self.sim.commands().to_vec(),
             watch: Vec::new(),

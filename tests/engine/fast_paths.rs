@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::sim::experiment::swarm;
-use ringside::sim::{JournalEntry, Options, PodGroup, Scenario, Simulation, Span, StoreKind, Target};
+use ringside::sim::{JournalEntry, Options, PodGroup, Scenario, Simulation, GoDuration, StoreKind, Target};
 
 /// Runs a scenario, and returns its journal, each process's final KV state, and the fingerprint.
 fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
@@ -45,8 +45,8 @@ fn large_cluster_joins_keep_their_fingerprints() {
             PodGroup { name: "ingester".into(), count, target: Target::Ingester, ..PodGroup::default() };
         let mut options = Options { groups: vec![ingesters], ..Options::default() };
         options.lifecycler.rings.clear();
-        options.deployment.readiness_period = Span::ZERO;
-        options.deployment.start_spread = Span::secs(10);
+        options.deployment.readiness_period = GoDuration::ZERO;
+        options.deployment.start_spread = GoDuration::secs(10);
         options.memberlist.join_members = (10..13).map(|host| format!("10.244.0.{host}:7946")).collect();
         let mut simulation = Simulation::new(options, 1).unwrap();
         simulation.run_until(Instant::START + Duration::from_secs(25));

@@ -12,7 +12,7 @@ use ringside::dskit::memberlist::{MemberState, MemberlistTimer};
 use ringside::sim::experiment::convergence::Comparison;
 use ringside::sim::experiment::swarm;
 use ringside::sim::{
-    Command, EventKind, JournalEvent, Options, PodGroup, Process, Simulation, Span, StoreKind, Target,
+    Command, EventKind, JournalEvent, Options, PodGroup, Process, Simulation, GoDuration, StoreKind, Target,
     http_get,
 };
 
@@ -28,8 +28,8 @@ type Samples = BTreeMap<&'static str, Vec<Duration>>;
 fn cold_start_options() -> Options {
     let mut options =
         Options { groups: vec![PodGroup { count: PODS, ..PodGroup::default() }], ..Options::default() };
-    options.deployment.start_spread = Span::secs(60);
-    options.deployment.restart_backoff = Span::ZERO;
+    options.deployment.start_spread = GoDuration::secs(60);
+    options.deployment.restart_backoff = GoDuration::ZERO;
     options
 }
 
@@ -166,7 +166,7 @@ fn a_settled_cluster_resembles_a_five_minute_old_one_but_not_a_synchronized_one(
     assert!(differing.is_empty(), "{differing:#?}");
 
     let mut synchronized = cold_start_options();
-    synchronized.deployment.start_spread = Span::ZERO;
+    synchronized.deployment.start_spread = GoDuration::ZERO;
     let differing = differences(&sample_clusters(&synchronized, CLUSTERS / 3, secs(300)), &reference);
     for prefix in ["until a heartbeat:", "until it gossips:", "until it probes:"] {
         assert!(differing.iter().any(|text| text.starts_with(prefix)), "{differing:#?}");
@@ -230,7 +230,7 @@ fn every_process_is_ready_at_once_and_nothing_happens_to_any_of_them() {
         let mut options = Options { settled: true, store, groups: microservices(), ..Options::default() };
         options.zone_awareness_enabled = true;
         options.lifecycler.rings = rings.map(String::from).into();
-        options.memberlist.rejoin_interval = Span::secs(50);
+        options.memberlist.rejoin_interval = GoDuration::secs(50);
         let mut simulation = Simulation::new(options, 1).unwrap();
         for pod in 0..simulation.pods.len() as u32 {
             let response = http_get(&mut simulation, pod, "/ready");

@@ -121,7 +121,7 @@ fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(St
             JournalEvent::Log { line, .. } => format!("log {} {}", line.level.name(), line.message),
             JournalEvent::Fault { text, .. } => format!("fault {text}"),
             JournalEvent::Exited { reason } => format!("exit {}", format!("{reason:?}").to_lowercase()),
-            JournalEvent::Member { state, .. } => format!("member {}", ringside::sim::state_name(*state)),
+            JournalEvent::Member { state, .. } => format!("member {}", ringside::sim::member_state_label(*state)),
             JournalEvent::Instance { state, .. } => format!("instance {state}"),
             JournalEvent::Push { error: Some(error), .. } => format!("push failed: {error}"),
             JournalEvent::Push { .. } => "push ok".into(),
@@ -208,8 +208,8 @@ fn a_clone_made_mid_run_ends_like_the_original() {
         original.run_until(end);
         copy.run_until(end);
         assert_eq!(
-            (copy.steps(), copy.fingerprint()),
-            (original.steps(), original.fingerprint()),
+            (copy.event_count(), copy.fingerprint()),
+            (original.event_count(), original.fingerprint()),
             "seed {seed}"
         );
         assert_eq!(dump_state(&copy), dump_state(&original), "seed {seed}");
@@ -225,7 +225,7 @@ fn dump_state(simulation: &Simulation) -> Vec<String> {
             let swim =
                 process.swim.as_ref().map(|swim| (swim.incarnation(), swim.members(), swim.health_score()));
             let (queues, counters) = (process.kv.queued_bytes(), &process.kv.counters);
-            let (sent, in_memory) = (&process.writers.counters, process.requests.in_memory());
+            let (sent, in_memory) = (&process.writers.counters, process.requests.in_memory_count());
             format!("{rings:?} {swim:?} {queues} {counters:?} {sent:?} {in_memory} {:?}", process.modules)
         });
         format!("{} {} {} {} {:?} {process:?}", pod.name, pod.epoch, pod.ready, pod.paused, pod.tokens)

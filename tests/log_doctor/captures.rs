@@ -247,7 +247,7 @@ fn a_report_round_trips_through_json() {
         report
             .incidents
             .iter()
-            .all(|incident| incident.told || Catalogue::embedded().index(&incident.id).is_some())
+            .all(|incident| incident.told || Catalogue::embedded().index_of(&incident.id).is_some())
     );
 }
 

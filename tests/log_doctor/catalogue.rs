@@ -188,7 +188,7 @@ fn every_entry_has_lines_that_hit_it_and_lines_that_miss_it() {
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
-    assert!(lines.keys().all(|id| Catalogue::embedded().index(id).is_some()));
+    assert!(lines.keys().all(|id| Catalogue::embedded().index_of(id).is_some()));
 }
 
 #[test]

@@ -161,7 +161,7 @@ fn the_markdown_report_escapes_log_content() {
         "{}\n{hostile}\nlevel=warn msg=\"Suspect `a`<b> has failed, no acks received\"",
         LINES.join("\n")
     ));
-    let markdown = markdown::markdown(&report);
+    let markdown = markdown::render_markdown(&report);
     assert!(markdown.starts_with("## Wait: "), "{markdown}");
     let outside_code: Vec<_> = markdown.lines().map(|line| line.split("` ").next().unwrap()).collect();
     assert!(

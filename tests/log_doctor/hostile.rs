@@ -3,7 +3,7 @@
 use std::io::Read;
 
 use ringside::doctor::finding::{Urgency, prose};
-use ringside::doctor::logs::{LogDecoder, LogReport};
+use ringside::doctor::logs::{LogAnalyzer, LogReport};
 
 use crate::{line_count, read_files, read_log};
 
@@ -16,7 +16,7 @@ fn json_size(report: &LogReport) -> usize {
 
 #[test]
 fn the_tail_of_a_huge_line_is_skipped() {
-    let mut decoder = LogDecoder::new();
+    let mut decoder = LogAnalyzer::new();
     decoder.feed(KNOWN_LINE.as_bytes());
     let piece = vec![b'x'; 1 << 20];
     for _ in 0..64 {
@@ -35,7 +35,7 @@ fn the_tail_of_a_huge_line_is_skipped() {
 
 #[test]
 fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
-    let mut decoder = LogDecoder::new();
+    let mut decoder = LogAnalyzer::new();
     let mut text = String::new();
     for n in 0..300_000u32 {
         let word: String = n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
@@ -104,7 +104,7 @@ fn unrecognised_lines_are_reported_as_unknown() {
     assert!(report.headline.contains("the flux capacitor is empty"), "{}", report.headline);
     let warned = read_log("level=warn msg=\"the flux capacitor is empty\"\n");
     assert_eq!((warned.verdict, warned.unknown[0].count), (Urgency::Unknown, 1));
-    assert_eq!(LogDecoder::new().finish().verdict, Urgency::Unknown);
+    assert_eq!(LogAnalyzer::new().finish().verdict, Urgency::Unknown);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn very_long_names_are_truncated() {
 fn a_name_that_a_shell_would_interpret_is_in_no_command() {
     for name in ["x$(echo${IFS}HI)", "x;HI", "x.y|HI", "--HI"] {
         let report = read_log(&KNOWN_LINE.replace("loki-1", name));
-        let commands = prose::commands(&report.incidents[0].check);
+        let commands = prose::runnable_commands(&report.incidents[0].check);
         assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
     }
 }
@@ -130,5 +130,5 @@ fn a_name_that_a_shell_would_interpret_is_in_no_command() {
 fn a_command_that_a_log_quotes_is_not_offered_for_copying() {
     let report = read_log("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
     assert!(report.headline.contains("curl example"), "{}", report.headline);
-    assert_eq!(prose::commands(&report.headline), [""; 0]);
+    assert_eq!(prose::runnable_commands(&report.headline), [""; 0]);
 }

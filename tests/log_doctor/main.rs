@@ -23,7 +23,7 @@ use std::path::PathBuf;
 
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{Incident, LogDecoder, LogReport, ObservedLine};
+use ringside::doctor::logs::{Incident, LogAnalyzer, LogReport, ObservedLine};
 
 fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
@@ -40,7 +40,7 @@ fn read_files(
     chunk_size: usize,
 ) -> (LogReport, Vec<(u64, Option<String>, Urgency)>) {
     let observed = RefCell::new(Vec::<ObservedLine>::new());
-    let mut decoder = LogDecoder::with_observer(|line| observed.borrow_mut().push(line));
+    let mut decoder = LogAnalyzer::with_observer(|line| observed.borrow_mut().push(line));
     for (name, bytes) in files {
         decoder.begin_file(name);
         bytes.chunks(chunk_size.min(bytes.len().max(1))).for_each(|piece| decoder.feed(piece));

@@ -113,7 +113,7 @@ impl Culprits {
         // A process that never joined runs alone.
         let is_alone = incident.verdict == Urgency::Act && ["A01", "A09"].contains(&id);
         let is_joining = JOIN_ENTRY_IDS.contains(&id) || is_alone;
-        let entry = Catalogue::embedded().index(id).map(|entry| &Catalogue::embedded().entries[entry]);
+        let entry = Catalogue::embedded().index_of(id).map(|entry| &Catalogue::embedded().entries[entry]);
         let exits = id == "exit" || entry.is_some_and(|entry| entry.mark == Some(LifecycleMark::Crashed));
         // A title that only names the pod that logged the line doesn't accuse it.
         !incident.names_pod && self.names.iter().any(|name| incident.title.contains(name))

@@ -12,7 +12,7 @@ use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
 /// Starts Caddy with the snippet for this upstream; only the port differs from what users paste.
 fn start_caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
     let page = Origin::parse(PAGE_ORIGIN).unwrap();
-    let text = cors::caddy(&page, &Origin::parse(upstream).unwrap(), with_auth).text;
+    let text = cors::caddy_snippet(&page, &Origin::parse(upstream).unwrap(), with_auth).text;
     let site = format!("http://:{} {{", LISTEN_ADDRESS.split_once(':').unwrap().1);
     assert_eq!(text.matches(&site).count(), 1);
     Proxy::start("caddy", test, |command, folder, port| {

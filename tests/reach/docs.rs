@@ -30,7 +30,7 @@ fn config_blocks() -> Vec<String> {
 #[test]
 fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
     let (origin, upstream) = example_origins();
-    let snippets = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm(&origin, true)]);
+    let snippets = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm_snippet(&origin, true)]);
     let expected: Vec<_> =
         snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)).collect();
     let blocks = config_blocks();
@@ -46,7 +46,7 @@ fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
 fn traefik_gets_one_router_for_get_of_the_ring_pages() {
     let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
-        let http = parse_yaml(&cors::traefik(&origin, &upstream, with_auth))["http"].clone();
+        let http = parse_yaml(&cors::traefik_snippet(&origin, &upstream, with_auth))["http"].clone();
         let rule = http["routers"]["ringside"]["rule"].as_str().unwrap();
         let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
         let (head, tail) = rule.split_once(" && ( ").unwrap();
@@ -71,7 +71,7 @@ fn traefik_gets_one_router_for_get_of_the_ring_pages() {
 fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
     let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
-        let manager = parse_yaml(&cors::envoy(&origin, &upstream, with_auth));
+        let manager = parse_yaml(&cors::envoy_snippet(&origin, &upstream, with_auth));
         assert_eq!(manager["http_filters"][0]["name"], "envoy.filters.http.cors");
         let host = &manager["route_config"]["virtual_hosts"][0];
         assert_eq!(host["domains"], json!(["localhost", "127.0.0.1"]));

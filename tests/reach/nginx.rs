@@ -31,7 +31,7 @@ fn origin(text: &str) -> Origin {
 
 /// Starts the chart's gateway with the snippet's values, assembled as the chart's template does.
 fn start_chart_gateway(test: &str, upstream: &FakeLoki, with_auth: bool) -> Proxy {
-    let values: Value = serde_saphyr::from_str(&cors::helm(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
+    let values: Value = serde_saphyr::from_str(&cors::helm_snippet(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
     let value = |name: &str| values["gateway"]["nginxConfig"][name].as_str().unwrap().to_owned();
     let mut text = format!("{}\nserver {{\nlisten {LISTEN_ADDRESS};\n", value("httpSnippet"));
     if with_auth {
@@ -130,7 +130,7 @@ fn error_responses_also_have_cors_headers() {
 #[test]
 fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
     let upstream = FakeLoki::start();
-    let text = cors::nginx(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text;
+    let text = cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text;
     assert_eq!(text.matches(LISTEN_ADDRESS).count(), 2, "the test changes the port, and nothing else");
     let proxy = Proxy::nginx("own", &text);
     for page in rings_and_memberlist() {
@@ -171,7 +171,7 @@ fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
 fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a_body() {
     let upstream = FakeLoki::start();
     let proxy =
-        Proxy::nginx("query", &cors::nginx(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text);
+        Proxy::nginx("query", &cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text);
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
     let form = [("Host", "localhost"), ("Content-Length", "8"), ("Connection", "close\r\n\r\nforget=a")];
     assert_eq!(send_request(&proxy.address, target, &form).status, 200);
@@ -182,7 +182,7 @@ fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a
 #[test]
 fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
     let dead_upstream = Origin::parse("http://127.0.0.1:9").unwrap();
-    let proxy = Proxy::nginx("gone", &cors::nginx(&origin(PAGE_ORIGIN), &dead_upstream, true).text);
+    let proxy = Proxy::nginx("gone", &cors::nginx_snippet(&origin(PAGE_ORIGIN), &dead_upstream, true).text);
     let reply = preflight(&proxy, "/memberlist");
     assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
     assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
@@ -201,7 +201,7 @@ fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
     {
         fs::write(format!("{folder}/{name}"), text).unwrap();
     }
-    let snippet = cors::same_origin().text;
+    let snippet = cors::same_origin_snippet().text;
     let alias = "alias /usr/share/ringside/;";
     assert_eq!(snippet.matches(alias).count(), 1, "the test changes the folder, and nothing else");
     let snippet = snippet.replace(alias, &format!("alias \"{folder}/\";"));

@@ -33,11 +33,11 @@ pub fn parse(text: &str) -> Result<Duration, DurationError> {
     }
     let mut nanos: u128 = 0;
     while !rest.is_empty() {
-        let (digits, after) = rest.split_at(rest.find(|c| !is_number_char(c)).ok_or_else(error)?);
-        let (name, after) = after.split_at(after.find(is_number_char).unwrap_or(after.len()));
-        let &(_, scale) = UNITS.iter().find(|(unit, _)| *unit == name).ok_or_else(error)?;
+        let (digits, tail) = rest.split_at(rest.find(|c| !is_number_char(c)).ok_or_else(error)?);
+        let (unit_name, tail) = tail.split_at(tail.find(is_number_char).unwrap_or(tail.len()));
+        let &(_, scale) = UNITS.iter().find(|(unit, _)| *unit == unit_name).ok_or_else(error)?;
         nanos = nanos.checked_add(parse_scaled(digits, scale).ok_or_else(error)?).ok_or_else(error)?;
-        rest = after;
+        rest = tail;
     }
     match i64::try_from(nanos) {
         Ok(nanos) => Ok(Duration::from_nanos(nanos as u64)),
@@ -68,7 +68,7 @@ fn parse_scaled(digits: &str, scale: u128) -> Option<u128> {
 /// `Duration.String`: `0s`, `1.5ms`, `1m0s`, `26h3m0.25s`.
 pub fn format(duration: Duration) -> String {
     let nanos = duration.as_nanos();
-    let (unit, name) = match nanos {
+    let (scale, unit_name) = match nanos {
         0 => return "0s".to_owned(),
         1..1_000 => (1, "ns"),
         1_000..1_000_000 => (1_000, "µs"),
@@ -76,11 +76,11 @@ pub fn format(duration: Duration) -> String {
         _ => (NANOS_PER_SECOND, "s"),
     };
     let minutes = nanos / (60 * NANOS_PER_SECOND);
-    let rest = format_decimal(nanos % (60 * NANOS_PER_SECOND), unit);
+    let below_minute = format_decimal(nanos % (60 * NANOS_PER_SECOND), scale);
     match (minutes / 60, minutes % 60) {
-        (0, 0) => format!("{rest}{name}"),
-        (0, minutes) => format!("{minutes}m{rest}{name}"),
-        (hours, minutes) => format!("{hours}h{minutes}m{rest}{name}"),
+        (0, 0) => format!("{below_minute}{unit_name}"),
+        (0, minutes) => format!("{minutes}m{below_minute}{unit_name}"),
+        (hours, minutes) => format!("{hours}h{minutes}m{below_minute}{unit_name}"),
     }
 }
 

@@ -1,8 +1,8 @@
 //! Models Go's `math/rand` source (go1.27 `math/rand/rng.go`): an additive lagged Fibonacci generator over
 //! 64-bit words. Its output determines a tenant's shuffle shard.
 //!
-//! Differs: Go ships its 607-word start table as data; here it is computed, by jumping the generator that
-//! made it 7.8e12 steps ahead (see [`start_table`]).
+//! Go ships its 607-word start table as data. This module computes the table instead, by jumping the
+//! generator that produced it 7.8e12 steps ahead (see [`start_table`]).
 
 use std::sync::OnceLock;
 
@@ -11,10 +11,10 @@ const TAP: usize = 273;
 const FEED: usize = LENGTH - TAP;
 const INT31_MAX: i64 = (1 << 31) - 1;
 
-/// Steps that Go's authors ran the generator for, before they wrote its state down as a table.
+/// The number of steps that Go's authors ran the generator for to produce the start table.
 const START_TABLE_STEPS: u64 = 7_800_000_000_000;
 
-/// `rand.NewSource(seed)`, seeded and ready.
+/// The generator that Go's `rand.NewSource(seed)` returns.
 #[derive(Clone)]
 pub struct GoRand {
     words: [u64; LENGTH],
@@ -30,7 +30,7 @@ impl GoRand {
             lcg.step();
         }
         let table = start_table();
-        let words = std::array::from_fn(|i| lcg.word(40, 20) ^ table[i]);
+        let words = std::array::from_fn(|i| lcg.next_word(40, 20) ^ table[i]);
         Self { words, tap: 0, feed: FEED }
     }
 
@@ -77,7 +77,7 @@ impl Lcg {
         self.0 as u64
     }
 
-    fn word(&mut self, high_shift: u32, middle_shift: u32) -> u64 {
+    fn next_word(&mut self, high_shift: u32, middle_shift: u32) -> u64 {
         let (high, middle, low) = (self.step(), self.step(), self.step());
         (high << high_shift) ^ (middle << middle_shift) ^ low
     }
@@ -95,7 +95,7 @@ fn start_table() -> &'static [u64; LENGTH] {
         for _ in 0..20 {
             lcg.step();
         }
-        let initial: [u64; LENGTH] = std::array::from_fn(|_| lcg.word(20, 10));
+        let initial: [u64; LENGTH] = std::array::from_fn(|_| lcg.next_word(20, 10));
 
         // The slot that call k writes is (334 - k) mod 607, for k = 1, 2, …; the initial words are
         // what calls -606..=0 would have written.

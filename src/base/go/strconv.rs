@@ -1,5 +1,5 @@
-//! Go's `strconv` quoting and `fmt`'s `%.3g`, to the extent that Loki's label strings, ring pages and errors
-//! use them.
+//! Go's `strconv` quoting and `fmt`'s `%.3g`, to the extent that Loki's label strings, `/ring` responses and
+//! errors use them.
 
 use std::fmt::Write as _;
 
@@ -74,7 +74,7 @@ pub fn format_3g(value: f64) -> String {
     let scientific = format!("{value:.2e}");
     let Some((mantissa, exponent)) = scientific.split_once('e') else { return scientific };
     let exponent: i32 = exponent.parse().unwrap_or(0);
-    let trim = |number: &str| {
+    let trim_zeros = |number: &str| {
         if number.contains('.') {
             number.trim_end_matches('0').trim_end_matches('.').to_owned()
         } else {
@@ -83,10 +83,10 @@ pub fn format_3g(value: f64) -> String {
     };
     if !(-4..3).contains(&exponent) {
         let sign = if exponent < 0 { '-' } else { '+' };
-        return format!("{}e{sign}{:02}", trim(mantissa), exponent.abs());
+        return format!("{}e{sign}{:02}", trim_zeros(mantissa), exponent.abs());
     }
     // This is the exponent after rounding, so 9.999 has two digits before the point.
-    trim(&format!("{value:.*}", (2 - exponent).max(0) as usize))
+    trim_zeros(&format!("{value:.*}", (2 - exponent).max(0) as usize))
 }
 
 #[cfg(test)]
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn three_significant_digits_as_go_prints_them() {
+    fn format_3g_matches_go() {
         for (value, text) in [
             (0.0, "0"),
             (100.0, "100"),

@@ -1,3 +1,5 @@
+//! The `figure` command: renders a simulated cluster at a given time as SVG.
+
 use std::time::Duration;
 
 use clap::Args;
@@ -56,28 +58,28 @@ impl FigureCommand {
             None => at,
         };
         let permalink = Permalink { at, ..Permalink::new(scenario) };
-        let opening = FigureOptions {
+        let options = FigureOptions {
             stream: labels,
             follow: self.follow,
             ..FigureOptions::from_permalink(permalink, |_| None).map_err(InputError::scenario)?
         };
-        let mut figure = Running::new(opening).map_err(InputError::scenario)?;
-        figure.finish();
+        let mut figure = Running::new(options).map_err(InputError::scenario)?;
+        figure.finish_pending_work();
         if let Some(target_count) = self.heard {
             figure.set_playing(true);
             let received_count = |figure: &Running| {
                 figure.view().followed.as_ref().map_or(usize::MAX, |followed| followed.received_count())
             };
-            let end = at + Duration::from_secs(60);
-            while received_count(&figure) < target_count && figure.now() < end {
+            let deadline = at + Duration::from_secs(60);
+            while received_count(&figure) < target_count && figure.now() < deadline {
                 figure.frame(Duration::from_millis(10), || true);
             }
         }
         let size = Size { width: f64::from(self.width), height: f64::from(self.height) };
         let mut scene = Scene::default();
         figure.paint(size, &mut scene);
-        let table = palette::theme_colours(self.dark);
-        let colours = if self.inline { SvgColours::OfPage } else { SvgColours::Table(&table) };
+        let theme_colours = palette::theme_colours(self.dark);
+        let colours = if self.inline { SvgColours::OfPage } else { SvgColours::Table(&theme_colours) };
         Ok((svg::render_svg(&scene, size, &figure.narration(), colours) + "\n", CommandOutcome::Healthy))
     }
 }

@@ -1,3 +1,6 @@
+//! Input handling that the commands share: reading files and standard input, the ring flags, and
+//! `InputError`.
+
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -52,9 +55,9 @@ pub(crate) enum InputError {
     #[error("{path}: this is an archive: `ringside check` reads everything in it")]
     Archive { path: String },
     #[error("{path}: {what}")]
-    Elsewhere { path: String, what: String },
+    WrongCommand { path: String, hint: String },
     #[error("{path}: {error}")]
-    Samples { path: String, error: ReferenceError },
+    InvalidSamples { path: String, error: ReferenceError },
     #[error("{0}")]
     Scenario(String),
     #[error(transparent)]
@@ -81,19 +84,19 @@ impl RingInput {
         self.parse_from(&self.path, text)
     }
 
-    /// Parses a ring like `parse`, but for text from the file at `path`.
+    /// Parses a ring from `text`. `path` names the input in error messages.
     pub(crate) fn parse_from(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
         let page = ring::parse(text).map_err(|error| {
-            let error = InputError::unusable(name(path), error);
+            let error = InputError::unusable(display_name(path), error);
             wrong_command_or(path, text, Ok(InputKind::Page), error)
         })?;
         let now = self.settings.now.or(page.now).unwrap_or_else(system_now);
         Ok((Ring::new(&page.desc, self.settings.with_overrides(RingAssumptions::default()).ring), now))
     }
 
-    /// The input's name in messages.
-    pub(crate) fn name(&self) -> String {
-        name(&self.path)
+    /// The name of this input in error messages.
+    pub(crate) fn display_name(&self) -> String {
+        display_name(&self.path)
     }
 
     pub(crate) fn read_text(&self) -> Result<String, InputError> {
@@ -103,22 +106,22 @@ impl RingInput {
 
 impl RingSettingsArgs {
     /// Overrides the assumptions with the settings from the command line.
-    pub(crate) fn with_overrides(&self, mut with_overrides: RingAssumptions) -> RingAssumptions {
+    pub(crate) fn with_overrides(&self, mut assumptions: RingAssumptions) -> RingAssumptions {
         if let Some(factor) = self.rf {
-            (with_overrides.ring.replication_factor, with_overrides.is_factor_known) = (factor.into(), true);
+            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (factor.into(), true);
         }
         if self.zone_aware {
-            (with_overrides.ring.zone_awareness_enabled, with_overrides.is_awareness_known) = (true, true);
+            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (true, true);
         }
         if let Some(timeout) = self.heartbeat_timeout {
-            with_overrides.ring.heartbeat_timeout = timeout;
+            assumptions.ring.heartbeat_timeout = timeout;
         }
-        with_overrides
+        assumptions
     }
 
-    /// Sets the time at which the pages are evaluated: the one from the command line, or this machine's clock
-    /// for pages without a time.
-    pub(crate) fn set_clock(&self, pages: &mut ProcessPages) {
+    /// Sets the time at which the pages are evaluated. `--now` takes precedence, then the time in the pages,
+    /// then the system clock.
+    pub(crate) fn set_evaluation_time(&self, pages: &mut ProcessPages) {
         pages.at.get_or_insert_with(system_now);
         if let Some(now) = self.now {
             pages.evaluate_at(now, self.with_overrides(RingAssumptions::default()).ring.heartbeat_timeout);
@@ -126,7 +129,7 @@ impl RingSettingsArgs {
     }
 }
 
-/// The files in a folder and in its subfolders, down to a few levels, sorted by name.
+/// Lists the files in a folder recursively, up to `MAX_DEPTH` levels deep, sorted by name.
 pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     const MAX_DEPTH: usize = 4;
 
@@ -147,22 +150,22 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     }
 
     let mut files = Vec::new();
-    collect_files(folder, 1, &mut files).map_err(|error| InputError::unusable(name(folder), error))?;
+    collect_files(folder, 1, &mut files).map_err(|error| InputError::unusable(display_name(folder), error))?;
     Ok(files)
 }
 
-/// The text of a file, or of standard input for `-`. Reads one byte more than `max_bytes`, so that the parser
+/// Reads a file, or standard input for `-`, as text. Reads one byte more than `max_bytes`, so that the parser
 /// reports an error if the input is too large.
 pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
     let mut bytes = Vec::new();
     let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
-    result.map_err(|error| InputError::unusable(name(path), error))?;
+    result.map_err(|error| InputError::unusable(display_name(path), error))?;
     if archive::is_archive(&bytes) {
-        return Err(InputError::Archive { path: name(path) });
+        return Err(InputError::Archive { path: display_name(path) });
     }
     let text = archive::decode_text(&bytes, max_bytes + 1);
     match unsupported::detect(&text, true) {
-        Some(foreign @ UnsupportedInput::Binary(_)) => Err(InputError::unusable(name(path), foreign)),
+        Some(binary @ UnsupportedInput::Binary(_)) => Err(InputError::unusable(display_name(path), binary)),
         _ => Ok(String::from_utf8_lossy(&text).into_owned()),
     }
 }
@@ -176,7 +179,7 @@ pub(crate) fn wrong_command_or(
     error: InputError,
 ) -> InputError {
     let hint = kind::wrong_input_hint(text, expected);
-    hint.map_or(error, |what| InputError::Elsewhere { path: name(path), what })
+    hint.map_or(error, |hint| InputError::WrongCommand { path: display_name(path), hint })
 }
 
 /// Opens a file, or standard input for `-`, for streaming.
@@ -186,17 +189,17 @@ pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
     }
     match std::fs::File::open(path) {
         Ok(file) => Ok(Box::new(file)),
-        Err(error) => Err(InputError::unusable(name(path), error)),
+        Err(error) => Err(InputError::unusable(display_name(path), error)),
     }
 }
 
-/// The name of an input in messages.
-pub(crate) fn name(path: &Path) -> String {
+/// Returns the name of an input for use in messages.
+pub(crate) fn display_name(path: &Path) -> String {
     let name = path.to_string_lossy();
     if name == "-" {
         "standard input".to_owned()
     } else if name.contains(':') && !path.exists() {
-        // It may be an address that was given in place of a file.
+        // The user may have passed a URL instead of a file, so credentials are removed.
         redact(&split_user_info(&name).1).into_owned()
     } else {
         name.into_owned()

@@ -19,16 +19,16 @@ pub(crate) enum ListenError {
     #[error(
         "--listen {address}: {source}; choose another address, such as 127.0.0.1:0, which takes a free port"
     )]
-    Refused { address: SocketAddr, source: io::Error },
+    Bind { address: SocketAddr, source: io::Error },
 }
 
 /// Rejects an address that other machines can reach, unless the user passed `--expose`.
-pub(crate) fn check_exposure(address: SocketAddr, is_exposed: bool) -> Result<(), ListenError> {
-    if address.ip().is_loopback() || is_exposed { Ok(()) } else { Err(ListenError::Exposed(address)) }
+pub(crate) fn check_exposure(address: SocketAddr, allow_exposure: bool) -> Result<(), ListenError> {
+    if address.ip().is_loopback() || allow_exposure { Ok(()) } else { Err(ListenError::Exposed(address)) }
 }
 
 pub(crate) async fn bind(address: SocketAddr) -> Result<TcpListener, ListenError> {
-    TcpListener::bind(address).await.map_err(|source| ListenError::Refused { address, source })
+    TcpListener::bind(address).await.map_err(|source| ListenError::Bind { address, source })
 }
 
 /// The address at which this machine reaches a server: loopback, if the server listens on all interfaces.

@@ -1,7 +1,7 @@
 //! The `ringside` CLI: the library's features for terminals, scripts and tests.
 //!
-//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 if the input doesn't show enough. Errors are one line
-//! on standard error.
+//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 inconclusive. Errors are printed as one line on
+//! standard error.
 
 mod doctor;
 mod figure;
@@ -67,12 +67,12 @@ enum Command {
 enum CommandOutcome {
     Healthy,
     Unhealthy,
-    /// The input doesn't show enough.
+    /// The input has too little information for a verdict.
     Unknown,
 }
 
 impl CommandOutcome {
-    /// The worse of two results.
+    /// Combines two outcomes. The result is healthy only if both are.
     fn worst(self, other: Self) -> Self {
         match (self, other) {
             (Self::Healthy, Self::Healthy) => Self::Healthy,
@@ -117,7 +117,7 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    // The receiver, such as `head`, may have exited, which is not an error.
+    // The other end of a pipe, such as `head`, may have exited, which is not an error.
     let _ = terminal::print_stdout(&text);
     ExitCode::from(code)
 }

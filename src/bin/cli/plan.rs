@@ -1,3 +1,5 @@
+//! The `plan` command: predicts how a change to Loki's Helm values affects the cluster.
+
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -39,17 +41,17 @@ pub(crate) struct PlanCommand {
 
 impl PlanCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
-        let new = self.new.as_deref();
-        let inputs = [Some(self.old.as_path()), new, self.ring.as_deref()];
+        let new_path = self.new.as_deref();
+        let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
         let read_values = |path: &Path| input::read(path, MAX_BYTES);
         let request = PlanRequest {
-            old: if new.is_some() { read_values(&self.old)? } else { String::new() },
-            new: read_values(new.unwrap_or(&self.old))?,
-            old_name: input::name(&self.old),
-            new_name: input::name(new.unwrap_or(&self.old)),
+            old: if new_path.is_some() { read_values(&self.old)? } else { String::new() },
+            new: read_values(new_path.unwrap_or(&self.old))?,
+            old_name: input::display_name(&self.old),
+            new_name: input::display_name(new_path.unwrap_or(&self.old)),
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
@@ -80,7 +82,7 @@ impl PlanCommand {
         ];
         let renamed = files.into_iter().find_map(|(field, path)| {
             let rest = error.strip_prefix(field)?.strip_prefix(": ")?;
-            Some(format!("{}: {rest}", input::name(path?)))
+            Some(format!("{}: {rest}", input::display_name(path?)))
         });
         renamed.unwrap_or_else(|| error.to_owned())
     }

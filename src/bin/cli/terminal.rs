@@ -1,7 +1,7 @@
-//! All output to the terminal goes through here.
+//! All output to the terminal goes through this module.
 //!
-//! Names come from untrusted rings, logs, configurations and files. None of them may control the user's
-//! terminal, and passwords in addresses must not be printed.
+//! The output includes names from untrusted rings, logs, configurations and files, so control characters are
+//! escaped and passwords in addresses are redacted.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -10,7 +10,7 @@ use std::io::{self, BufWriter, StdoutLock, Write as _};
 use ringside::base::go::strconv;
 use ringside::base::redact::redact;
 
-/// Buffered standard output, for millions of lines.
+/// Buffered standard output, for commands that may print millions of lines.
 pub(crate) struct BufferedStdout(BufWriter<StdoutLock<'static>>);
 
 impl BufferedStdout {
@@ -45,7 +45,7 @@ pub(crate) fn print_usage_error(error: &clap::Error) {
 
 /// Escapes control characters as JSON does, so that JSON output keeps its meaning.
 fn escape_controls(text: &str) -> Cow<'_, str> {
-    // The narrow no-break space is used before a percent sign.
+    // U+202F, the narrow no-break space, is allowed because Ringside prints it before a percent sign.
     let is_harmless = |c: char| matches!(c, '\n' | '\u{202f}') || strconv::is_print(c);
     if text.bytes().all(|byte| matches!(byte, b'\n' | b' '..=b'~')) {
         return Cow::Borrowed(text);

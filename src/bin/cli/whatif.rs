@@ -1,3 +1,5 @@
+//! The `whatif` command: answers a "What if" question by calculation or from many simulation runs.
+
 use std::io::{IsTerminal as _, Write as _};
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
@@ -15,7 +17,7 @@ use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 
-/// Far above the size of any question or saved answer.
+/// The size limit for a query file. Any real query or saved answer is far smaller.
 const MAX_FILE_BYTES: usize = 4 << 20;
 
 /// Answer a question about a ring in numbers: counted, or from many runs of the real protocol.
@@ -50,21 +52,21 @@ pub(crate) struct WhatifCommand {
 impl WhatifCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let Some(question) = &self.question else {
-            let line = |question: &&ringside::whatif::Question| {
-                let knobs: Vec<_> =
+            let format_question = |question: &&ringside::whatif::Question| {
+                let defaults: Vec<_> =
                     question.knobs.iter().map(|knob| format!("{}={}", knob.name, knob.default)).collect();
-                format!("{:20} What if {}\n{:20}   {}\n", question.name, question.title, "", knobs.join(" "))
+                format!("{:20} What if {}\n{:20}   {}\n", question.name, question.title, "", defaults.join(" "))
             };
-            return Ok((QUESTIONS.iter().map(line).collect(), CommandOutcome::Healthy));
+            return Ok((QUESTIONS.iter().map(format_question).collect(), CommandOutcome::Healthy));
         };
         let mut query = self.load_query(question)?;
         if let Some(path) = &self.ring {
             let text = input::read(path, MAX_PAGE_BYTES)?;
             let page = ring::parse(&text).map_err(|error| {
-                let error = InputError::unusable(input::name(path), error);
+                let error = InputError::unusable(input::display_name(path), error);
                 input::wrong_command_or(path, &text, Ok(InputKind::Page), error)
             })?;
-            query.start_from(page).map_err(InputError::scenario)?;
+            query.use_real_ring(page).map_err(InputError::scenario)?;
         }
         for (name, value) in &self.settings {
             query.set(name, value).map_err(InputError::scenario)?;
@@ -72,7 +74,7 @@ impl WhatifCommand {
         query.seed = self.seed.unwrap_or(query.seed);
         query.runs = self.runs.unwrap_or(query.runs);
         let samples = self.run_all(&query).map_err(InputError::scenario)?;
-        let answer = query.conclude(&samples);
+        let answer = query.build_answer(&samples);
         let text = if self.json {
             format!("{}\n", answer.to_json(&query))
         } else if self.csv {
@@ -104,7 +106,7 @@ impl WhatifCommand {
         }
         let text = input::read(path, MAX_FILE_BYTES)?;
         WhatIfQuery::from_json(&text).map_err(|error| {
-            let error = InputError::scenario(format!("{}: {error}", input::name(path)));
+            let error = InputError::scenario(format!("{}: {error}", input::display_name(path)));
             input::wrong_command_or(path, &text, Err(UnsupportedInput::Whatif), error)
         })
     }
@@ -112,30 +114,30 @@ impl WhatifCommand {
     /// Executes all runs of all points on a pool of threads. The samples are ordered by point and run.
     fn run_all(&self, query: &WhatIfQuery) -> Result<Vec<Samples>, WhatifError> {
         let jobs = query.jobs()?;
-        let runs = query.runs as usize;
-        let total = jobs.len() * runs;
-        let next = AtomicUsize::new(0);
-        let results = Mutex::new(vec![vec![Vec::new(); runs]; jobs.len()]);
-        let shows_progress = std::io::stderr().is_terminal() && total > 0;
-        let work = || -> Result<(), WhatifError> {
+        let runs_per_job = query.runs as usize;
+        let total_runs = jobs.len() * runs_per_job;
+        let next_index = AtomicUsize::new(0);
+        let results = Mutex::new(vec![vec![Vec::new(); runs_per_job]; jobs.len()]);
+        let shows_progress = std::io::stderr().is_terminal() && total_runs > 0;
+        let worker = || -> Result<(), WhatifError> {
             loop {
-                let index = next.fetch_add(1, Ordering::Relaxed);
-                let Some(job) = jobs.get(index / runs.max(1)).filter(|_| index < total) else {
+                let index = next_index.fetch_add(1, Ordering::Relaxed);
+                let Some(job) = jobs.get(index / runs_per_job.max(1)).filter(|_| index < total_runs) else {
                     return Ok(());
                 };
-                let run = (index % runs) as u32;
+                let run = (index % runs_per_job) as u32;
                 let sample = job.run(query.seed, run..run + 1)?.pop().unwrap_or_default();
-                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs][run as usize] = sample;
+                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run as usize] = sample;
                 if shows_progress {
                     // Failing to write the progress must not stop the computation.
-                    let _ = write!(std::io::stderr(), "\r{} of {total} runs", (index + 1).min(total));
+                    let _ = write!(std::io::stderr(), "\r{} of {total_runs} runs", (index + 1).min(total_runs));
                 }
             }
         };
-        let threads =
+        let thread_count =
             self.threads.or_else(|| std::thread::available_parallelism().ok()).map_or(1, NonZero::get);
         let result = std::thread::scope(|scope| {
-            let handles: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+            let handles: Vec<_> = (0..thread_count).map(|_| scope.spawn(worker)).collect();
             handles
                 .into_iter()
                 .try_for_each(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))

@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, Node};
 
 fn main() {
-    // After a panic, this event makes ringside.js tell readers that the figures have stopped.
+    // After a panic, this event makes ringside.js tell the user that the figures have stopped.
     ringside::web::stopped::install_panic_hook("ringside-figures-stopped");
 }
 
@@ -42,15 +42,17 @@ impl Figure {
         self.0.update_labels();
     }
 
+    /// Updates the theme. `is_on_dark` is whether the host page has a dark background.
     pub fn restyle(&self, is_on_dark: bool) {
         self.0.restyle(is_on_dark);
     }
 
-    /// `read` returns the value of an element's CSS property, as #rrggbb.
+    /// Updates the colours from CSS. `read` returns the value of an element's CSS property, as #rrggbb.
     pub fn recolour(&self, read: &js_sys::Function) {
         self.0.recolour(read);
     }
 
+    /// Starts or pauses playback.
     pub fn play(&self, plays: bool) {
         self.0.play(plays);
     }
@@ -59,35 +61,39 @@ impl Figure {
         self.0.seek(seconds);
     }
 
-    /// `command` is the command of a scenario step, as JSON.
+    /// Applies a command, given as JSON in the format of a scenario step.
     pub fn apply(&self, command: &str) -> Result<(), JsError> {
         Ok(self.0.apply(Command::parse(command)?)?)
     }
 
-    /// `until` is a condition as in a link, such as `push-fails`.
+    /// Runs until a stop condition such as `push-fails` is met, then calls `done`.
     pub fn until(&self, until: &str, done: js_sys::Function) -> Result<(), JsError> {
         self.0.run_until(until.parse()?, done);
         Ok(())
     }
 
+    /// The simulated time, in seconds since the start.
     pub fn now(&self) -> f64 {
         self.0.now()
     }
 
+    /// Sets the playback speed.
     pub fn speed(&self, speed: &str) {
         self.0.set_speed(speed);
     }
 
-    /// `labels` is a label string in Loki's format: `{app="blog"}`.
+    /// Traces a stream to its ingesters. `labels` is a label string in Loki's format: `{app="blog"}`.
     pub fn trace(&self, labels: &str) -> Result<(), JsError> {
         self.0.trace(Labels::parse(labels)?);
         Ok(())
     }
 
+    /// Evaluates a probe such as `owns ingester-1`. Returns `None` if the pod doesn't exist.
     pub fn ask(&self, question: &str) -> Result<Option<String>, JsError> {
-        Ok(self.0.ask(&question.parse()?))
+        Ok(self.0.evaluate(&question.parse()?))
     }
 
+    /// The state of the figure, as JSON.
     pub fn snapshot(&self) -> String {
         self.0.snapshot().to_string()
     }

@@ -1,6 +1,6 @@
 //! Adds a content hash to the names of the files that a figure loads. Other sites load `ringside.js` and
-//! `embed.html`, whose names never change and which refer to the others. So a cached page always gets files
-//! that belong together.
+//! `embed.html`, whose names never change and which refer to the hashed files. A cached page therefore always
+//! gets files from the same release.
 
 use std::fs;
 use std::path::Path;
@@ -12,7 +12,7 @@ use crate::pack::{self, PackError};
 
 /// The files to rename, in this order: each may refer to those before it.
 const HASHED_FILES: [&str; 3] = ["ringside-figure_bg.wasm", "ringside-figure.js", "embed.js"];
-/// The files that refer to them and keep their own names.
+/// The entry points, which refer to the hashed files and keep their own names.
 const STABLE_FILES: [&str; 2] = ["ringside.js", "embed.html"];
 
 /// Renames the files, and updates the references to them. Running it again changes nothing.
@@ -23,12 +23,12 @@ pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {
             continue;
         }
         let content = fs::read(&path).map_err(|source| PackError::Read { path: path.clone(), source })?;
-        let name = hashed_name(file, xxh64(&content, 0));
-        fs::rename(&path, dist.join(&name)).map_err(|source| PackError::Write { path, source })?;
+        let new_name = hashed_name(file, xxh64(&content, 0));
+        fs::rename(&path, dist.join(&new_name)).map_err(|source| PackError::Write { path, source })?;
         for referrer in HASHED_FILES.iter().chain(&STABLE_FILES).map(|referrer| dist.join(referrer)) {
             // The earlier files have already been renamed, and none of them refers to this one.
             let Ok(text) = fs::read_to_string(&referrer) else { continue };
-            let text = text.replace(file, &name);
+            let text = text.replace(file, &new_name);
             pack::write(&referrer, text)?;
         }
     }
@@ -37,21 +37,22 @@ pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {
 
 /// `a_bg.wasm` becomes `a-0123456789abcdef_bg.wasm`, as Trunk writes it.
 fn hashed_name(file: &str, hash: u64) -> String {
-    let end = file.find("_bg").or_else(|| file.find('.')).unwrap_or(file.len());
-    format!("{}-{hash:016x}{}", &file[..end], &file[end..])
+    let stem_end = file.find("_bg").or_else(|| file.find('.')).unwrap_or(file.len());
+    format!("{}-{hash:016x}{}", &file[..stem_end], &file[stem_end..])
 }
 
-/// Copies files that only the previous release had, for pages that were open or cached during the update.
+/// Copies the hashed files that only the previous release has, so that pages that were open or cached during
+/// the update keep working.
 pub(crate) fn keep_previous_release(dist: &Path, previous_dist: &Path) -> Result<(), PackError> {
-    for old in pack::list_files(previous_dist)? {
-        let Ok(relative) = old.strip_prefix(previous_dist) else { continue };
-        let new = dist.join(relative);
-        if is_hashed(&relative.to_string_lossy()) && !new.exists() {
-            if let Some(folder) = new.parent() {
+    for old_path in pack::list_files(previous_dist)? {
+        let Ok(relative) = old_path.strip_prefix(previous_dist) else { continue };
+        let new_path = dist.join(relative);
+        if is_hashed(&relative.to_string_lossy()) && !new_path.exists() {
+            if let Some(folder) = new_path.parent() {
                 fs::create_dir_all(folder)
                     .map_err(|source| PackError::Write { path: folder.to_owned(), source })?;
             }
-            fs::copy(&old, &new).map_err(|source| PackError::Write { path: new, source })?;
+            fs::copy(&old_path, &new_path).map_err(|source| PackError::Write { path: new_path, source })?;
         }
     }
     Ok(())
@@ -70,26 +71,26 @@ mod tests {
 
     #[test]
     fn every_reference_to_a_file_uses_its_hashed_name() {
-        let release = |program: &str| {
+        let build_release = |wasm: &str| {
             let files = [
-                ("ringside-figure_bg.wasm", program),
+                ("ringside-figure_bg.wasm", wasm),
                 ("ringside-figure.js", "ringside-figure_bg.wasm"),
                 ("ringside.js", "import ringside-figure.js, ringside-figure_bg.wasm"),
             ];
-            let folder = temp_folder(program, &files);
+            let folder = temp_folder(wasm, &files);
             hash_file_names(&folder).unwrap();
             hash_file_names(&folder).unwrap();
-            let names = fs::read_to_string(folder.join("ringside.js")).unwrap();
+            let loader_script = fs::read_to_string(folder.join("ringside.js")).unwrap();
             let referenced: Vec<_> =
-                names.split([' ', ',']).filter(|word| is_hashed(word)).map(str::to_owned).collect();
-            assert_eq!(referenced.len(), 2, "{names}");
-            assert!(referenced.iter().all(|name| folder.join(name).exists()), "{names}");
+                loader_script.split([' ', ',']).filter(|word| is_hashed(word)).map(str::to_owned).collect();
+            assert_eq!(referenced.len(), 2, "{loader_script}");
+            assert!(referenced.iter().all(|name| folder.join(name).exists()), "{loader_script}");
             (folder, referenced)
         };
-        let ((first, old), (second, new)) = (release("one"), release("two"));
-        assert!(old.iter().all(|name| !new.contains(name)), "other content, other names: {old:?}, {new:?}");
-        keep_previous_release(&second, &first).unwrap();
-        assert!(old.iter().all(|name| second.join(name).exists()), "an open old page still finds its files");
-        [first, second].iter().for_each(|folder| fs::remove_dir_all(folder).unwrap());
+        let ((old_dist, old_names), (new_dist, new_names)) = (build_release("one"), build_release("two"));
+        assert!(old_names.iter().all(|name| !new_names.contains(name)), "other content, other names: {old_names:?}, {new_names:?}");
+        keep_previous_release(&new_dist, &old_dist).unwrap();
+        assert!(old_names.iter().all(|name| new_dist.join(name).exists()), "an open old page still finds its files");
+        [old_dist, new_dist].iter().for_each(|folder| fs::remove_dir_all(folder).unwrap());
     }
 }

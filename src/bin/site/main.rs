@@ -1,7 +1,7 @@
-//! `ringside-site`: writes the lessons (`learn`), post-processes the built site (`pack`) and reports its size
-//! (`sizes`).
+//! `ringside-site`: the build tool for the web site. It generates the lessons (`learn`), post-processes the
+//! built site (`pack`), exports the figure (`single`, `package`) and reports download sizes (`sizes`).
 //!
-//! It is only a build tool: `dist/` works on any static host, at any path.
+//! It isn't needed at run time: `dist/` works on any static host, at any path.
 
 mod cache_busting;
 mod hashed;
@@ -84,15 +84,15 @@ fn main() -> ExitCode {
 fn run(command: Command) -> Result<(), Box<dyn Error>> {
     match command {
         Command::Learn { dist, address } => {
-            let moments = learn::write(&dist, Path::new("content"), address.as_deref())?;
-            pictures::write(&dist, &moments)?;
+            let previews = learn::write(&dist, Path::new("content"), address.as_deref())?;
+            pictures::write(&dist, &previews)?;
             whatif::write(&dist, address.as_deref())?;
         }
         Command::Pack { dist, keep } => {
-            stills::insert_all(&dist)?;
+            stills::prerender_all(&dist)?;
             order::reorder_modules(&dist)?;
             cache_busting::hash_file_names(&dist)?;
-            pack::pack(&dist)?;
+            pack::precompress(&dist)?;
             keep.map_or(Ok(()), |previous_dist| cache_busting::keep_previous_release(&dist, &previous_dist))?;
         }
         Command::Single { dist, out, attributes } => single_file::write(&dist, &out, &attributes)?,

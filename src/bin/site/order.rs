@@ -14,8 +14,8 @@ use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, 
 
 use crate::pack::{self, PackError};
 
-/// Functions are compared by their n-grams of this many bytes. Of the values that were tried for these
-/// constants, these gave the smallest figure module.
+/// Functions are compared by their n-grams of this many bytes. This constant and the three below are tuned to
+/// give the smallest compressed WASM module for the figure.
 const NGRAM_LEN: usize = 6;
 /// An n-gram that occurs in more functions than this says little about their similarity.
 const MAX_NGRAM_FUNCTIONS: usize = 1_000;
@@ -39,12 +39,12 @@ pub(crate) fn reorder_modules(dist: &Path) -> Result<(), PackError> {
 }
 
 fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
-    let (mut imported, mut bodies) = (0, Vec::new());
+    let (mut import_count, mut bodies) = (0, Vec::new());
     for payload in Parser::new(0).parse_all(wasm) {
         match payload? {
             Payload::ImportSection(section) => {
                 for import in section.into_imports() {
-                    imported += u32::from(matches!(import?.ty, TypeRef::Func(_)));
+                    import_count += u32::from(matches!(import?.ty, TypeRef::Func(_)));
                 }
             }
             Payload::CodeSectionEntry(body) => bodies.push(body.as_bytes()),
@@ -52,80 +52,82 @@ fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
         }
     }
     let order = order_by_similarity(&bodies);
-    let mut new_indices: Vec<_> = (0..imported + order.len() as u32).collect();
-    for (new_index, function) in (imported..).zip(&order) {
-        new_indices[imported as usize + function] = new_index;
+    let mut new_indices: Vec<_> = (0..import_count + order.len() as u32).collect();
+    for (new_index, function) in (import_count..).zip(&order) {
+        new_indices[import_count as usize + function] = new_index;
     }
     let mut module = Module::new();
-    Reorder { order, new_indices }.parse_core_module(&mut module, Parser::new(0), wasm)?;
+    FunctionReorderer { order, new_indices }.parse_core_module(&mut module, Parser::new(0), wasm)?;
     Ok(module.finish())
 }
 
-/// A greedy order in which each function is the one that has the most in common with the last few.
+/// Orders the functions greedily: each next function is the one that shares the most n-grams with the last
+/// few. Returns indices into `bodies`.
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let mut ngrams = Vec::new();
     for (function, body) in bodies.iter().enumerate() {
-        let number = |ngram: &[u8]| ngram.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
-        ngrams.extend(body.windows(NGRAM_LEN).map(|ngram| (number(ngram), function)));
+        let ngram_key = |ngram: &[u8]| ngram.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        ngrams.extend(body.windows(NGRAM_LEN).map(|ngram| (ngram_key(ngram), function)));
     }
     ngrams.sort_unstable();
     ngrams.dedup();
     // Index the functions by n-gram, and the n-grams by function.
-    let shared = ngrams
+    let shared_ngrams = ngrams
         .chunk_by(|a, b| a.0 == b.0)
         .filter(|occurrences| (2..=MAX_NGRAM_FUNCTIONS).contains(&occurrences.len()));
-    let shared: Vec<_> = shared.into_iter().collect();
-    let mut ngrams_of = vec![Vec::new(); bodies.len()];
-    for (ngram, occurrences) in shared.iter().enumerate() {
-        occurrences.iter().for_each(|(_, function)| ngrams_of[*function].push(ngram));
+    let shared_ngrams: Vec<_> = shared_ngrams.into_iter().collect();
+    let mut ngrams_by_function = vec![Vec::new(); bodies.len()];
+    for (ngram, occurrences) in shared_ngrams.iter().enumerate() {
+        occurrences.iter().for_each(|(_, function)| ngrams_by_function[*function].push(ngram));
     }
-    // A long function has something in common with everything, so it gets a lower weight.
+    // A long function shares n-grams with most other functions, so it gets a lower weight.
     let weights: Vec<_> = bodies.iter().map(|body| inverse_power(body.len(), 29)).collect();
     let (mut scores, mut remaining) = (vec![0.0; bodies.len()], (0..bodies.len()).collect::<Vec<_>>());
-    let (mut order, mut best) = (Vec::new(), 0);
-    let (mut position, mut last_seen) = (0.0, vec![f32::MIN; shared.len()]);
-    while best < remaining.len() {
-        let next = remaining.remove(best);
+    let (mut order, mut best_index) = (Vec::new(), 0);
+    let (mut position, mut last_seen) = (0.0, vec![f32::MIN; shared_ngrams.len()]);
+    while best_index < remaining.len() {
+        let next = remaining.remove(best_index);
         order.push(next);
         let length = (bodies[next].len() as f32 / TYPICAL_BODY_BYTES).sqrt();
         position += length;
         let decay = weight_after(length);
         scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * decay } else { 0.0 });
-        for &ngram in &ngrams_of[next] {
-            // An n-gram counts once, from its latest occurrence; a rare one counts more.
-            let faded = 1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
-            let gain = faded * inverse_power(shared[ngram].len(), 10);
-            shared[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
+        for &ngram in &ngrams_by_function[next] {
+            // Each n-gram counts once, from its latest occurrence, so only the weight that it has lost since
+            // then is added. Rare n-grams count more.
+            let lost_weight = 1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
+            let gain = lost_weight * inverse_power(shared_ngrams[ngram].len(), 10);
+            shared_ngrams[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }
-        let better = |best: usize, index: usize| {
-            if scores[remaining[index]] > scores[remaining[best]] { index } else { best }
+        let pick_higher_score = |best_index: usize, index: usize| {
+            if scores[remaining[index]] > scores[remaining[best_index]] { index } else { best_index }
         };
-        best = (0..remaining.len()).fold(0, better);
+        best_index = (0..remaining.len()).fold(0, pick_higher_score);
     }
     order
 }
 
-/// `number` to the power of `-thirty_seconds / 32`. It uses only square roots, which are the same on every
-/// machine, so the order is reproducible.
-fn inverse_power(number: usize, thirty_seconds: u32) -> f32 {
-    let root = (0..5).fold(number as f32, |root, _| root.sqrt());
-    (0..thirty_seconds).fold(1.0, |power, _| power / root)
+/// Returns `base` to the power of `-numerator / 32`. Unlike `powf`, square roots give the same result on
+/// every machine, so the function order is reproducible.
+fn inverse_power(base: usize, numerator: u32) -> f32 {
+    let root = (0..5).fold(base as f32, |root, _| root.sqrt());
+    (0..numerator).fold(1.0, |power, _| power / root)
 }
 
-/// The fraction of its weight that an n-gram keeps after this many typical functions. It decays about
-/// exponentially.
-fn weight_after(functions: f32) -> f32 {
-    (0..4).fold(1.0 / (1.0 + functions * DECAY_RATE / 16.0), |fraction, _| fraction * fraction)
+/// The fraction of its weight that an n-gram keeps after `distance`, measured in functions of typical size.
+/// The decay is approximately exponential.
+fn weight_after(distance: f32) -> f32 {
+    (0..4).fold(1.0 / (1.0 + distance * DECAY_RATE / 16.0), |fraction, _| fraction * fraction)
 }
 
 /// Re-encodes a module with its non-imported functions in this `order`.
-struct Reorder {
+struct FunctionReorderer {
     order: Vec<usize>,
     /// The new index of each function, including imported ones.
     new_indices: Vec<u32>,
 }
 
-impl Reencode for Reorder {
+impl Reencode for FunctionReorderer {
     type Error = Infallible;
 
     fn function_index(&mut self, function: u32) -> Result<u32, Error> {
@@ -164,41 +166,42 @@ mod tests {
 
     use super::*;
 
-    /// A module that imports function 0. Each of its own functions drops a constant and calls a function; the
-    /// last one that drops `SEVENS` is exported.
+    /// Builds a module that imports function 0 and defines one function for each (constant, callee) pair,
+    /// which drops the constant and calls the callee. The last function that drops `REPEATED_CONSTANT` is
+    /// exported.
     fn test_module(functions: &[(i64, u32)]) -> Vec<u8> {
         let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
         types.ty().function([], []);
         imports.import("page", "draw", EntityType::Function(0));
-        let (mut declared, mut exports, mut code) =
+        let (mut declarations, mut exports, mut code) =
             (FunctionSection::new(), ExportSection::new(), CodeSection::new());
-        for (number, callee) in functions {
+        for (constant, callee) in functions {
             let mut body = Function::new([]);
-            body.instructions().i64_const(*number).drop().call(*callee).end();
-            declared.function(0);
+            body.instructions().i64_const(*constant).drop().call(*callee).end();
+            declarations.function(0);
             code.function(&body);
         }
-        let exported = functions.iter().rposition(|(number, _)| *number == SEVENS).unwrap();
-        exports.export("main", ExportKind::Func, 1 + exported as u32);
+        let export_index = functions.iter().rposition(|(constant, _)| *constant == REPEATED_CONSTANT).unwrap();
+        exports.export("main", ExportKind::Func, 1 + export_index as u32);
         let mut module = Module::new();
-        module.section(&types).section(&imports).section(&declared).section(&exports).section(&code);
+        module.section(&types).section(&imports).section(&declarations).section(&exports).section(&code);
         module.finish()
     }
 
-    const SEVENS: i64 = 7_777_777_777_777_777;
+    const REPEATED_CONSTANT: i64 = 7_777_777_777_777_777;
 
     #[test]
-    fn similar_functions_come_together_and_calls_and_exports_follow_them() {
-        let before = test_module(&[(SEVENS, 0), (i64::MIN, 3), (SEVENS, 2)]);
+    fn reordering_groups_similar_functions_and_updates_calls_and_exports() {
+        let before = test_module(&[(REPEATED_CONSTANT, 0), (i64::MIN, 3), (REPEATED_CONSTANT, 2)]);
         assert_eq!(
             reorder_functions(&before).unwrap(),
-            test_module(&[(SEVENS, 0), (SEVENS, 3), (i64::MIN, 2)])
+            test_module(&[(REPEATED_CONSTANT, 0), (REPEATED_CONSTANT, 3), (i64::MIN, 2)])
         );
     }
 
     #[test]
     fn a_truncated_module_is_an_error() {
-        let whole = test_module(&[(SEVENS, 0)]);
-        assert!(reorder_functions(&whole[..whole.len() - 2]).is_err());
+        let wasm = test_module(&[(REPEATED_CONSTANT, 0)]);
+        assert!(reorder_functions(&wasm[..wasm.len() - 2]).is_err());
     }
 }

@@ -24,10 +24,9 @@ pub(crate) enum PackError {
     Reorder { path: PathBuf, source: wasm_encoder::reencode::Error },
 }
 
-/// Writes `file.br` (quality 11) and `file.gz` (level 9) next to each compressible file in `dist`.
-///
-/// `index.html` comes last, so that its copies show that the folder is complete.
-pub(crate) fn pack(dist: &Path) -> Result<(), PackError> {
+/// `index.html` is compressed last, so the existence of its compressed copies shows that the folder is
+/// complete.
+pub(crate) fn precompress(dist: &Path) -> Result<(), PackError> {
     let index = dist.join("index.html");
     let files = list_files(dist)?;
     thread::scope(|scope| {
@@ -44,17 +43,17 @@ pub(crate) fn pack(dist: &Path) -> Result<(), PackError> {
 /// Every file below `folder`, sorted by path.
 pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
     let read_error = |source| PackError::Read { path: folder.to_owned(), source };
-    let mut found = Vec::new();
+    let mut files = Vec::new();
     for entry in fs::read_dir(folder).map_err(read_error)? {
         let path = entry.map_err(read_error)?.path();
         if path.is_dir() {
-            found.extend(list_files(&path)?);
+            files.extend(list_files(&path)?);
         } else {
-            found.push(path);
+            files.push(path);
         }
     }
-    found.sort();
-    Ok(found)
+    files.sort();
+    Ok(files)
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, PackError> {
@@ -63,8 +62,8 @@ pub(crate) fn read(path: &Path) -> Result<String, PackError> {
 
 /// Writes a file, creating its folder if necessary.
 pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), PackError> {
-    let created = path.parent().map_or(Ok(()), fs::create_dir_all);
-    created
+    let create_result = path.parent().map_or(Ok(()), fs::create_dir_all);
+    create_result
         .and_then(|()| fs::write(path, content))
         .map_err(|source| PackError::Write { path: path.to_owned(), source })
 }
@@ -80,7 +79,7 @@ pub(crate) fn append_extension(file: &Path, extension: &str) -> PathBuf {
 fn is_compressible(file: &Path) -> bool {
     file.extension()
         .and_then(|extension| extension.to_str())
-        .is_some_and(|e| COMPRESSIBLE_EXTENSIONS.contains(&e))
+        .is_some_and(|extension| COMPRESSIBLE_EXTENSIONS.contains(&extension))
 }
 
 fn compress(file: &Path) -> Result<(), PackError> {
@@ -136,7 +135,7 @@ mod tests {
 
     #[test]
     fn the_error_for_a_missing_folder_says_how_to_build_it() {
-        let error = pack(Path::new("no-such-folder")).unwrap_err().to_string();
+        let error = precompress(Path::new("no-such-folder")).unwrap_err().to_string();
         assert!(error.contains("no-such-folder") && error.contains("make page"), "{error}");
     }
 }

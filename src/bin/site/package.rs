@@ -1,8 +1,8 @@
-//! Builds the figure's npm package: the files of the site that it needs, and the metadata for package
-//! managers and editors.
+//! Builds the npm package of `<ringside-figure>`: the site's files that the element needs, and the metadata
+//! for package managers and editors.
 //!
-//! Bundlers find the WASM module through `new URL(…, import.meta.url)`. Those that don't support this get a
-//! script with the module inlined.
+//! Bundlers find the WASM module through `new URL(…, import.meta.url)`. Bundlers that don't support this get
+//! a script with the module inlined.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,17 +12,19 @@ use serde_json::{Value, json};
 use crate::pack::{self, PackError};
 use crate::single_file;
 
-/// The order of the export conditions matters: a tool takes the first one that it knows. Vite and webpack set
-/// `production` when they build. In development, Vite 7 moves scripts away from the files beside them.
+/// The template of `package.json`. The order of its export conditions matters, because a tool takes the first
+/// one that it supports. Vite and webpack set `production` when they build. In development, Vite 7 serves
+/// scripts from another folder than their sibling files.
 const MANIFEST: &str = include_str!("package/package.json");
-/// The scripts that users import: the element, and the one that turns fenced code blocks into figures.
+/// The scripts that users import. The first defines the custom element; the second turns fenced code blocks
+/// into figures.
 const ENTRY_SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
-/// The element for answers of "What if". It needs no WASM module, only the site.
+/// The script of the custom element that embeds a "What if" answer. It needs no WASM module, only the site.
 const ANSWER_SCRIPT: &str = "answer.js";
 /// The files that the scripts load from their own folder, under names that never change.
 const SUPPORT_FILES: [&str; 2] = ["predict.js", "messages.json"];
-/// The expression with which the scripts find the site: their own folder. The package replaces it with the
-/// site's URL.
+/// The JavaScript expression that the scripts use as the site's URL, which evaluates to their own folder. In
+/// the package it is replaced with the site's real URL.
 const SITE_URL_EXPRESSION: &str = "new URL(\".\", import.meta.url).href";
 /// The package's files that don't come from the build.
 const STATIC_FILES: [(&str, &str); 5] = [
@@ -44,35 +46,36 @@ pub(crate) enum PackageError {
     OutputExists(PathBuf),
 }
 
-/// Writes the package from a packed folder into a new one, or over an earlier package. `base_url` is the URL
-/// of the site, to which figures link.
+/// Writes the package from the packed site in `dist` to `out`, which must be a new folder or hold an earlier
+/// package. `base_url` is the URL of the site, to which figures link.
 pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(), PackageError> {
-    let site = base_url.map_or_else(String::new, |url| format!("{}/", url.trim_end_matches('/')));
-    let with_site = |script: &'static str| match pack::read(&dist.join(script))? {
+    let site_url = base_url.map_or_else(String::new, |url| format!("{}/", url.trim_end_matches('/')));
+    let read_with_site_url = |script: &'static str| match pack::read(&dist.join(script))? {
         text if text.contains(SITE_URL_EXPRESSION) => {
-            Ok(text.replace(SITE_URL_EXPRESSION, &json!(site).to_string()))
+            Ok(text.replace(SITE_URL_EXPRESSION, &json!(site_url).to_string()))
         }
         _ => Err(PackageError::NoSiteUrl(script)),
     };
-    let (element, answer) = (with_site(ENTRY_SCRIPTS[0])?, with_site(ANSWER_SCRIPT)?);
+    let (element_script, answer_script) = (read_with_site_url(ENTRY_SCRIPTS[0])?, read_with_site_url(ANSWER_SCRIPT)?);
     if out.exists() {
-        let name = |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
-        if name(&pack::read(&out.join("package.json")).unwrap_or_default()) == name(MANIFEST) {
+        let package_name = |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
+        if package_name(&pack::read(&out.join("package.json")).unwrap_or_default()) == package_name(MANIFEST) {
             fs::remove_dir_all(out).map_err(|source| PackError::Write { path: out.to_owned(), source })?;
         } else {
             return Err(PackageError::OutputExists(out.to_owned()));
         }
     }
-    // Written first, so that an incomplete package is still recognized as one.
+    // The manifest is written first, so that the next run recognizes an incomplete package and can replace
+    // it.
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
-    pack::write(&out.join(ENTRY_SCRIPTS[0]), &element)?;
-    pack::write(&out.join(ANSWER_SCRIPT), answer)?;
-    for file in single_file::files(&element).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES) {
+    pack::write(&out.join(ENTRY_SCRIPTS[0]), &element_script)?;
+    pack::write(&out.join(ANSWER_SCRIPT), answer_script)?;
+    for file in single_file::files(&element_script).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES) {
         let path = dist.join(file);
         let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
         pack::write(&out.join(file), content)?;
     }
-    pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element)?)?;
+    pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element_script)?)?;
     for script in ENTRY_SCRIPTS {
         let text = format!("import \"./program.js\";\nexport * from \"../{script}\";\n");
         pack::write(&out.join("inside").join(script), text)?;
@@ -89,36 +92,36 @@ mod tests {
 
     #[test]
     fn typings_cover_every_attribute_method_and_event_of_the_element() {
-        let (element, types) = (include_str!("../../../public/ringside.js"), STATIC_FILES[1].1);
-        let (_, attributes) = element.split_once("observedAttributes = [").unwrap();
+        let (element_script, typings) = (include_str!("../../../public/ringside.js"), STATIC_FILES[1].1);
+        let (_, attributes) = element_script.split_once("observedAttributes = [").unwrap();
         let attributes = attributes.split_once(']').unwrap().0;
         let attributes: Vec<_> = attributes.split('"').skip(1).step_by(2).collect();
         assert!(attributes.len() > 10, "{attributes:?}");
         for name in attributes {
-            assert!(types.contains(&format!("\n  {name}?:")), "no type for the attribute {name}");
+            assert!(typings.contains(&format!("\n  {name}?:")), "no type for the attribute {name}");
         }
-        for line in element.lines().filter_map(|line| line.strip_prefix("  async ")) {
+        for line in element_script.lines().filter_map(|line| line.strip_prefix("  async ")) {
             let method = line.split_once('(').unwrap().0;
             let is_private = method.starts_with('#');
-            assert!(is_private || types.contains(&format!("\n  {method}(")), "no type for {method}()");
+            assert!(is_private || typings.contains(&format!("\n  {method}(")), "no type for {method}()");
         }
         for event in ["ready", "milestone", "verdict", "goal", "error"] {
-            assert!(types.contains(&format!("\n  {event}: CustomEvent<")), "no type for the event {event}");
+            assert!(typings.contains(&format!("\n  {event}: CustomEvent<")), "no type for the event {event}");
         }
     }
 
     #[test]
-    fn a_package_has_every_file_that_it_names_and_links_to_its_site() {
+    fn package_contains_all_exported_files_and_the_site_url() {
         let root = std::env::temp_dir().join(format!("ringside-package-{}", std::process::id()));
         let (dist, out) = (root.join("dist"), root.join("out"));
-        let element =
+        let element_script =
             format!("const site = {SITE_URL_EXPRESSION}; \"./figure-1_bg.wasm\"; \"./figure-1.js\"");
         let files = ["figure-1_bg.wasm", "figure-1_bg.wasm.gz", "figure-1.js"];
         let files = files.iter().chain(&ENTRY_SCRIPTS).chain(&SUPPORT_FILES);
         files.for_each(|file| pack::write(&dist.join(file), "x").unwrap());
         assert!(write(&dist, &out, None).unwrap_err().to_string().contains("make page"));
-        pack::write(&dist.join(ENTRY_SCRIPTS[0]), &element).unwrap();
-        pack::write(&dist.join(ANSWER_SCRIPT), element).unwrap();
+        pack::write(&dist.join(ENTRY_SCRIPTS[0]), &element_script).unwrap();
+        pack::write(&dist.join(ANSWER_SCRIPT), element_script).unwrap();
         assert!(write(&dist, &dist, None).unwrap_err().to_string().contains("name a new folder"));
         write(&dist, &out, None).unwrap();
         write(&dist, &out, Some("https://ring.example")).unwrap();

@@ -1,4 +1,5 @@
-//! Draws every built-in scenario at its decisive moment, for lists and for sites that only allow images.
+//! Renders an SVG image and a thumbnail of every built-in scenario, at the time that best shows its effect.
+//! They are used in the gallery and on sites that only allow images.
 
 use std::iter;
 use std::path::Path;
@@ -13,11 +14,10 @@ use ringside::sim::JournalEvent;
 use ringside::simulator::run::log_store::LogFilter;
 
 use crate::pack;
-use crate::stills::StillError;
+use crate::stills::PrerenderError;
 
-const SIZE: Size = Size { width: 560.0, height: 520.0 };
-/// The size of the thumbnails in lists.
-pub(crate) const CARD_SIZE: Size = Size { width: 300.0, height: 280.0 };
+const IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
+pub(crate) const THUMBNAIL_SIZE: Size = Size { width: 300.0, height: 280.0 };
 
 /// The file names of an image in the light and the dark theme.
 pub(crate) fn themed_file_names(name: &str) -> [String; 2] {
@@ -25,7 +25,7 @@ pub(crate) fn themed_file_names(name: &str) -> [String; 2] {
 }
 
 /// The path of a scenario's thumbnail, without extension.
-pub(crate) fn card_path(scenario: &str) -> String {
+pub(crate) fn thumbnail_path(scenario: &str) -> String {
     format!("figures/small/{scenario}")
 }
 
@@ -37,23 +37,23 @@ pub(crate) fn draw_themed(figure: &mut Figure, size: Size) -> [String; 2] {
 }
 
 /// Draws a cluster's thumbnail in both themes, with an optional quote below it.
-fn draw_card(figure: &mut Figure, quote: Option<&str>) -> [String; 2] {
-    /// In pixels.
+fn draw_thumbnail(figure: &mut Figure, quote: Option<&str>) -> [String; 2] {
+    /// The width of a monospace character. All three constants are in pixels.
     const CHAR_WIDTH: f64 = 6.1;
     const LINE_HEIGHT: f64 = 14.0;
     const MARGIN: f64 = 12.0;
 
     let lines = quote
-        .map_or_else(Vec::new, |quote| wrap(quote, ((CARD_SIZE.width - 2.0 * MARGIN) / CHAR_WIDTH) as usize));
+        .map_or_else(Vec::new, |quote| wrap(quote, ((THUMBNAIL_SIZE.width - 2.0 * MARGIN) / CHAR_WIDTH) as usize));
     let quote_height = lines.len() as f64 * LINE_HEIGHT + if lines.is_empty() { 0.0 } else { MARGIN };
     let mut scene = Scene::default();
-    figure.paint(Size { height: CARD_SIZE.height - quote_height, ..CARD_SIZE }, &mut scene);
+    figure.paint(Size { height: THUMBNAIL_SIZE.height - quote_height, ..THUMBNAIL_SIZE }, &mut scene);
     for (index, line) in lines.iter().enumerate() {
-        let y = CARD_SIZE.height - quote_height + LINE_HEIGHT * (index as f64 + 0.5);
+        let y = THUMBNAIL_SIZE.height - quote_height + LINE_HEIGHT * (index as f64 + 0.5);
         let label = scene.label(Point::new(MARGIN, y), Role::Ink, Anchor::Start, format_args!("{line}"));
         (label.size, label.mono) = (10.0, true);
     }
-    render_both_themes(&scene, CARD_SIZE, &figure.narration())
+    render_both_themes(&scene, THUMBNAIL_SIZE, &figure.narration())
 }
 
 fn render_both_themes(scene: &Scene, size: Size, title: &str) -> [String; 2] {
@@ -80,9 +80,9 @@ fn wrap(text: &str, max_chars: usize) -> Vec<String> {
     lines
 }
 
-/// The latest message that contains `words`: an error returned to a client, or else a log line, or else a
-/// milestone.
-fn find_quote(figure: &Figure, words: &str) -> Option<String> {
+/// Returns the latest message that contains `search_text`. Errors returned to clients are searched first,
+/// then log lines, then milestones.
+fn find_quote(figure: &Figure, search_text: &str) -> Option<String> {
     let entries = figure.simulation().world.journal.entries().rev();
     let client_errors = entries.filter_map(|entry| match &entry.what {
         JournalEvent::Push { error, .. } | JournalEvent::Query { error, .. } => error.clone(),
@@ -90,39 +90,40 @@ fn find_quote(figure: &Figure, words: &str) -> Option<String> {
     });
     let record = figure.branch().record();
     let mut log = record.log.clone();
-    let log = log.view(&LogFilter { text: words.to_owned(), ..LogFilter::default() });
+    let log = log.view(&LogFilter { text: search_text.to_owned(), ..LogFilter::default() });
     let lines = (0..log.len()).rev().filter_map(|row| log.line(row)).flat_map(|line| {
         let values = line.line.fields.iter().map(|(_, value)| value);
         iter::once(&line.line.message).chain(values).map(ToString::to_string).collect::<Vec<_>>()
     });
     let milestones = record.history.milestones.iter().rev().map(|milestone| milestone.text.to_string());
-    client_errors.chain(lines).chain(milestones).find(|text| text.contains(words))
+    client_errors.chain(lines).chain(milestones).find(|text| text.contains(search_text))
 }
 
-/// The `<img>` tags for a thumbnail in both themes. The style sheet shows the one that fits.
+/// The `<img>` tags for a thumbnail in both themes. The style sheet shows the one for the current theme.
 pub(crate) fn thumbnail_html(name: &str) -> Markup {
     html! {
         @for (class, file) in ["by-day", "by-night"].into_iter().zip(themed_file_names(name)) {
-            img class=(class) src=(file) width=(CARD_SIZE.width) height=(CARD_SIZE.height) loading="lazy" alt="";
+            img class=(class) src=(file) width=(THUMBNAIL_SIZE.width) height=(THUMBNAIL_SIZE.height) loading="lazy" alt="";
         }
     }
 }
 
-/// A scenario at the moment that shows the most about it.
+/// Specifies the preview image of a scenario: which time and whose view of the ring it shows.
 #[derive(Debug, Clone)]
-pub(crate) struct ScenarioMoment {
+pub(crate) struct ScenarioPreview {
     pub(crate) scenario: String,
-    /// Such as `1m30s`.
-    pub(crate) at: String,
-    /// The pod whose ring is shown, if it matters which.
+    /// The simulated time at which the image is drawn, such as `1m30s`.
+    pub(crate) time: String,
+    /// The pod whose view of the ring is drawn, or `None` for the default view.
     pub(crate) observer: Option<String>,
-    /// Words of a message to quote below the image, for a scenario whose ring looks like that of another.
-    pub(crate) quote_words: Option<String>,
+    /// A substring of the message to quote below the thumbnail. A quote distinguishes scenarios whose rings
+    /// look alike.
+    pub(crate) quote_search: Option<String>,
 }
 
 /// Writes `figures/NAME.svg`, `figures/NAME-dark.svg`, and a thumbnail of each.
-pub(crate) fn write(dist: &Path, moments: &[ScenarioMoment]) -> Result<(), StillError> {
-    for ScenarioMoment { scenario, at, observer, quote_words } in moments {
+pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), PrerenderError> {
+    for ScenarioPreview { scenario, time: at, observer, quote_search: quote_words } in previews {
         let mut figure = Figure::new(FigureOptions::from_attributes(|attribute| match attribute {
             "scenario" => Some(scenario.clone()),
             "t" => Some(at.clone()),
@@ -131,19 +132,19 @@ pub(crate) fn write(dist: &Path, moments: &[ScenarioMoment]) -> Result<(), Still
             "tokens" => Some("8".into()),
             _ => None,
         })?)?;
-        figure.finish();
-        let quote = quote_words.as_ref().map(|words| {
-            let missing = || StillError::QuoteNotFound { scenario: scenario.clone(), words: words.clone() };
-            find_quote(&figure, words).ok_or_else(missing)
+        figure.finish_pending_work();
+        let quote = quote_words.as_ref().map(|search_text| {
+            let not_found_error = || PrerenderError::QuoteNotFound { scenario: scenario.clone(), search_text: search_text.clone() };
+            find_quote(&figure, search_text).ok_or_else(not_found_error)
         });
         let quote = quote.transpose()?.or_else(|| Some(format!("as {} sees it", observer.as_ref()?)));
-        let pictures = [
-            (format!("figures/{scenario}"), draw_themed(&mut figure, SIZE)),
-            (card_path(scenario), draw_card(&mut figure, quote.as_deref())),
+        let images = [
+            (format!("figures/{scenario}"), draw_themed(&mut figure, IMAGE_SIZE)),
+            (thumbnail_path(scenario), draw_thumbnail(&mut figure, quote.as_deref())),
         ];
-        for (name, pictures) in pictures {
-            for (file, picture) in themed_file_names(&name).iter().zip(pictures) {
-                pack::write(&dist.join(file), picture)?;
+        for (name, svgs) in images {
+            for (file, svg) in themed_file_names(&name).iter().zip(svgs) {
+                pack::write(&dist.join(file), svg)?;
             }
         }
     }

@@ -8,16 +8,17 @@ use ringside::whatif::SITE_PLACEHOLDER;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::whatif::WasmPaths;
 
-/// The page's name among the questions.
+/// The name of this page in the list of "What if" questions, and its file stem.
 pub(crate) const NAME: &str = "plan";
 /// The text after "What if".
 pub(crate) const TITLE: &str = "I merge this change?";
 
-/// The example's current values. The example changes the image tag.
+/// The current Helm values in the example. Its new values differ only in the image tag.
 const EXAMPLE_VALUES: &str = include_str!("../../../content/values.yaml");
 const IMAGE_TAGS: [&str; 2] = ["tag: 3.7.2", "tag: 3.7.6"];
 
-/// Returns the page, and its answer in one sentence.
+/// Returns the HTML of the page, and the headline of the example's answer. `wasm_attrs` are the HTML
+/// attributes that locate the WASM module.
 pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(String, String), PlanError> {
     let request = PlanRequest {
         old: EXAMPLE_VALUES.to_owned(),
@@ -45,7 +46,7 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
     let old = FileField {
         name: "old",
         label: "Now",
-        hint: "Paste the values file that your cluster runs with",
+        placeholder: "Paste the values file that your cluster runs with",
         text: &request.old,
         summary: Some(&plan.old_summary),
         changes: None,
@@ -53,7 +54,7 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
     let new = FileField {
         name: "new",
         label: "After",
-        hint: "Paste what it is to become, or a diff",
+        placeholder: "Paste what it is to become, or a diff",
         text: &request.new,
         summary: Some(&plan.new_summary),
         changes: Some(&plan.changes),
@@ -61,7 +62,7 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
     let ring = FileField {
         name: "ring",
         label: "Ring",
-        hint: "Paste the page /ring of an ingester as JSON",
+        placeholder: "Paste the page /ring of an ingester as JSON",
         ..FileField::default()
     };
     html! {
@@ -96,12 +97,12 @@ fn answer_section(plan: &PlanHtml) -> Markup {
     }
 }
 
-/// A form field that accepts pasted text, a dropped file or a chosen one.
+/// Renders a form field that accepts pasted text, a dropped file or a file from the file picker.
 #[derive(Default)]
 struct FileField<'f> {
     name: &'f str,
     label: &'f str,
-    hint: &'f str,
+    placeholder: &'f str,
     text: &'f str,
     summary: Option<&'f Markup>,
     changes: Option<&'f Markup>,
@@ -109,7 +110,7 @@ struct FileField<'f> {
 
 impl Render for FileField<'_> {
     fn render(&self) -> Markup {
-        let Self { name, label, hint, text, summary, changes } = *self;
+        let Self { name, label, placeholder: hint, text, summary, changes } = *self;
         html! {
             div class="part file" {
                 div class="head" {

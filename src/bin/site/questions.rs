@@ -1,5 +1,4 @@
-//! The grouping and order of the "What if" questions: in the index, beside each answer, and for search
-//! engines.
+//! Groups and orders the "What if" questions, and renders their index page and the sidebar links.
 
 use std::collections::BTreeMap;
 
@@ -27,8 +26,8 @@ pub(crate) fn title(name: &str) -> &'static str {
     QUESTIONS.iter().find(|question| question.name == name).map_or(plan::TITLE, |question| question.title)
 }
 
-/// Links to all questions, for a page's sidebar; `current` is the page's own.
-pub(crate) fn sidebar_links(current: &str) -> Markup {
+/// Renders the sidebar's links to all questions. `current` is the name of the question to highlight.
+pub(crate) fn render_sidebar_links(current: &str) -> Markup {
     html! {
         ul {
             @for (group, names) in GROUPS {
@@ -46,8 +45,8 @@ pub(crate) fn sidebar_links(current: &str) -> Markup {
     }
 }
 
-/// The page at `whatif/`: each question with the answer that its page opens with.
-pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) -> String {
+/// Renders `whatif/index.html`, which lists each question with the headline of its default answer.
+pub(crate) fn render_index_page(layout: &PageLayout, headlines: &BTreeMap<&str, String>) -> String {
     let main = html! {
         main class="questions" id="main" tabindex="-1" {
             h1 { "What if…" }
@@ -58,7 +57,7 @@ pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) 
                         @for name in names {
                             li {
                                 a href={ (name) ".html" } { (title(name)) }
-                                p { (answers.get(name).map_or("", String::as_str)) }
+                                p { (headlines.get(name).map_or("", String::as_str)) }
                             }
                         }
                     }
@@ -92,8 +91,8 @@ mod tests {
     #[test]
     fn the_index_has_an_answer_for_each_question() {
         let layout = PageLayout::from_index("", None, Section::WhatIf);
-        let answers = BTreeMap::from([("size", "In <1 s.".to_owned())]);
-        let page = index_page(&layout, &answers);
+        let headlines = BTreeMap::from([("size", "In <1 s.".to_owned())]);
+        let page = render_index_page(&layout, &headlines);
         assert!(page.contains("<a href=\"size.html\">") && page.contains("<p>In &lt;1 s.</p>"), "{page}");
     }
 }

@@ -1,4 +1,4 @@
-//! Writes a figure as one HTML file from a packed folder.
+//! Exports a figure as one self-contained HTML file, from the files of the packed site.
 
 use std::fs;
 use std::path::Path;
@@ -7,34 +7,36 @@ pub(crate) use ringside::simulator::share::asset_file_names as files;
 use ringside::simulator::share::{FigureAssets, standalone_html};
 
 use crate::pack::{self, PackError, append_extension};
-use crate::stills::{self, StillError};
+use crate::stills::{self, PrerenderError};
 
-/// Writes the HTML file from a packed folder. `attributes` are those of the element, each `name=value`.
-pub(crate) fn write(dist: &Path, out: &Path, attributes: &[String]) -> Result<(), StillError> {
-    let element = pack::read(&dist.join("ringside.js"))?;
+/// Writes the HTML file to `out`. `attributes` are set on the `<ringside-figure>` element, and each has the
+/// form `name=value`.
+pub(crate) fn write(dist: &Path, out: &Path, attributes: &[String]) -> Result<(), PrerenderError> {
+    let element_script = pack::read(&dist.join("ringside.js"))?;
     let pairs = attributes.iter().map(|attribute| attribute.split_once('=').unwrap_or((attribute, "")));
-    let page = with_wasm_module(dist, &element, |program| {
+    let html = with_figure_assets(dist, &element_script, |assets| {
         standalone_html(
             "A Loki cluster, simulated by Ringside",
             [("controls", "full")].into_iter().chain(pairs),
-            program,
+            assets,
         )
     })?;
-    Ok(pack::write(out, stills::insert_stills(&page)?)?)
+    Ok(pack::write(out, stills::prerender_figures(&html)?)?)
 }
 
-/// A script with the WASM module inlined. The element, which is loaded after it, then fetches nothing.
-pub(crate) fn inline_script(dist: &Path, element: &str) -> Result<String, PackError> {
-    with_wasm_module(dist, element, |program| program.inline_script())
+/// Returns a script with the WASM module inlined. If the custom element's script is loaded after this one, it
+/// doesn't need to fetch anything.
+pub(crate) fn inline_script(dist: &Path, element_script: &str) -> Result<String, PackError> {
+    with_figure_assets(dist, element_script, |assets| assets.inline_script())
 }
 
-fn with_wasm_module(
+fn with_figure_assets(
     dist: &Path,
-    element: &str,
-    write: impl FnOnce(FigureAssets<'_>) -> String,
+    element_script: &str,
+    render: impl FnOnce(FigureAssets<'_>) -> String,
 ) -> Result<String, PackError> {
-    let [glue, program] = files(element).map(|file| dist.join(file));
-    let program = append_extension(&program, "gz");
-    let packed = fs::read(&program).map_err(|source| PackError::Read { path: program, source })?;
-    Ok(write(FigureAssets { element, glue: &pack::read(&glue)?, packed: &packed }))
+    let [glue_path, wasm_path] = files(element_script).map(|file| dist.join(file));
+    let gzip_path = append_extension(&wasm_path, "gz");
+    let gzipped_wasm = fs::read(&gzip_path).map_err(|source| PackError::Read { path: gzip_path, source })?;
+    Ok(render(FigureAssets { element: element_script, glue: &pack::read(&glue_path)?, packed: &gzipped_wasm }))
 }

@@ -8,7 +8,7 @@ use crate::pack::{PackError, append_extension, list_files};
 /// The file types that a browser must load before the web UI runs; samples and icons do not count.
 const EXTENSIONS: [&str; 4] = ["wasm", "js", "css", "html"];
 
-/// The sizes of a packed folder; displays as a table with a total.
+/// The file sizes of a packed folder. `Display` prints them as a table with a total.
 pub(crate) struct Sizes(Vec<SizeRow>);
 
 struct SizeRow {
@@ -21,8 +21,8 @@ impl Sizes {
     /// Measures the files of `dist` and the compressed copies that `pack` wrote next to them.
     pub(crate) fn measure(dist: &Path) -> Result<Self, PackError> {
         let files = list_files(dist)?;
-        let with_extension = |kind: &'static str| {
-            files.iter().filter(move |file| file.extension().is_some_and(|extension| extension == kind))
+        let with_extension = |wanted_extension: &'static str| {
+            files.iter().filter(move |file| file.extension().is_some_and(|extension| extension == wanted_extension))
         };
         let rows = EXTENSIONS.into_iter().flat_map(with_extension).map(|file| {
             Ok(SizeRow {

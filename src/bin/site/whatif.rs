@@ -1,5 +1,5 @@
 //! Generates the "What if" pages. Each page opens with an answer that is computed at build time. When the
-//! reader changes a setting, the WASM module computes a new one.
+//! user changes a setting, the WASM module computes a new one.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,19 +24,20 @@ pub(crate) enum WhatIfPageError {
     #[error(transparent)]
     File(#[from] PackError),
     #[error("the example of \"Before you merge\": {0}")]
+    /// The example on the "Before you merge" page could not be evaluated.
     Example(#[from] PlanError),
 }
 
-/// Each chart is rendered at two widths, in CSS pixels. The page shows the one that fits.
+/// Each chart is rendered at two widths, in CSS pixels. The style sheet shows the one that fits the viewport.
 const WIDE_CHART_WIDTH: f64 = 920.0;
 const NARROW_CHART_WIDTH: f64 = 350.0;
 
 const DOWNLOAD_FORMATS: [&str; 3] = ["CSV", "JSON", "SVG"];
 
 /// Writes `whatif/` into `dist`, the folder of the built web UI.
-pub(crate) fn write(dist: &Path, address: Option<&str>) -> Result<(), WhatIfPageError> {
+pub(crate) fn write(dist: &Path, base_url: Option<&str>) -> Result<(), WhatIfPageError> {
     let index_html = pack::read(&dist.join("index.html"))?;
-    let layout = PageLayout::from_index(&index_html, address, Section::WhatIf);
+    let layout = PageLayout::from_index(&index_html, base_url, Section::WhatIf);
     let wasm = WasmPaths::from_index(&index_html);
     let save =
         |name: &str, page: String| pack::write(&dist.join("whatif").join(format!("{name}.html")), page);
@@ -58,7 +59,7 @@ pub(crate) fn write(dist: &Path, address: Option<&str>) -> Result<(), WhatIfPage
         let results = handles.into_iter().map(join).chain([Ok((plan::NAME, headline))]);
         results.collect::<Result<BTreeMap<_, _>, WhatIfPageError>>()
     })?;
-    Ok(save("index", questions::index_page(&layout, &headlines))?)
+    Ok(save("index", questions::render_index_page(&layout, &headlines))?)
 }
 
 /// Where the web UI’s WASM module and its JavaScript glue are, relative to `whatif/`.
@@ -87,7 +88,7 @@ fn render_page(
     let query = WhatIfQuery::new(question.name)?;
     let answer = query.answer()?;
     let (file, title) = (format!("{}.html", question.name), format!("What if {}", question.title));
-    let links = questions::sidebar_links(question.name);
+    let links = questions::render_sidebar_links(question.name);
     let main = html! {
         main class="whatif" id="main" tabindex="-1" data-question=(question.name) data-site=(SITE_PLACEHOLDER)
             data-js=[&wasm.glue] data-wasm=[&wasm.module]
@@ -194,7 +195,7 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
 }
 
 fn settings_form(query: &WhatIfQuery) -> Markup {
-    let (folded, shown): (Vec<_>, Vec<_>) = query.settings().partition(|(parameter, _)| is_folded(parameter));
+    let (folded, shown): (Vec<_>, Vec<_>) = query.settings().partition(|(parameter, _)| is_advanced(parameter));
     html! {
         form id="knobs" class="knobs" {
             @for (parameter, value) in shown { (field(parameter, value)) }
@@ -209,13 +210,13 @@ fn settings_form(query: &WhatIfQuery) -> Markup {
 }
 
 /// Free-text settings that are empty by default are rarely needed, so they go under "More settings".
-fn is_folded(parameter: &Parameter) -> bool {
+fn is_advanced(parameter: &Parameter) -> bool {
     matches!(parameter.choice, AllowedValues::Text { .. }) && parameter.default.is_empty()
 }
 
-/// Longer ranges get a number field, because the steps of a slider would be too small to hit.
+/// A range with more steps gets a number field, because the steps of a slider would be too small to hit.
 const MAX_SLIDER_STEPS: usize = 20;
-/// Each of these counts gets a button. Any other can be typed in.
+/// Each of these ingester counts gets a button. Other counts can be typed in.
 const INGESTER_PRESETS: [usize; 5] = [3, 6, 10, 30, 100];
 
 fn field(parameter: &Parameter, value: &str) -> Markup {
@@ -232,7 +233,7 @@ fn field(parameter: &Parameter, value: &str) -> Markup {
                 input type="range" name=(name) min=(min) max=(max) value=(value);
             }
         },
-        AllowedValues::Text { offers } => text_field(parameter, &offers(), value),
+        AllowedValues::Text { offers: suggestions } => text_field(parameter, &suggestions(), value),
     }
 }
 
@@ -289,7 +290,8 @@ fn text_field(parameter: &Parameter, suggestions: &[SuggestedValue], value: &str
 }
 
 fn table(answer: &WhatIfAnswer, rows: &[AnswerRow<'_>]) -> Markup {
-    // Some metrics only exist where something failed. The longest row names them all.
+    // Some metrics only exist in rows where something failed, so the header comes from the row with the most
+    // metrics.
     let columns = rows.iter().map(|row| row.metrics).max_by_key(|metrics| metrics.len()).unwrap_or_default();
     html! {
         table {
@@ -317,9 +319,9 @@ mod tests {
 
     #[test]
     fn a_page_contains_its_answer_and_the_wasm_path() {
-        let index = "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
-        let layout = PageLayout::from_index(index, None, Section::WhatIf);
-        let (page, _) = render_page(QUESTIONS[0], &layout, &WasmPaths::from_index(index)).unwrap();
+        let index_html = "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
+        let layout = PageLayout::from_index(index_html, None, Section::WhatIf);
+        let (page, _) = render_page(QUESTIONS[0], &layout, &WasmPaths::from_index(index_html)).unwrap();
         assert!(page.contains("1 stream in 15") && page.contains("data-wasm=\"../a-1_bg.wasm\""), "{page}");
         assert!(page.contains("<svg") && page.contains("aria-current=\"page\">I lose ingesters?"), "{page}");
     }

@@ -1,4 +1,4 @@
-//! Completes and splits the ring page addresses that users type, and builds the command that fetches one.
+//! Completes and splits the ring endpoint URLs that users type, and builds a curl command that fetches one.
 
 use crate::cluster::endpoints::paths::RING_PATHS;
 
@@ -20,7 +20,7 @@ pub enum EndpointError {
         /// The part before the colon.
         scheme: String,
     },
-    /// The address contains white space, quotes or control characters, or has no host.
+    /// The address contains whitespace, quotes or control characters, or has no host.
     #[error("{text:?} is not an address: it contains a space, a quote or a control character")]
     Malformed {
         /// The input, truncated for the message.
@@ -30,12 +30,13 @@ pub enum EndpointError {
 
 /// Completes an address: adds `http://` and `/ring` if they are missing. A path alone refers to the server
 /// that hosts the web UI.
-pub fn complete(input: &str) -> Result<String, EndpointError> {
+pub fn complete_address(input: &str) -> Result<String, EndpointError> {
     let input = input.trim();
     if input.is_empty() {
         return Err(EndpointError::Empty);
     }
-    // No ring page has an @ in its path, but a password may contain a slash, so the whole text is searched.
+    // No ring endpoint has an @ in its path, but a password may contain a slash, so the whole text is
+    // searched.
     if input.contains('@') {
         return Err(EndpointError::User);
     }
@@ -79,23 +80,23 @@ pub fn looks_like_address(text: &str) -> bool {
         && (port && (path.is_empty() || is_ring_path || path == "/") || is_ring_path)
 }
 
-/// The address of another page of the same process. For example, `/memberlist` next to
+/// The URL of another endpoint of the same process. For example, `/memberlist` next to
 /// `http://gateway/loki/compactor/ring` is `http://gateway/loki/memberlist`.
-pub fn sibling_page(address: &str, page: &str) -> String {
+pub fn sibling_endpoint(address: &str, endpoint_path: &str) -> String {
     let (origin, path) = split_origin(address);
     let known = RING_PATHS.iter().filter_map(|known| path.strip_suffix(known.path));
     // The longest known path leaves the shortest prefix.
     let base = known.min_by_key(|base| base.len()).unwrap_or(path);
-    format!("{origin}{base}{page}")
+    format!("{origin}{base}{endpoint_path}")
 }
 
-/// The path prefix under which `ringside serve` proxies Loki's pages: `/relay/loki-0:3100/ring`.
+/// The path prefix under which `ringside serve` proxies Loki's endpoints: `/relay/loki-0:3100/ring`.
 pub const RELAY_PREFIX: &str = "/relay/";
 
 pub const MAX_ADDRESSES_IN_LINK: usize = 16;
 
-/// Whether an address can only be a ring page that `ringside serve` proxies. Such a request goes to the web
-/// UI's own server, and has no side effects.
+/// Whether an address is certain to be a ring endpoint that `ringside serve` proxies. Such a request goes to
+/// the web UI's own server, and has no side effects.
 pub fn is_relayed(address: &str) -> bool {
     let is_segment_char = |c: char| c.is_ascii_alphanumeric() || "-_.:[]".contains(c);
     let is_segment =
@@ -127,7 +128,7 @@ pub fn split_origin(address: &str) -> (&str, &str) {
     (origin, path.split(['?', '#']).next().unwrap_or_default().trim_end_matches('/'))
 }
 
-/// A curl command that fetches the page, for the user to paste into a shell.
+/// A curl command that fetches `address` as JSON, for the user to paste into a shell.
 pub fn curl_command(address: &str) -> String {
     format!("curl -s -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
 }
@@ -173,7 +174,7 @@ mod tests {
             ("gateway/ring?token=s3cret", "http://gateway/ring?token=s3cret"),
             ("10.0.0.1:3100/ring?tokens=true", "http://10.0.0.1:3100/ring?tokens=true"),
         ] {
-            assert_eq!(complete(input).unwrap(), address);
+            assert_eq!(complete_address(input).unwrap(), address);
         }
     }
 
@@ -182,12 +183,12 @@ mod tests {
         for input in
             ["", "  ", "ftp://loki/ring", "javascript://x", "http://", "loki ring", "a'b", "http:///ring"]
         {
-            assert!(complete(input).is_err(), "{input}");
+            assert!(complete_address(input).is_err(), "{input}");
         }
     }
 
     #[test]
-    fn an_address_with_a_password_is_refused_without_repeating_it() {
+    fn address_with_a_password_is_rejected_without_echoing_it() {
         for input in [
             "http://bob:s3cret@host/ring",
             "bob:s3cret@host",
@@ -196,7 +197,7 @@ mod tests {
             "http://bob:s3cret /'@host",
             "/x:s3cret@host",
         ] {
-            let error = complete(input).unwrap_err();
+            let error = complete_address(input).unwrap_err();
             assert_eq!(error, EndpointError::User);
             assert!(!format!("{error} {error:?}").contains("s3cret"));
         }
@@ -210,7 +211,7 @@ mod tests {
             ("http://ruler/ring", "http://ruler/memberlist"),
             ("/ring", "/memberlist"),
         ] {
-            assert_eq!(sibling_page(ring, "/memberlist"), memberlist);
+            assert_eq!(sibling_endpoint(ring, "/memberlist"), memberlist);
         }
     }
 

@@ -1,15 +1,15 @@
-//! Ready-made proxy configurations that let the web UI read a cluster's ring pages from another origin.
+//! Ready-made proxy configurations that let the web UI read a cluster's ring endpoints from another origin.
 //!
 //! Loki sends no CORS headers, so the proxy in front of it has to. Each configuration allows one origin to
-//! read the ring pages and `/memberlist`; the push and query APIs stay closed. None allows credentials:
-//! browsers send no cookies, and the web UI sends a password in a header, which needs an OPTIONS preflight
-//! (`with_auth`). The allowed origin is fixed, so no response needs `Vary`. Origins come as [`Origin`], so
-//! they need no quoting.
+//! read the ring endpoints and `/memberlist`; the push and query APIs stay closed. No configuration allows
+//! CORS credentials: browsers send no cookies, and the web UI sends a password in a header, which needs an
+//! OPTIONS preflight (`with_auth`). The allowed origin is fixed, so no response needs `Vary`. Origins are
+//! passed as a validated [`Origin`], so they need no quoting.
 //!
-//! Configurations that open a new server only answer to `ALLOWED_HOSTS`. Otherwise a hostile site could point
-//! its own name at the server, and its pages would count as same-origin. Paths are compared as the client
-//! sent them, because a proxy forwards them unchanged: a rule for the normalised path would let
-//! `/config%2f..%2fring` through.
+//! Configurations that open a new server only accept the host names in `ALLOWED_HOSTS`. Otherwise a hostile
+//! site could point its own name at the server (DNS rebinding), and its pages would count as same-origin.
+//! Paths are compared as the client sent them, because a proxy forwards them unchanged: a rule for the
+//! normalised path would let `/config%2f..%2fring` through.
 
 use std::collections::BTreeSet;
 
@@ -22,10 +22,10 @@ pub const ALLOWED_HEADERS: &str = "Authorization, X-Scope-OrgID";
 /// How long a browser may cache the preflight response.
 pub const MAX_AGE_SECONDS: u32 = 600;
 
-/// The address on which new servers listen.
+/// The listen address for configurations that open a new server.
 pub const LISTEN_ADDRESS: &str = "127.0.0.1:3101";
 
-/// The host names that new servers answer to.
+/// The host names that are accepted by configurations that open a new server.
 pub const ALLOWED_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
 
 /// A ready-made configuration to paste, with notes on how to use it.
@@ -44,20 +44,21 @@ pub struct ProxySnippet {
 /// `with_auth` if the web UI sends a password or a tenant.
 pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [ProxySnippet; 7] {
     [
-        tunnel(origin),
-        helm(origin, with_auth),
-        nginx(origin, upstream, with_auth),
-        caddy(origin, upstream, with_auth),
-        traefik(origin, upstream, with_auth),
-        envoy(origin, upstream, with_auth),
-        same_origin(),
+        tunnel_snippet(origin),
+        helm_snippet(origin, with_auth),
+        nginx_snippet(origin, upstream, with_auth),
+        caddy_snippet(origin, upstream, with_auth),
+        traefik_snippet(origin, upstream, with_auth),
+        envoy_snippet(origin, upstream, with_auth),
+        same_origin_snippet(),
     ]
 }
 
-/// Access to the ring pages of one pod, through `kubectl proxy` and the relay.
+/// Shell commands that give access to the ring endpoints of one pod, through `kubectl proxy` and
+/// `ringside relay`.
 ///
 /// This avoids `kubectl port-forward`, which would open the whole pod to requests from any website.
-pub fn tunnel(origin: &Origin) -> ProxySnippet {
+pub fn tunnel_snippet(origin: &Origin) -> ProxySnippet {
     ProxySnippet {
         name: "kubectl proxy and the relay",
         language: "sh",
@@ -74,7 +75,7 @@ pub fn tunnel(origin: &Origin) -> ProxySnippet {
 }
 
 /// Values for the gateway of Loki's Helm chart.
-pub fn helm(origin: &Origin, with_auth: bool) -> ProxySnippet {
+pub fn helm_snippet(origin: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = "gateway:\n  nginxConfig:\n    httpSnippet: |\n".to_owned();
     text.push_str(&indent(&nginx_maps(origin, with_auth), 6));
     text.push_str("    serverSnippet: |\n");
@@ -90,8 +91,8 @@ pub fn helm(origin: &Origin, with_auth: bool) -> ProxySnippet {
     }
 }
 
-/// A new server in nginx.
-pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+/// The configuration of a new nginx server.
+pub fn nginx_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = nginx_maps(origin, with_auth);
     text.push_str(&format!("server {{\n    listen {LISTEN_ADDRESS} default_server;\n    return 421;\n}}\n"));
     text.push_str(&format!(
@@ -115,8 +116,8 @@ pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippe
     }
 }
 
-/// A new site in Caddy.
-pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+/// The configuration of a new Caddy site.
+pub fn caddy_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let port = LISTEN_ADDRESS.rsplit(':').next().unwrap_or_default();
     let mut text = format!(
         "http://:{port} {{\n\tbind 127.0.0.1\n\t@ring {{\n\t\thost {}\n\t\tmethod GET OPTIONS\n\t\t\
@@ -146,7 +147,7 @@ pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippe
 }
 
 /// A new router in Traefik's dynamic configuration, version 2 or 3.
-pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+pub fn traefik_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let hosts = ALLOWED_HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
     let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
     let paths = paths.join(" ||\n        ");
@@ -175,7 +176,7 @@ pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnip
 }
 
 /// A new virtual host in Envoy, with the CORS filter.
-pub fn envoy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+pub fn envoy_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = format!(
         r#"http_filters:
   - name: envoy.filters.http.cors
@@ -235,7 +236,7 @@ route_config:
 }
 
 /// Hosts the web UI on the gateway itself. The origin is then the same, so no CORS headers are needed.
-pub fn same_origin() -> ProxySnippet {
+pub fn same_origin_snippet() -> ProxySnippet {
     ProxySnippet {
         name: "Host this page on the gateway",
         language: "nginx",
@@ -288,10 +289,10 @@ fn target_regex() -> String {
     format!("^({paths}){}$", query_regex())
 }
 
-/// A regular expression for an empty query, or one with harmless parameters (`deleteMessages` is not). Nothing in it
-/// needs escaping inside quotes.
+/// A regular expression for a query string that is empty or has only harmless parameters, which excludes
+/// `deleteMessages`. Nothing in the expression needs escaping inside quotes.
 fn query_regex() -> String {
-    let names: BTreeSet<_> = rings_and_memberlist().flat_map(RingPath::parameters).copied().collect();
+    let names: BTreeSet<_> = rings_and_memberlist().flat_map(RingPath::allowed_parameters).copied().collect();
     let names = names.into_iter().collect::<Vec<_>>().join("|");
     format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
 }
@@ -310,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn each_names_the_origin_at_most_once_for_a_path_and_never_allows_all() {
+    fn snippets_allow_only_the_given_origin() {
         for snippet in example_snippets(true) {
             assert!(
                 !snippet.text.contains("Origin *") && !snippet.text.contains("redentials"),
@@ -344,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_in_the_helm_values_is_a_template() {
+    fn snippets_contain_no_helm_template_syntax() {
         assert!(example_snippets(true).iter().all(|snippet| !snippet.text.contains("{{")));
     }
 }

@@ -1,8 +1,8 @@
-//! Classifies and explains a request for a ring page that failed.
+//! Classifies and explains a failed request to a ring endpoint.
 //!
-//! Browsers report the same error for everything between "nothing listens there" and "there was a response,
-//! but you may not read it". Two probe requests tell the cases apart: one that does not read the response
-//! (`no-cors`), and one without the headers that need a preflight.
+//! Browsers report the same error whether nothing listens at the address or CORS blocked the response. Two
+//! probe requests tell the cases apart: one that does not read the response (`no-cors`), and one without the
+//! headers that need a preflight.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -51,22 +51,24 @@ pub enum FetchFailure {
     Unreachable,
     /// The server answers, but the web UI may not read the response.
     CorsMissing,
-    /// The web UI may read the response, but may not send these headers.
+    /// The CORS preflight failed: the web UI may read the response, but may not send its authentication
+    /// headers.
     PreflightRefused,
     /// The web UI uses https, and the address uses http.
     MixedContent,
     /// The browser blocks public pages from local networks.
     LocalNetwork,
-    /// 401 or 403.
+    /// The server requires authentication: status 401 or 403.
     Login(u16),
     /// 404: the process does not serve this path.
     NotFound,
-    /// 5xx.
+    /// A server error: status 5xx.
     Server(u16),
+    /// Any other status than 200.
     Status(u16),
     /// The response is not a ring.
     Page(PageError),
-    /// Too large for a ring page.
+    /// The response is too large to be a ring.
     TooLarge,
     /// The request timed out after this long.
     Slow(Duration),
@@ -100,13 +102,13 @@ impl FetchFailure {
         }
     }
 
-    /// Whether the process itself may be down. A refusal, a login prompt or a wrong page comes from a running
-    /// process, and a request that the browser blocked says nothing about the process.
+    /// Whether the process itself may be down. A CORS failure, a login prompt or a wrong response comes from
+    /// a running process, and a request that the browser blocked says nothing about the process.
     pub const fn may_be_down(&self) -> bool {
         matches!(self, Self::Unreachable | Self::Slow(_) | Self::BrokeOff | Self::Server(502..=504))
     }
 
-    /// A short name, for the list of sources and for tests.
+    /// A short identifier of the failure, for the web UI's list of sources and for tests.
     pub const fn key(&self) -> &'static str {
         match self {
             Self::Unreachable => "unreachable",
@@ -280,8 +282,8 @@ pub fn is_local_address(address: &str) -> bool {
     match bare.parse::<std::net::IpAddr>() {
         Ok(std::net::IpAddr::V4(ip)) => ip.is_loopback() || ip.is_private() || ip.is_link_local(),
         Ok(std::net::IpAddr::V6(ip)) => {
-            let first = ip.segments()[0];
-            ip.is_loopback() || first & 0xfe00 == 0xfc00 || first & 0xffc0 == 0xfe80
+            let first_segment = ip.segments()[0];
+            ip.is_loopback() || first_segment & 0xfe00 == 0xfc00 || first_segment & 0xffc0 == 0xfe80
         }
         Err(_) => host == "localhost" || host.ends_with(".localhost") || host.ends_with(".local"),
     }

@@ -12,7 +12,7 @@ const MAX_HOST_BYTES: usize = 253;
 /// `scheme://host[:port]` in lower case, without the default port.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Origin {
-    secure: bool,
+    is_https: bool,
     host: String,
     port: Option<u16>,
 }
@@ -52,7 +52,7 @@ impl Origin {
             return Err(OriginError::User);
         }
         let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate(text)))?;
-        let secure = match &*scheme.to_ascii_lowercase() {
+        let is_https = match &*scheme.to_ascii_lowercase() {
             "http" => false,
             "https" => true,
             _ => return Err(OriginError::Scheme(truncate(scheme))),
@@ -69,13 +69,13 @@ impl Origin {
         let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate(host)))?;
         let port =
             port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate(port)))).transpose()?;
-        let default_port = if secure { 443 } else { 80 };
-        Ok(Self { secure, host, port: port.filter(|&port| port != default_port) })
+        let default_port = if is_https { 443 } else { 80 };
+        Ok(Self { is_https, host, port: port.filter(|&port| port != default_port) })
     }
 
     /// Whether the scheme is https.
     pub fn is_secure(&self) -> bool {
-        self.secure
+        self.is_https
     }
 
     /// The name or address; IPv6 addresses are in brackets.
@@ -85,13 +85,13 @@ impl Origin {
 
     /// The port, or the scheme's default.
     pub fn port(&self) -> u16 {
-        self.port.unwrap_or(if self.secure { 443 } else { 80 })
+        self.port.unwrap_or(if self.is_https { 443 } else { 80 })
     }
 }
 
 impl fmt::Display for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}://{}", if self.secure { "https" } else { "http" }, self.host)?;
+        write!(f, "{}://{}", if self.is_https { "https" } else { "http" }, self.host)?;
         self.port.map_or(Ok(()), |port| write!(f, ":{port}"))
     }
 }

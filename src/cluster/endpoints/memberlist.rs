@@ -1,8 +1,8 @@
-//! Parses the `/memberlist` page: the members that a process knows, and the keys in its KV store.
+//! Parses the response of `/memberlist`: the members that a process knows, and the keys in its KV store.
 //!
-//! Models dskit kv/memberlist/http_status_handler.go. The page does not show suspects: it lists alive and
-//! suspect members together, and `State` is always 0. Accepts both the JSON and the page as a browser shows
-//! it.
+//! Models dskit kv/memberlist/http_status_handler.go. The response does not identify suspects: it lists alive
+//! and suspect members together, and `State` is always 0. Accepts both the JSON response and the HTML page as
+//! a browser shows it.
 
 use std::collections::BTreeMap;
 
@@ -75,11 +75,11 @@ struct StoreValueJson {
 
 /// Whether the response says that the process doesn't use memberlist: its rings are in its own memory, in
 /// Consul or in etcd.
-pub fn is_unused(text: &str) -> bool {
+pub fn is_memberlist_unused(text: &str) -> bool {
     text.trim_start().starts_with("This instance doesn't use memberlist")
 }
 
-/// Parses a page. `None` if the text is something else.
+/// Parses a `/memberlist` response. `None` if the text is something else.
 pub fn parse(text: &str) -> Option<MemberlistPage> {
     let text = text.trim_start_matches('\u{feff}').trim();
     if !text.starts_with('{') {
@@ -160,8 +160,8 @@ mod tests {
     }
 
     #[test]
-    fn a_process_may_have_no_memberlist() {
-        assert!(is_unused("This instance doesn't use memberlist.\n") && !is_unused(PAGE));
+    fn detects_a_process_without_memberlist() {
+        assert!(is_memberlist_unused("This instance doesn't use memberlist.\n") && !is_memberlist_unused(PAGE));
     }
 
     #[test]

@@ -5,13 +5,15 @@
 
 use std::collections::BTreeMap;
 
+/// The ring and gossip metrics from one process's `/metrics` response.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MetricsPage {
     /// `ring_members` by ring and state, as counted by this process.
     pub ring_members: BTreeMap<(String, String), u64>,
     /// `distributor_replication_factor`.
     pub replication_factor: Option<u64>,
-    /// `memberlist_client_cluster_members_count`: alive and suspect members, including itself.
+    /// `memberlist_client_cluster_members_count`: the number of alive and suspect members, including this
+    /// process.
     pub cluster_members: Option<u64>,
     /// `memberlist_client_cluster_node_health_score`: 0 is healthy, up to 7.
     pub health_score: Option<u64>,
@@ -21,10 +23,10 @@ pub struct MetricsPage {
 
 const METRIC_PREFIXES: [&str; 3] = ["loki_", "cortex_", "tempo_"];
 
-/// Longer lines are skipped, as none of the relevant metrics is that long.
+/// The maximum length of a line that is parsed. None of the relevant metrics has longer lines.
 const MAX_LINE_LEN: usize = 4096;
 
-/// Parses a page. `None` if it has none of the relevant metrics.
+/// Parses a `/metrics` response. `None` if it has none of the relevant metrics.
 pub fn parse(text: &str) -> Option<MetricsPage> {
     let mut page = MetricsPage::default();
     for line in text.lines().filter(|line| line.len() <= MAX_LINE_LEN && !line.starts_with('#')) {
@@ -51,13 +53,14 @@ pub fn parse(text: &str) -> Option<MetricsPage> {
     (page != MetricsPage::default()).then_some(page)
 }
 
-type Sample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
+/// A sample's metric name, labels and value.
+type MetricSample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
 
 /// Parses `name{label="value",…} 3`. `None` for anything else, such as a value that is not a whole number.
-fn parse_sample(line: &str) -> Option<Sample<'_>> {
-    let (head, value) = line.rsplit_once(' ')?;
+fn parse_sample(line: &str) -> Option<MetricSample<'_>> {
+    let (series, value) = line.rsplit_once(' ')?;
     let value = value.parse::<f64>().ok().filter(|value| *value >= 0.0 && value.fract() == 0.0)? as u64;
-    let Some((name, rest)) = head.split_once('{') else { return Some((head, Vec::new(), value)) };
+    let Some((name, rest)) = series.split_once('{') else { return Some((series, Vec::new(), value)) };
     let labels = rest.strip_suffix('}')?.split("\",").filter_map(|pair| {
         let (name, value) = pair.split_once("=\"")?;
         Some((name.trim(), value.trim_end_matches('"')))

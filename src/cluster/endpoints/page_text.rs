@@ -39,12 +39,13 @@ pub(crate) fn find_header_line<'t>(text: &'t str, first_header: &str) -> Option<
     })
 }
 
-/// Parses the token lists below a table, keyed by the name in their headings, such as `Instance: loki-1`.
-pub(crate) fn parse_tokens<'t>(text: &'t str, headings: &[&str]) -> BTreeMap<&'t str, Vec<u32>> {
+/// Parses the token lists below a table. Each list is keyed by the name in its heading, such as
+/// `Instance: loki-1`; `heading_prefixes` are the texts before the name.
+pub(crate) fn parse_tokens<'t>(text: &'t str, heading_prefixes: &[&str]) -> BTreeMap<&'t str, Vec<u32>> {
     let mut by_name = BTreeMap::<&str, Vec<u32>>::new();
     let mut current = None;
     for line in text.lines().map(str::trim) {
-        match headings.iter().find_map(|heading| line.strip_prefix(heading)) {
+        match heading_prefixes.iter().find_map(|prefix| line.strip_prefix(prefix)) {
             Some(name) => current = Some(by_name.entry(name).or_default()),
             None => {
                 let numbers = line.split_whitespace().map_while(|word| word.parse::<u32>().ok());
@@ -55,7 +56,7 @@ pub(crate) fn parse_tokens<'t>(text: &'t str, headings: &[&str]) -> BTreeMap<&'t
     by_name
 }
 
-/// The process's clock when it answered.
+/// Parses the `Current time:` line: the process's clock when it answered.
 pub(crate) fn parse_current_time(text: &str) -> Option<WallTime> {
     text.lines().find_map(|line| parse_go_time(line.trim().strip_prefix("Current time: ")?))
 }
@@ -63,8 +64,8 @@ pub(crate) fn parse_current_time(text: &str) -> Option<WallTime> {
 /// Parses a time in Go's format, as in older versions of the page: `2021-03-01 10:00:00.5 +0000 UTC`. A time
 /// with only a zone name is accepted for UTC and GMT, since the offset of other names is unknown.
 pub(crate) fn parse_go_time(text: &str) -> Option<WallTime> {
-    let mut words = text.split_whitespace();
-    let (date, time, offset) = (words.next()?, words.next()?, words.next()?);
+    let mut fields = text.split_whitespace();
+    let (date, time, offset) = (fields.next()?, fields.next()?, fields.next()?);
     let (hours, minutes) = match offset {
         "UTC" | "GMT" => ("+00", "00"),
         offset => offset.split_at_checked(3)?,

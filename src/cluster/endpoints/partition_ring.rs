@@ -19,12 +19,12 @@ use crate::base::time::WallTime;
 pub use crate::dskit::ring::Partition;
 use crate::dskit::ring::{PartitionState, add_missing_tokens};
 
-/// Parses a page. `None` if the text is something else, or if the page is invalid.
+/// Parses a `/partition-ring` response. `None` if the text is something else, or if the response is invalid.
 pub fn parse(text: &str) -> Option<Vec<Partition>> {
     try_parse(text)?.ok()
 }
 
-/// Parses a page, with an error if it is invalid. `None` if the text is something else.
+/// Like `parse`, but returns the error if the response is invalid. `None` if the text is something else.
 pub fn try_parse(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
     let result = if text.starts_with('{') {
         // A quick check, so that large rings are not parsed twice.
@@ -125,7 +125,7 @@ impl Serialize for Partition {
     }
 }
 
-/// A state, which is encoded as a number. Early releases wrote its name instead.
+/// A partition state, which is encoded as a number. Early dskit versions wrote its name instead.
 #[derive(Default)]
 struct StateJson(PartitionState);
 
@@ -153,7 +153,7 @@ fn state_from_name(name: &str) -> Option<PartitionState> {
     PartitionState::ALL.into_iter().find(|state| state.name().eq_ignore_ascii_case(name))
 }
 
-/// The value in the key-value store. Go omits zero values.
+/// The partition ring's raw value in the key-value store. Go omits zero values.
 #[derive(Deserialize)]
 struct StoredRing {
     partitions: BTreeMap<i32, StoredPartition>,
@@ -183,11 +183,11 @@ struct StoredOwner {
     state: u8,
 }
 
-/// The state of an owner's tombstone, which ring clients never see.
+/// The `state` of an owner's tombstone. Ring clients never see such owners.
 const OWNER_DELETED: u8 = 2;
 
 impl StoredRing {
-    /// Converts to the partitions that the page would show.
+    /// Converts to the partitions that `/partition-ring` would show.
     fn into_partitions(self) -> Vec<Partition> {
         let to_partition = |(id, stored): (i32, StoredPartition)| {
             let partition = Partition {
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_releases_wrote_states_by_name() {
+    fn state_names_of_early_versions_are_parsed() {
         let page = r#"{"partitions":[{"id":0,"state":"PartitionActive","owner_ids":["ingester-0"]},{"id":1,"state":"PartitionInactive","owner_ids":null}]}"#;
         let partitions = parse(page).unwrap();
         assert_eq!(partitions.iter().map(Partition::is_active).collect::<Vec<_>>(), [true, false]);
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_give_the_path_and_other_pages_are_none() {
+    fn errors_name_the_json_path_and_other_responses_give_none() {
         for text in [r#"{"shards":[]}"#, "", "<html>", "[]"] {
             assert_eq!(try_parse(text), None, "{text}");
         }

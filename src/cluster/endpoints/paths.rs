@@ -1,80 +1,80 @@
-//! The HTTP paths of Loki's status pages.
+//! The HTTP paths of Loki's status endpoints.
 //!
-//! There are two lists: ring pages and others. Everything that proxies requests for a browser (the relay,
-//! gateway configurations) only allows these. Paths are compared exactly as sent, so no other spelling gets
-//! through.
+//! There are two lists: ring endpoints and others. Everything that proxies requests for a browser (the relay
+//! and the gateway configurations) only allows these paths. Paths are compared exactly as sent, so no other
+//! spelling gets through.
 
-/// A page of a Loki process, requested with GET.
+/// A status endpoint of a Loki process, requested with GET.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RingPath {
     /// The path without a prefix from `server.http_path_prefix`.
     pub path: &'static str,
-    /// The components that serve the page.
+    /// The components that serve the endpoint.
     pub served_by: &'static str,
-    /// What the page shows, and any peculiarities.
+    /// What the endpoint shows, and any peculiarities.
     pub note: &'static str,
 }
 
-/// The ring pages. A process can serve several; each shows its own copy of the ring.
+/// The ring endpoints. A process can serve several; each shows that process's copy of a ring.
 pub const RING_PATHS: &[RingPath] = &[
-    page(
+    endpoint(
         "/ring",
         "distributors, ingesters, queriers, rulers, all",
         "the ingesters, as this process sees them",
     ),
-    page(
+    endpoint(
         "/distributor/ring",
         "distributors",
         "the distributors; without a global rate limit there is no such ring, and the page says so in HTML",
     ),
-    page("/compactor/ring", "compactors", "the compactors"),
-    page(
+    endpoint("/compactor/ring", "compactors", "the compactors"),
+    endpoint(
         "/scheduler/ring",
         "query schedulers, and components that find them through the ring",
         "the query schedulers",
     ),
-    page(
+    endpoint(
         "/indexgateway/ring",
         "index gateways in ring mode, and components that use them",
         "the index gateways",
     ),
-    page(
+    endpoint(
         "/ruler/ring",
         "rulers",
         "the rulers; without sharding there is no such ring, and the page says so in HTML",
     ),
-    page("/pattern/ring", "pattern ingesters", "the pattern ingesters, read from the key-value store"),
-    page(
+    endpoint("/pattern/ring", "pattern ingesters", "the pattern ingesters, read from the key-value store"),
+    endpoint(
         "/ingest-limits/ring",
         "ingest-limits components and distributors",
         "only if the limits are enabled",
     ),
-    page(
+    endpoint(
         "/ingest-limits-frontend/ring",
         "ingest-limits frontends and distributors",
         "only if the limits are enabled",
     ),
-    page("/ui/ring", "every component with the UI enabled", "every component, if ui.enabled"),
-    page("/dataobj-consumer/ring", "data object consumers", "experimental, with Kafka"),
-    page(
+    endpoint("/ui/ring", "every component with the UI enabled", "every component, if ui.enabled"),
+    endpoint("/dataobj-consumer/ring", "data object consumers", "experimental, with Kafka"),
+    endpoint(
         "/partition-ring",
         "distributors, ingesters, queriers, rulers, all",
         "with Kafka: the partitions and their owners",
     ),
-    page("/dataobj-consumer/partition-ring", "data object consumers", "the partitions and their owners"),
+    endpoint("/dataobj-consumer/partition-ring", "data object consumers", "the partitions and their owners"),
 ];
 
-/// The memberlist page, which every process serves.
+/// The memberlist endpoint, which every process serves.
 pub const MEMBERLIST: RingPath =
-    page("/memberlist", "all", "the members; with viewKey also the raw value of a key, including tombstones");
+    endpoint("/memberlist", "all", "the members; with viewKey also the raw value of a key, including tombstones");
 
-/// Other pages about the state of a process.
+/// Other endpoints about the state of a process.
 pub const PROCESS_PATHS: &[RingPath] = &[
-    page("/metrics", "all", "all metrics, including those of rings and memberlist"),
-    page("/ready", "all", "whether the process is ready, and why not"),
+    endpoint("/metrics", "all", "all metrics, including those of rings and memberlist"),
+    endpoint("/ready", "all", "whether the process is ready, and why not"),
 ];
 
-/// The longest query that any page needs, in bytes.
+/// The longest query string that any endpoint needs, in bytes.
 pub const MAX_QUERY_BYTES: usize = 512;
 
 /// Why a query is not forwarded.
@@ -83,7 +83,7 @@ pub enum QueryError {
     /// Longer than [`MAX_QUERY_BYTES`].
     #[error("the query has {0} bytes; the limit is {MAX_QUERY_BYTES}")]
     TooLong(usize),
-    /// A parameter that the page does not need, or that has side effects.
+    /// A parameter that the endpoint does not need, or that has side effects.
     #[error("the query parameter {name:?} is not allowed: {path} takes {}", format_allowed(.allowed))]
     Parameter {
         /// The requested path.
@@ -95,25 +95,25 @@ pub enum QueryError {
     },
 }
 
-/// All pages: ring pages, `/memberlist`, then the others.
+/// All endpoints: the ring endpoints, `/memberlist`, then the others.
 pub fn all() -> impl Iterator<Item = &'static RingPath> {
     rings_and_memberlist().chain(PROCESS_PATHS)
 }
 
-/// Ring pages and `/memberlist`: the ones that a gateway opens to another origin.
+/// The ring endpoints and `/memberlist`. These are the ones that a gateway exposes to another origin.
 pub fn rings_and_memberlist() -> impl Iterator<Item = &'static RingPath> {
     RING_PATHS.iter().chain([&MEMBERLIST])
 }
 
-/// The page with exactly this path.
+/// The endpoint with exactly this path.
 pub fn find(path: &str) -> Option<&'static RingPath> {
-    all().find(|page| page.path == path)
+    all().find(|endpoint| endpoint.path == path)
 }
 
 impl RingPath {
-    /// The query parameters that only change how the page looks. `/memberlist` also has `deleteMessages`, which
-    /// deletes something, so only known names are allowed.
-    pub fn parameters(&self) -> &'static [&'static str] {
+    /// The allowed query parameters, which only change how the response looks. This is an allowlist because
+    /// `/memberlist` also accepts `deleteMessages`, which has side effects.
+    pub fn allowed_parameters(&self) -> &'static [&'static str] {
         match self.path {
             "/memberlist" => &["viewKey", "format"],
             "/metrics" | "/ready" => &[],
@@ -126,7 +126,7 @@ impl RingPath {
         if query.len() > MAX_QUERY_BYTES {
             return Err(QueryError::TooLong(query.len()));
         }
-        let allowed = self.parameters();
+        let allowed = self.allowed_parameters();
         // A server that treats semicolons as separators must not find another parameter there.
         for pair in query.split(['&', ';']).filter(|pair| !pair.is_empty()) {
             let name = pair.split_once('=').map_or(pair, |(name, _)| name);
@@ -143,7 +143,7 @@ fn format_allowed(allowed: &[&str]) -> String {
     if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") }
 }
 
-const fn page(path: &'static str, served_by: &'static str, note: &'static str) -> RingPath {
+const fn endpoint(path: &'static str, served_by: &'static str, note: &'static str) -> RingPath {
     RingPath { path, served_by, note }
 }
 
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn only_exact_paths_are_found() {
-        assert!(all().all(|page| find(page.path) == Some(page)));
+        assert!(all().all(|endpoint| find(endpoint.path) == Some(endpoint)));
         for path in ["/", "", "/ring/", "/RING", "//ring", "/%72ing", "/ring/../config", "/loki/api/v1/push"]
         {
             assert_eq!(find(path), None, "{path}");
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn no_path_is_listed_twice_and_none_needs_quoting() {
-        let paths: Vec<_> = all().map(|page| page.path).into_iter().collect();
+        let paths: Vec<_> = all().map(|endpoint| endpoint.path).into_iter().collect();
         for (index, path) in paths.iter().enumerate() {
             assert!(!paths[..index].contains(path), "{path}");
             assert!(path.starts_with('/') && path.bytes().all(|b| matches!(b, b'a'..=b'z' | b'/' | b'-')));
@@ -171,19 +171,19 @@ mod tests {
 
     #[test]
     fn read_only_queries_are_allowed() {
-        for (page, query) in [
+        for (path, query) in [
             ("/memberlist", "viewKey=collectors/ring&format=json"),
             ("/memberlist", "viewKey=collectors%2Fring&format=json-pretty"),
             ("/ring", "tokens=true"),
             ("/ring", ""),
             ("/metrics", ""),
         ] {
-            assert_eq!(find(page).unwrap().check_query(query), Ok(()), "{page}?{query}");
+            assert_eq!(find(path).unwrap().check_query(query), Ok(()), "{path}?{query}");
         }
     }
 
     #[test]
-    fn a_query_that_deletes_is_refused_however_it_is_spelled() {
+    fn queries_with_side_effects_are_rejected_in_any_spelling() {
         let memberlist = find("/memberlist").unwrap();
         for query in [
             "deleteMessages=true",

@@ -22,7 +22,7 @@ pub fn names_blocking_instance(body: &str) -> bool {
     body.contains(" not ready: instance ")
 }
 
-/// `None` if `body` isn't a response of `/ready`.
+/// Parses the body of a `/ready` response; `None` if it is something else.
 pub fn parse(body: &str) -> Option<Readiness> {
     let has_stopped_service =
         ["\nStopping: ", "\nTerminated: ", "\nFailed: "].iter().any(|state| body.contains(state));

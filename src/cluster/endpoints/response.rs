@@ -10,16 +10,17 @@ use crate::base::time::WallTime;
 /// Splits a text into the responses that were saved or pasted one after the other: `curl -i` output, JSON
 /// documents, metrics, and anything that has a heading with a name.
 pub fn split_responses(text: &str) -> impl Iterator<Item = &str> {
-    let (mut start, mut heading) = (0, 0);
+    let (mut start, mut heading_offset) = (0, 0);
     std::iter::from_fn(move || {
         if text[start..].trim_start().is_empty() {
             return None;
         }
-        // The next heading is cached, because there may be thousands of documents between two headings.
-        if heading <= start || text[start..heading].trim_start().is_empty() {
-            heading = next_heading(text, start);
+        // The next heading's offset is cached, because there may be thousands of documents between two
+        // headings.
+        if heading_offset <= start || text[start..heading_offset].trim_start().is_empty() {
+            heading_offset = next_heading(text, start);
         }
-        let end = end_of_document(&text[start..heading]).map_or(heading, |end| start + end);
+        let end = end_of_document(&text[start..heading_offset]).map_or(heading_offset, |end| start + end);
         let response = &text[start..end];
         start = end;
         Some(response)
@@ -41,15 +42,15 @@ fn next_heading(text: &str, start: usize) -> usize {
     line_starts.into_iter().find(is_heading).unwrap_or(text.len())
 }
 
-/// The offset at which another response starts after a JSON document.
+/// The offset at which the next response starts after a JSON document; `None` if no other response follows.
 fn end_of_document(text: &str) -> Option<usize> {
-    let mut from = 0;
+    let mut offset = 0;
     loop {
-        let start = from + memchr(b'{', &text.as_bytes()[from..])?;
+        let start = offset + memchr(b'{', &text.as_bytes()[offset..])?;
         let mut documents = Deserializer::from_str(&text[start..]).into_iter::<IgnoredAny>();
         documents.next()?.ok()?;
-        from = start + documents.byte_offset();
-        let rest = text[from..].trim_start();
+        offset = start + documents.byte_offset();
+        let rest = text[offset..].trim_start();
         if ["{", "# HELP ", "HTTP/"].iter().any(|prefix| rest.starts_with(prefix))
             || split_heading(rest).is_some()
         {
@@ -61,7 +62,8 @@ fn end_of_document(text: &str) -> Option<usize> {
 /// A saved HTTP response, split into its parts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SavedResponse<'t> {
-    /// The name of the source, from a heading such as `head` and `tail` print: `==> loki-1 <==`.
+    /// The name of the source, from a heading like those that the `head` and `tail` commands print:
+    /// `==> loki-1 <==`.
     pub name: Option<&'t str>,
     /// `GET /ring HTTP/1.1`, if the request was saved.
     pub request: Option<&'t str>,
@@ -118,8 +120,8 @@ impl<'t> SavedResponse<'t> {
     }
 }
 
-/// Splits off a first line that has only a name, and returns the name and the rest. Users write
-/// `== loki-1 ==` or just `loki-1` before a page.
+/// Splits off a first line that has only a name, and returns the name and the rest. Users often write
+/// `== loki-1 ==` or just `loki-1` before a pasted response.
 fn split_heading(text: &str) -> Option<(&str, &str)> {
     let (line, rest) = text.split_once('\n').unwrap_or((text, ""));
     let name = line.trim_matches(|c: char| c.is_whitespace() || "=#<>-*:".contains(c));
@@ -135,7 +137,7 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
 /// How kubectl's message begins when the Kubernetes API server returns an error.
 pub const KUBECTL_ERROR_PREFIX: &str = "Error from server";
 
-/// Removes the command before a page and the prompt after it, as copied from a terminal.
+/// Removes the command before a JSON response and the shell prompt after it, as copied from a terminal.
 fn strip_prompt(text: &str) -> &str {
     if text.ends_with('}') && text.starts_with('{') {
         return text;
@@ -212,8 +214,8 @@ mod tests {
             (failed.name, failed.status, failed.is_ok()),
             (Some("loki-1"), Some("Error from server (NotFound): pods \"loki-1\" not found"), false)
         );
-        let refused = SavedResponse::parse("HTTP/1.1 502 Bad Gateway\r\nA: b\r\n\r\nno healthy upstream");
-        assert_eq!((refused.is_ok(), refused.body), (false, "no healthy upstream"));
+        let bad_gateway = SavedResponse::parse("HTTP/1.1 502 Bad Gateway\r\nA: b\r\n\r\nno healthy upstream");
+        assert_eq!((bad_gateway.is_ok(), bad_gateway.body), (false, "no healthy upstream"));
         assert_eq!(SavedResponse::parse("# HELP x\nx 1").body, "# HELP x\nx 1");
     }
 }

@@ -1,3 +1,5 @@
+//! Computes the changes to instances between two recorded copies of a ring.
+
 use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
@@ -14,6 +16,7 @@ pub struct InstanceChange {
     /// When the change was observed, by the local clock. It happened at some point since the previous frame.
     pub at: WallTime,
     pub id: Arc<str>,
+    /// The kind of change.
     pub what: ChangeKind,
 }
 
@@ -101,8 +104,9 @@ impl fmt::Display for ChangeKind {
     }
 }
 
-/// The differences between two frames, by ID. Heartbeats within `gap` of the previous one are not a change.
-pub fn changes_between(old: &RingFrame, new: &RingFrame, gap: Duration) -> Vec<InstanceChange> {
+/// The differences between two frames, ordered by instance ID. A new heartbeat within `max_heartbeat_gap` of
+/// the previous one is not a change.
+pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Duration) -> Vec<InstanceChange> {
     let mut changes = Vec::new();
     let (before, after) = (old.roster.entries(), new.roster.entries());
     let (mut i, mut j) = (0, 0);
@@ -126,7 +130,7 @@ pub fn changes_between(old: &RingFrame, new: &RingFrame, gap: Duration) -> Vec<I
             }
             Ordering::Equal => {
                 diff_entry(&before[i], &after[j], |kind| push(&after[j].id, kind));
-                if let Some(kind) = heartbeat_change(old.heartbeat(i), new.heartbeat(j), gap) {
+                if let Some(kind) = heartbeat_change(old.heartbeat(i), new.heartbeat(j), max_heartbeat_gap) {
                     push(&after[j].id, kind);
                 }
                 if old.state(i) != new.state(j) {
@@ -158,14 +162,14 @@ fn diff_entry(old: &RosterEntry, new: &RosterEntry, mut push: impl FnMut(ChangeK
     }
 }
 
-fn heartbeat_change(old: i64, new: i64, gap: Duration) -> Option<ChangeKind> {
+fn heartbeat_change(old: i64, new: i64, max_gap: Duration) -> Option<ChangeKind> {
     if old == 0 || new == 0 {
         return None;
     }
     let seconds = |delta: i64| Duration::from_secs(delta.unsigned_abs());
     match new.saturating_sub(old) {
         delta if delta < 0 => Some(ChangeKind::HeartbeatBack(seconds(delta))),
-        delta if seconds(delta) > gap => Some(ChangeKind::HeartbeatGap(seconds(delta))),
+        delta if seconds(delta) > max_gap => Some(ChangeKind::HeartbeatGap(seconds(delta))),
         _ => None,
     }
 }

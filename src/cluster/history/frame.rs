@@ -1,3 +1,5 @@
+//! `RingFrame`: one recorded copy of a ring. Frames share the data that rarely changes, to save memory.
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -19,7 +21,7 @@ pub struct RosterEntry {
     pub read_only_updated_timestamp: i64,
 }
 
-/// The entries of a ring, sorted by ID.
+/// The rarely changing parts of a ring's entries, sorted by ID. Consecutive frames share one roster.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Roster(Vec<RosterEntry>);
 
@@ -142,6 +144,7 @@ impl RingFrame {
         RingPage { desc, now: self.server_now, reported, tombstones: Vec::new() }
     }
 
+    /// Approximate memory use, excluding the shared roster.
     pub(super) fn own_bytes(&self) -> usize {
         size_of::<Self>() + self.states.len() * (size_of::<DisplayedState>() + size_of::<i64>()) + 32
     }

@@ -1,4 +1,4 @@
-//! Everything one source has reported about a ring: frames, and the changes between them.
+//! The history of one source's copy of a ring: one frame for each response, and the changes between frames.
 //!
 //! A frame shares everything but states and heartbeats with the previous one, so a ring of 1,000 instances
 //! costs nine bytes per instance and poll, rather than all its tokens. Memory is limited: when the limit is
@@ -19,23 +19,23 @@ use crate::base::time::WallTime;
 
 /// Memory limit for one source's frames and rosters.
 const MAX_BYTES: usize = 48 << 20;
-/// Above this number the oldest changes are dropped.
+/// The maximum number of changes, and of failures, that are kept. Beyond it, the oldest are dropped.
 const MAX_CHANGES: usize = 20_000;
 /// This many frames are always kept, even above the memory limit.
 const MIN_FRAMES: usize = 8;
 
-/// A request that returned no ring, or a run of requests that failed for the same reason.
+/// A request that returned no ring, or a series of consecutive requests that failed for the same reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FailedPoll {
     /// The time of the first failure, by the local clock.
     pub at: WallTime,
-    /// The time of the last failure in the run.
+    /// The time of the last failure in the series.
     pub until: WallTime,
-    /// The reason in a few words.
+    /// A short description of the reason.
     pub why: Arc<str>,
 }
 
-/// Everything one source has reported.
+/// The recorded responses, changes and failed requests of one source.
 #[derive(Debug, Clone, Default)]
 pub struct SourceHistory {
     frames: VecDeque<RingFrame>,
@@ -47,14 +47,14 @@ pub struct SourceHistory {
 }
 
 impl SourceHistory {
-    /// Adds a page received at `at`, which is never earlier than the previous one. Returns how many changes there
-    /// were; see [`Self::changes`].
+    /// Adds a response received at `at`. A time before the previous frame's is raised to that time. Returns
+    /// the number of new changes; see [`Self::changes`].
     ///
-    /// `gap` is how long a heartbeat may be missing before its return counts as a change.
-    pub fn record(&mut self, at: WallTime, page: &RingPage, gap: Duration) -> usize {
+    /// `max_heartbeat_gap` is how long a heartbeat may be missing before its return counts as a change.
+    pub fn record(&mut self, at: WallTime, page: &RingPage, max_heartbeat_gap: Duration) -> usize {
         let at = self.frames.back().map_or(at, |last| at.max(last.at));
         let frame = RingFrame::new(at, page, self.frames.back().map(|last| &last.roster));
-        let changes = self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, gap));
+        let changes = self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, max_heartbeat_gap));
         let count = changes.len();
         self.changes.extend(changes);
         self.frames.push_back(frame);
@@ -70,11 +70,11 @@ impl SourceHistory {
     /// Records a request that returned no ring. If the previous request failed for the same reason, its entry
     /// is extended instead.
     pub fn record_failure(&mut self, at: WallTime, reason: &str) {
-        let newest = self.frames.back().map(|frame| frame.at);
+        let last_frame_at = self.frames.back().map(|frame| frame.at);
         let ongoing = self
             .failures
             .back_mut()
-            .filter(|last| *last.why == *reason && newest.is_none_or(|newest| newest <= last.at));
+            .filter(|last| *last.why == *reason && last_frame_at.is_none_or(|frame_at| frame_at <= last.at));
         if let Some(ongoing) = ongoing {
             ongoing.until = at;
             return;
@@ -110,9 +110,10 @@ impl SourceHistory {
         self.latest().map(|frame| frame.at).max(failure)
     }
 
-    /// The frame that was current at an instant; before the first frame, the first.
-    pub fn frame_at(&self, frame_at: WallTime) -> Option<&RingFrame> {
-        let next = self.frames.partition_point(|frame| frame.at <= frame_at);
+    /// The frame that was current at an instant. For an instant before the first frame, returns the first
+    /// frame.
+    pub fn frame_at(&self, at: WallTime) -> Option<&RingFrame> {
+        let next = self.frames.partition_point(|frame| frame.at <= at);
         self.frames.get(next.saturating_sub(1))
     }
 
@@ -123,7 +124,7 @@ impl SourceHistory {
         frame.is_none_or(|frame| frame.at < failure.at).then_some(failure)
     }
 
-    /// Number of pages received, including dropped ones.
+    /// The number of responses recorded, including those whose frames were dropped.
     pub fn recorded_count(&self) -> u64 {
         self.recorded_count
     }
@@ -164,11 +165,11 @@ impl SourceHistory {
     }
 
     /// Rebuilds a history from stored parts, for recordings.
-    pub(super) fn from_frames(frames: Vec<RingFrame>, failures: Vec<FailedPoll>, gap: Duration) -> Self {
+    pub(super) fn from_frames(frames: Vec<RingFrame>, failures: Vec<FailedPoll>, max_heartbeat_gap: Duration) -> Self {
         let mut history =
             Self { recorded_count: frames.len() as u64, failures: failures.into(), ..Self::default() };
         for pair in frames.windows(2) {
-            history.changes.extend(changes_between(&pair[0], &pair[1], gap));
+            history.changes.extend(changes_between(&pair[0], &pair[1], max_heartbeat_gap));
         }
         history.frames = frames.into();
         while history.changes.len() > MAX_CHANGES {

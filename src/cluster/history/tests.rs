@@ -1,10 +1,12 @@
+//! Tests for recording a source's frames, changes and failures.
+
 use super::*;
 use crate::cluster::endpoints::ring;
 use crate::dskit::ring::DisplayedState;
 
-const GAP: Duration = Duration::from_secs(30);
+const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 
-fn page(now: i64, entries: &[(&str, &str, i64, &[u32])]) -> RingPage {
+fn ring_page(now: i64, entries: &[(&str, &str, i64, &[u32])]) -> RingPage {
     let shard = |(id, state, heartbeat, tokens): &(&str, &str, i64, &[u32])| {
         format!(
             r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":{tokens:?},"address":"{id}:1"}}"#
@@ -14,7 +16,7 @@ fn page(now: i64, entries: &[(&str, &str, i64, &[u32])]) -> RingPage {
     ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap()
 }
 
-fn at(second: i64) -> WallTime {
+fn at_secs(second: i64) -> WallTime {
     WallTime::from_unix_secs(second)
 }
 
@@ -26,13 +28,13 @@ fn changes(history: &SourceHistory) -> Vec<(&str, &ChangeKind)> {
 fn joins_changes_and_departures_are_recorded_in_order() {
     let mut history = SourceHistory::default();
     assert_eq!(
-        history.record(at(100), &page(100, &[("a", "ACTIVE", 99, &[1])]), GAP),
+        history.record(at_secs(100), &ring_page(100, &[("a", "ACTIVE", 99, &[1])]), MAX_HEARTBEAT_GAP),
         0,
         "the first is no change"
     );
-    history.record(at(105), &page(105, &[("a", "ACTIVE", 104, &[1]), ("b", "JOINING", 105, &[2])]), GAP);
-    history.record(at(110), &page(110, &[("a", "LEAVING", 109, &[1]), ("b", "ACTIVE", 110, &[2, 3])]), GAP);
-    history.record(at(115), &page(115, &[("b", "ACTIVE", 110, &[2, 3])]), GAP);
+    history.record(at_secs(105), &ring_page(105, &[("a", "ACTIVE", 104, &[1]), ("b", "JOINING", 105, &[2])]), MAX_HEARTBEAT_GAP);
+    history.record(at_secs(110), &ring_page(110, &[("a", "LEAVING", 109, &[1]), ("b", "ACTIVE", 110, &[2, 3])]), MAX_HEARTBEAT_GAP);
+    history.record(at_secs(115), &ring_page(115, &[("b", "ACTIVE", 110, &[2, 3])]), MAX_HEARTBEAT_GAP);
     assert_eq!(
         changes(&history),
         [
@@ -45,7 +47,7 @@ fn joins_changes_and_departures_are_recorded_in_order() {
     );
     assert_eq!(
         history.changes().map(|change| change.at).collect::<Vec<_>>(),
-        [at(105), at(110), at(110), at(110), at(115)]
+        [at_secs(105), at_secs(110), at_secs(110), at_secs(110), at_secs(115)]
     );
 }
 
@@ -53,36 +55,36 @@ fn joins_changes_and_departures_are_recorded_in_order() {
 fn heartbeat_gaps_and_regressions_are_recorded() {
     let mut history = SourceHistory::default();
     for (now, heartbeat) in [(100, 100), (131, 130), (165, 165), (170, 150)] {
-        history.record(at(now), &page(now, &[("a", "ACTIVE", heartbeat, &[1])]), GAP);
+        history.record(at_secs(now), &ring_page(now, &[("a", "ACTIVE", heartbeat, &[1])]), MAX_HEARTBEAT_GAP);
     }
-    let (gap, back) = (Duration::from_secs(35), Duration::from_secs(15));
+    let (gap, regression) = (Duration::from_secs(35), Duration::from_secs(15));
     assert_eq!(
         changes(&history),
-        [("a", &ChangeKind::HeartbeatGap(gap)), ("a", &ChangeKind::HeartbeatBack(back))]
+        [("a", &ChangeKind::HeartbeatGap(gap)), ("a", &ChangeKind::HeartbeatBack(regression))]
     );
 }
 
 #[test]
 fn frame_at_returns_the_frame_that_was_current() {
     let mut history = SourceHistory::default();
-    history.record(at(100), &page(100, &[("a", "ACTIVE", 99, &[1])]), GAP);
-    history.record(at(110), &page(110, &[("a", "LEAVING", 109, &[1])]), GAP);
-    let state = |second| history.frame_at(at(second)).unwrap().state(0);
+    history.record(at_secs(100), &ring_page(100, &[("a", "ACTIVE", 99, &[1])]), MAX_HEARTBEAT_GAP);
+    history.record(at_secs(110), &ring_page(110, &[("a", "LEAVING", 109, &[1])]), MAX_HEARTBEAT_GAP);
+    let state = |second| history.frame_at(at_secs(second)).unwrap().state(0);
     assert_eq!(state(50), DisplayedState::ACTIVE, "before the first, that one");
     assert_eq!((state(109), state(110)), (DisplayedState::ACTIVE, DisplayedState::LEAVING));
-    assert_eq!(SourceHistory::default().frame_at(at(1)), None);
+    assert_eq!(SourceHistory::default().frame_at(at_secs(1)), None);
 }
 
 #[test]
 fn a_page_round_trips_through_a_frame() {
-    let original = page(100, &[("a", "UNHEALTHY", 1, &[1, 2]), ("b", "PENDING", 99, &[])]);
+    let original = ring_page(100, &[("a", "UNHEALTHY", 1, &[1, 2]), ("b", "PENDING", 99, &[])]);
     let mut history = SourceHistory::default();
-    history.record(at(101), &original, GAP);
+    history.record(at_secs(101), &original, MAX_HEARTBEAT_GAP);
     assert_eq!(history.latest().unwrap().to_page(), original);
 }
 
 #[test]
-fn polling_a_large_ring_costs_no_tokens_and_stays_bounded() {
+fn frames_of_a_large_ring_share_their_tokens() {
     let tokens: Vec<u32> = (0..512).collect();
     let ids: Vec<String> = (0..1000).map(|id| format!("ingester-{id:04}")).collect();
     let mut history = SourceHistory::default();
@@ -90,13 +92,13 @@ fn polling_a_large_ring_costs_no_tokens_and_stays_bounded() {
     for second in 0..2_000 {
         let entries = ids.iter().map(|id| (&**id, "ACTIVE", 1000 + second, &*tokens));
         let page = if second < 3 {
-            page(1000 + second, &entries.into_iter().collect::<Vec<_>>())
+            ring_page(1000 + second, &entries.into_iter().collect::<Vec<_>>())
         } else {
             let mut page = history.latest().unwrap().to_page();
             page.desc.ingesters.values_mut().for_each(|instance| instance.timestamp += 1);
             page
         };
-        history.record(at(1000 + second), &page, GAP);
+        history.record(at_secs(1000 + second), &page, MAX_HEARTBEAT_GAP);
         if second == 0 {
             initial_bytes = history.memory_bytes();
         }
@@ -112,24 +114,24 @@ fn downsampling_keeps_the_first_and_last_frame() {
     // Every page has different tokens, so that nothing is shared.
     for second in 0..2_000_i64 {
         let tokens: Vec<u32> = (0..20_000).map(|token| token * 7 + second as u32).collect();
-        history.record(at(second), &page(second, &[("a", "ACTIVE", second, &tokens)]), GAP);
+        history.record(at_secs(second), &ring_page(second, &[("a", "ACTIVE", second, &tokens)]), MAX_HEARTBEAT_GAP);
     }
     assert!(history.memory_bytes() <= MAX_BYTES + 16 * 100_000, "{}", history.memory_bytes());
-    assert_eq!(history.frames().next().unwrap().at, at(0));
-    assert_eq!((history.latest().unwrap().at, history.recorded_count()), (at(1_999), 2_000));
+    assert_eq!(history.frames().next().unwrap().at, at_secs(0));
+    assert_eq!((history.latest().unwrap().at, history.recorded_count()), (at_secs(1_999), 2_000));
     assert_eq!(history.changes().len(), 1_999, "changes stay longer");
 }
 
 #[test]
 fn a_repeated_failure_counts_once_until_a_page_arrives() {
     let mut history = SourceHistory::default();
-    history.record_failure(at(1), "no answer");
-    history.record_failure(at(2), "no answer");
-    history.record_failure(at(3), "404");
-    history.record(at(4), &page(4, &[]), GAP);
-    history.record_failure(at(5), "404");
-    assert_eq!(history.failures().map(|failure| failure.at).collect::<Vec<_>>(), [at(1), at(3), at(5)]);
-    assert_eq!(history.failures().next().map(|failure| failure.until), Some(at(2)));
-    let failure_start = |second| history.failure_at(at(second)).map(|failure| failure.at);
-    assert_eq!([0, 2, 3, 4, 5].map(failure_start), [None, Some(at(1)), Some(at(3)), None, Some(at(5))]);
+    history.record_failure(at_secs(1), "no answer");
+    history.record_failure(at_secs(2), "no answer");
+    history.record_failure(at_secs(3), "404");
+    history.record(at_secs(4), &ring_page(4, &[]), MAX_HEARTBEAT_GAP);
+    history.record_failure(at_secs(5), "404");
+    assert_eq!(history.failures().map(|failure| failure.at).collect::<Vec<_>>(), [at_secs(1), at_secs(3), at_secs(5)]);
+    assert_eq!(history.failures().next().map(|failure| failure.until), Some(at_secs(2)));
+    let failure_start = |second| history.failure_at(at_secs(second)).map(|failure| failure.at);
+    assert_eq!([0, 2, 3, 4, 5].map(failure_start), [None, Some(at_secs(1)), Some(at_secs(3)), None, Some(at_secs(5))]);
 }

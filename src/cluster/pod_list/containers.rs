@@ -4,35 +4,36 @@ use super::pod::ListedPod;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
 use crate::cluster::platform::{Platform, PlatformCli};
 
-/// The first word of the status of a running container, and those of all other containers.
+/// The first word of a running container's status. `STOPPED_STATES` has the first words of all other
+/// statuses.
 const RUNNING_STATE: &str = "Up";
 const STOPPED_STATES: [&str; 5] = ["Exited", "Restarting", "Created", "Dead", "Removal"];
 
 pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let mut platform = Platform::default();
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
-    let mut lines_before = 0;
+    let mut preamble_lines = 0;
     let headers = loop {
         let line =
-            lines.next().filter(|line| lines_before < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
+            lines.next().filter(|line| preamble_lines < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
         let headers = split_cells(line);
         if headers.contains(&"IMAGE") && headers.contains(&"STATUS") {
             break headers;
         }
         platform = Platform::from_command(line).unwrap_or(platform);
-        lines_before += 1;
+        preamble_lines += 1;
     };
     // The name is the last column, or the first one with Compose.
     let is_name_last = headers.last().is_some_and(|header| *header == "NAMES");
     let rows: Vec<_> = lines.map_while(|line| parse_row(line, is_name_last)).collect();
     // Podman shows fully qualified image names.
     let is_podman = || rows.iter().any(|(image, _)| image.starts_with("docker.io/"));
-    let tool =
+    let cli =
         platform.tool.unwrap_or_else(|| if is_podman() { PlatformCli::Podman } else { PlatformCli::Docker });
     let is_loki = |image: &str, pod: &ListedPod| image.contains("loki") || pod.name.contains("loki");
     let has_loki = rows.iter().any(|(image, pod)| is_loki(image, pod));
     let rows = rows.into_iter().filter(|(image, pod)| is_loki(image, pod) || !has_loki);
-    let platform = Platform { tool: Some(tool), ..Platform::default() };
+    let platform = Platform { tool: Some(cli), ..Platform::default() };
     Some(rows.map(|(_, pod)| ListedPod { place: platform.clone(), ..pod }).collect())
 }
 
@@ -87,7 +88,7 @@ mod tests {
                       0f3d9b6a1c55   grafana/grafana      \"/run.sh\"                3 hours ago   Exited (1) 2 hours ago                  grafana\n";
         let down = |code: &str| Some(format!("exited with code {code}"));
         let expected =
-            |tool| [("loki-1".to_owned(), None, Some(tool)), ("loki-2".to_owned(), down("137"), Some(tool))];
+            |cli| [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down("137"), Some(cli))];
         assert_eq!(summarize(docker), expected(PlatformCli::Docker));
         assert_eq!(summarize(&format!("$ podman ps -a\n{docker}")), expected(PlatformCli::Podman));
         assert_eq!(

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use super::pod::ListedPod;
-use super::termination::Container;
+use super::termination::ContainerInfo;
 use super::{MAX_PREAMBLE_LINES, termination};
 use crate::cluster::platform::is_namespace;
 
@@ -11,7 +11,7 @@ use crate::cluster::platform::is_namespace;
 #[derive(Default)]
 struct DescribeParser {
     pods: Vec<ListedPod>,
-    containers: Vec<Container>,
+    containers: Vec<ContainerInfo>,
     /// The current section and, within it, the current state block of a container (`State` or `Last State`).
     section: String,
     state: String,
@@ -20,8 +20,8 @@ struct DescribeParser {
 pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let is_start = |line: &str| line.strip_prefix("Name:").is_some_and(|name| !name.trim().is_empty());
     let start = text.lines().take(MAX_PREAMBLE_LINES).position(is_start)?;
-    let has = |key: &str| text.lines().any(|line| line.starts_with(key));
-    if !has("Namespace:") || !has("Containers:") {
+    let has_key = |key: &str| text.lines().any(|line| line.starts_with(key));
+    if !has_key("Namespace:") || !has_key("Containers:") {
         return None;
     }
     let mut parser = DescribeParser::default();
@@ -54,7 +54,7 @@ impl DescribeParser {
             _ if self.section == "Events" => self.parse_event(line),
             // A container starts with a line that has only its name.
             2 if self.section.ends_with("Containers") && value.is_empty() => {
-                self.containers.push(Container { name: key.to_owned(), ..Container::default() });
+                self.containers.push(ContainerInfo { name: key.to_owned(), ..ContainerInfo::default() });
             }
             _ if self.section.ends_with("Containers") => self.parse_container_field(key, value),
             _ => {}

@@ -31,9 +31,9 @@ pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
     Some(pods.into_iter().filter(|pod| is_loki(pod) || !has_loki).collect())
 }
 
-/// Whether `head`, the start of a text, looks like a list or a description of pods.
-pub fn looks_like_pod_list(head: &str) -> bool {
-    pod_json::looks_like_pod_json(head) || parse(head).is_some()
+/// Whether `prefix`, the start of a text, looks like a list or a description of pods.
+pub fn looks_like_pod_list(prefix: &str) -> bool {
+    pod_json::looks_like_pod_json(prefix) || parse(prefix).is_some()
 }
 
 #[doc(hidden)]

@@ -2,7 +2,7 @@
 
 use crate::cluster::platform::{Platform, PlatformCli};
 
-/// A pod, as Kubernetes sees it, or a container, as Docker does.
+/// The status of a Kubernetes pod or a Docker container.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ListedPod {
     pub name: String,
@@ -30,11 +30,11 @@ pub struct ListedPod {
 impl ListedPod {
     /// The pod's platform. Without a command in the input, the CLI is assumed to be kubectl.
     pub fn platform(&self) -> Platform {
-        Platform { tool: Some(self.tool()), ..self.place.clone() }
+        Platform { tool: Some(self.cli()), ..self.place.clone() }
     }
 
     /// The CLI that listed the pod.
-    pub fn tool(&self) -> PlatformCli {
+    pub fn cli(&self) -> PlatformCli {
         self.place.tool.unwrap_or_default()
     }
 

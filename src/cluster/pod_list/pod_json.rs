@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::pod::ListedPod;
 use super::termination;
-use super::termination::Container;
+use super::termination::ContainerInfo;
 use crate::cluster::endpoints::response::SavedResponse;
 use crate::cluster::platform::{Platform, is_namespace};
 
@@ -19,20 +19,20 @@ struct KubeObject {
     #[serde(default)]
     kind: String,
     #[serde(default)]
-    items: Vec<Pod>,
+    items: Vec<KubePod>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Pod {
+struct KubePod {
     kind: String,
-    metadata: Metadata,
+    metadata: KubeMetadata,
     status: PodStatus,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Metadata {
+struct KubeMetadata {
     name: String,
     namespace: String,
 }
@@ -78,7 +78,7 @@ pub(super) fn looks_like_pod_json(text: &str) -> bool {
     let Some((_, rest)) = start.split_once("\"kind\"") else { return false };
     let kind = rest.trim_start_matches([' ', ':', '"']);
     let is_object = start.trim_start().starts_with('{') || start.contains("\n{");
-    // Events also mention the kind `Pod`.
+    // Events also mention the kind `KubePod`.
     is_object
         && start.contains("\"apiVersion\"")
         && !start.contains("\"involvedObject\"")
@@ -96,7 +96,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
         _ => items,
     };
     // The items of a `PodList` have no `kind`.
-    let is_pod = |pod: &Pod| matches!(pod.kind.as_str(), "" | "Pod") && !pod.metadata.name.is_empty();
+    let is_pod = |pod: &KubePod| matches!(pod.kind.as_str(), "" | "Pod") && !pod.metadata.name.is_empty();
     Some(
         pods.into_iter()
             .filter(is_pod)
@@ -106,7 +106,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     )
 }
 
-fn to_listed_pod(Pod { metadata, status, .. }: Pod) -> ListedPod {
+fn to_listed_pod(KubePod { metadata, status, .. }: KubePod) -> ListedPod {
     let unfinished_init = status.init_container_statuses.into_iter().filter(|init| !init.ready);
     let containers: Vec<_> = unfinished_init.chain(status.container_statuses).map(to_container).collect();
     let phase = if status.reason.is_empty() { status.phase } else { status.reason };
@@ -124,11 +124,11 @@ fn to_listed_pod(Pod { metadata, status, .. }: Pod) -> ListedPod {
     pod
 }
 
-fn to_container(ContainerStatus { name, ready, state, last_state }: ContainerStatus) -> Container {
+fn to_container(ContainerStatus { name, ready, state, last_state }: ContainerStatus) -> ContainerInfo {
     let current = state.waiting.or_else(|| state.terminated.clone());
     let last = last_state.terminated.or(state.terminated);
     let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
-    Container {
+    ContainerInfo {
         name,
         is_down: current.is_some(),
         is_ready: ready,

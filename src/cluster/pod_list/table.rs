@@ -9,13 +9,13 @@ use crate::cluster::platform::{Platform, is_namespace};
 
 /// The indices of the columns that are needed.
 #[derive(Clone, Copy)]
-struct Columns {
+struct ColumnIndices {
     namespace: Option<usize>,
     name: usize,
     ready: usize,
 }
 
-impl Columns {
+impl ColumnIndices {
     fn from_header(line: &str) -> Option<Self> {
         let headers: Vec<_> = line.split_whitespace().collect();
         let index_of = |title: &str| headers.iter().position(|header| *header == title);
@@ -53,9 +53,9 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     for _ in 0..MAX_PREAMBLE_LINES {
         let line = lines.next().filter(|line| line.len() <= MAX_HEADER_LEN)?;
-        let (columns, first) = match Columns::from_header(line) {
+        let (columns, first_row) = match ColumnIndices::from_header(line) {
             Some(columns) => (columns, None),
-            None => match Columns::from_row(line) {
+            None => match ColumnIndices::from_row(line) {
                 Some(columns) => (columns, Some(line)),
                 None => {
                     platform = Platform::from_command(line).unwrap_or(platform);
@@ -63,7 +63,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
                 }
             },
         };
-        let rows = first.into_iter().chain(lines).map_while(|line| parse_row(line, columns, &platform));
+        let rows = first_row.into_iter().chain(lines).map_while(|line| parse_row(line, columns, &platform));
         return Some(rows.flatten().collect());
     }
     None
@@ -71,7 +71,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 
 /// Parses a row. `None` if the line isn't a row; `Some(None)` for a pod that has completed its work.
 #[expect(clippy::option_option, reason = "no row, no pod that matters, a pod")]
-fn parse_row(line: &str, columns: Columns, platform: &Platform) -> Option<Option<ListedPod>> {
+fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<Option<ListedPod>> {
     let cells: Vec<_> = line.split_whitespace().collect();
     let (ready, total) = parse_ready(cells.get(columns.ready)?)?;
     let status = *cells.get(columns.ready + 1)?;
@@ -87,7 +87,7 @@ fn parse_row(line: &str, columns: Columns, platform: &Platform) -> Option<Option
         name: name.strip_prefix("pod/").unwrap_or(name).to_owned(),
         is_down: is_down.then(|| status.to_owned()),
         is_unready: !is_down && ready < total,
-        restarted: cells.get(columns.ready + 3).and_then(|ago| recent_restart_age(ago)).filter(|_| !is_down),
+        restarted: cells.get(columns.ready + 3).and_then(|cell| recent_restart_age(cell)).filter(|_| !is_down),
         // RESTARTS may be one word or several, so the columns after it can't be found by index.
         ip: cells.iter().find(|cell| cell.parse::<IpAddr>().is_ok()).map(|ip| (*ip).to_owned()),
         place: Platform {
@@ -99,10 +99,10 @@ fn parse_row(line: &str, columns: Columns, platform: &Platform) -> Option<Option
 }
 
 /// Extracts the time since a restart from a cell such as `(2m5s`, if it is less than an hour.
-fn recent_restart_age(ago: &str) -> Option<String> {
-    let ago = ago.strip_prefix('(')?;
-    let is_recent = ago.ends_with(['s', 'm']) && !ago.contains(['h', 'd']);
-    is_recent.then(|| ago.to_owned())
+fn recent_restart_age(cell: &str) -> Option<String> {
+    let age = cell.strip_prefix('(')?;
+    let is_recent = age.ends_with(['s', 'm']) && !age.contains(['h', 'd']);
+    is_recent.then(|| age.to_owned())
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use super::pod::ListedPod;
 
 /// A container of a pod, as far as the output reports its state.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Container {
+pub(super) struct ContainerInfo {
     pub(super) name: String,
     pub(super) is_down: bool,
     pub(super) is_ready: bool,
@@ -19,7 +19,7 @@ pub(super) struct Container {
 /// The reason for a container that ran out of memory. It is more informative than the exit code.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
-impl Container {
+impl ContainerInfo {
     /// Why the container terminated. That is more informative than the reason it is waiting for its next
     /// start.
     fn termination_reason(&self) -> Option<String> {
@@ -31,17 +31,17 @@ impl Container {
         })
     }
 
-    /// Whether the container is only waiting for another one.
+    /// Whether the container is only waiting for another container or for the pod's setup.
     fn is_waiting(&self) -> bool {
         matches!(self.reason.as_deref(), None | Some("PodInitializing" | "ContainerCreating"))
     }
 }
 
 /// Records on `pod` why it is down or, if it is running, why it last terminated.
-pub(super) fn apply_container_states(pod: &mut ListedPod, containers: &[Container]) {
+pub(super) fn apply_container_states(pod: &mut ListedPod, containers: &[ContainerInfo]) {
     let down = || containers.iter().filter(|container| container.is_down);
     let culprit = down().find(|container| !container.is_waiting()).or_else(|| down().next());
-    let has_restarted = |container: &&Container| !container.is_down && container.last_reason.is_some();
+    let has_restarted = |container: &&ContainerInfo| !container.is_down && container.last_reason.is_some();
     let (container, reason) =
         match culprit.and_then(|container| Some((container, container.termination_reason()?))) {
             Some((container, reason)) => {

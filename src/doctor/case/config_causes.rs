@@ -7,20 +7,21 @@ use crate::doctor::logs::{ConfigClue, Incident, LogReport};
 
 /// What a config adds to an incident: the cause, a check and a fix.
 struct ConfigExplanation {
-    why: String,
+    cause: String,
     check: String,
     fix: String,
 }
 
-/// If the log needs action, adds to its first incident where in the configs the cause is.
+/// If the log needs action, rewrites the cause, check and fix of its first incident to point to the config
+/// setting that is responsible.
 pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
     let needs_action = report.verdict == Urgency::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
     let explanation = explain_shared_limit(incident, configs)
         .or_else(|| explain_in_memory_ring(incident, configs))
         .or_else(|| explain_by_rule(incident, configs));
-    if let Some(ConfigExplanation { why, check, fix }) = explanation {
-        incident.why = format!("{why} {}", incident.why);
+    if let Some(ConfigExplanation { cause, check, fix }) = explanation {
+        incident.why = format!("{cause} {}", incident.why);
         (incident.check, incident.asks_rings) = (check, false);
         (incident.fix, incident.avoid, report.avoid) = (fix, None, None);
         report.why.clone_from(&incident.why);
@@ -41,7 +42,7 @@ fn explain_by_rule(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Op
     }?;
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
     let check = format!("Open {name}{location}.");
-    Some(ConfigExplanation { why: finding.what.clone(), check, fix: finding.advice.clone() })
+    Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 
 /// Explains an empty ring despite running ingesters: each process keeps its own ring in memory.
@@ -50,18 +51,18 @@ fn explain_in_memory_ring(
     configs: &[(&str, &ConfigReport)],
 ) -> Option<ConfigExplanation> {
     const STORE: &str = "ingester.lifecycler.ring.kvstore.store";
-    let is_empty = incident.clue == Some(ConfigClue::EmptyRing);
-    let in_memory = |config: &ConfigReport| {
+    let is_ring_empty = incident.clue == Some(ConfigClue::EmptyRing);
+    let in_memory_store_line = |config: &ConfigReport| {
         config
             .get(STORE)
             .filter(|store| store.value == ConfigValue::Text("inmemory".into()))
             .map(|store| store.line())
     };
     let (name, line) =
-        configs.iter().find_map(|(name, config)| Some((*name, in_memory(config)?))).filter(|_| is_empty)?;
+        configs.iter().find_map(|(name, config)| Some((*name, in_memory_store_line(config)?))).filter(|_| is_ring_empty)?;
     let location = line.map_or_else(String::new, |line| format!(" at line {line}"));
     Some(ConfigExplanation {
-        why: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
+        cause: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
         check: "Does Loki run as one process, or as several?".to_owned(),
         fix: "With several processes, set the store to memberlist, with join_members that point to all of them. A single process \
               has no ingester in its ring until it has replayed its write-ahead log."
@@ -72,23 +73,23 @@ fn explain_in_memory_ring(
 /// Explains a rate limit that the distributors divide among themselves.
 fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     const MEGABYTE: f64 = 1_048_576.0;
-    let Some(ConfigClue::SharedLimit(share)) = incident.clue else { return None };
-    let share = share as f64;
-    let text = |config: &ConfigReport, key: &str| match &config.get(key)?.value {
+    let Some(ConfigClue::SharedLimit(per_distributor_limit)) = incident.clue else { return None };
+    let per_distributor_limit = per_distributor_limit as f64;
+    let text_setting = |config: &ConfigReport, key: &str| match &config.get(key)?.value {
         ConfigValue::Text(text) => Some(text.clone()),
         _ => None,
     };
     let (name, rate) = configs.iter().find_map(|(name, config)| {
-        let is_global = text(config, "limits_config.ingestion_rate_strategy")? == "global";
-        let rate = text(config, "limits_config.ingestion_rate_mb")?.parse::<f64>().ok()?;
+        let is_global = text_setting(config, "limits_config.ingestion_rate_strategy")? == "global";
+        let rate = text_setting(config, "limits_config.ingestion_rate_mb")?.parse::<f64>().ok()?;
         is_global.then_some((*name, rate))
     })?;
-    let distributors = rate * MEGABYTE / share;
-    let count = distributors.round();
-    (count > 1.0 && (distributors - count).abs() < 0.01 * count).then(|| ConfigExplanation {
-        why: format!(
+    let implied_distributors = rate * MEGABYTE / per_distributor_limit;
+    let count = implied_distributors.round();
+    (count > 1.0 && (implied_distributors - count).abs() < 0.01 * count).then(|| ConfigExplanation {
+        cause: format!(
             "{name} allows {rate} MB a second for all distributors together, so each of the {count} gets {:.1} MB.",
-            share / MEGABYTE
+            per_distributor_limit / MEGABYTE
         ),
         check: "Do all distributors get the same number of pushes?".to_owned(),
         fix: "Spread the pushes evenly, or raise limits_config.ingestion_rate_mb.".to_owned(),
@@ -99,24 +100,24 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
 mod tests {
     use super::*;
     use crate::doctor::config::examine;
-    use crate::doctor::logs::LogDecoder;
+    use crate::doctor::logs::LogAnalyzer;
 
     fn first_incident(log: &str, config: &str) -> Incident {
-        link_to_configs(decode_log(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)
+        link_to_configs(analyze_log(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)
     }
 
-    fn decode_log(log: &str) -> LogReport {
-        let mut decoder = LogDecoder::new();
-        decoder.begin_file("log");
-        decoder.feed(log.as_bytes());
-        decoder.finish()
+    fn analyze_log(log: &str) -> LogReport {
+        let mut analyzer = LogAnalyzer::new();
+        analyzer.begin_file("log");
+        analyzer.feed(log.as_bytes());
+        analyzer.finish()
     }
 
     type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplanation>;
 
     /// Whether `explain` finds a cause in the config for the log's first incident.
     fn explains(explain: Explainer, log: &str, config: &str) -> bool {
-        let (report, config) = (decode_log(log), examine(config).unwrap());
+        let (report, config) = (analyze_log(log), examine(config).unwrap());
         explain(&report.incidents[0], &[("loki.yaml", &config)]).is_some()
     }
 
@@ -126,38 +127,38 @@ mod tests {
         let config = "common:\n  replication_factor: 1\nquery_scheduler:\n  scheduler_ring:\n    replication_factor: 1\n";
         let incident = first_incident(log, config);
         assert!(incident.check.contains("loki.yaml at line 5"), "{}", incident.check);
-        let other = first_incident(
+        let unrelated_incident = first_incident(
             log,
             "common:\n  replication_factor: 1\nmemberlist:\n  join_members: [\"dns+a:7946\"]\n",
         );
-        assert!(!other.check.contains("loki.yaml"), "{}", other.check);
+        assert!(!unrelated_incident.check.contains("loki.yaml"), "{}", unrelated_incident.check);
     }
 
     #[test]
-    fn rings_in_memory_explain_an_empty_one_and_nothing_else() {
-        let push = |response: &str| {
+    fn in_memory_store_explains_only_the_empty_ring_error() {
+        let push_error_line = |response: &str| {
             format!(
                 "level=warn ts=2026-11-22T10:00:00Z msg=\"POST /loki/api/v1/push (500) 1ms Response: {response}\""
             )
         };
         let config = "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: inmemory\n      replication_factor: 1\n";
-        assert!(explains(explain_in_memory_ring, &push("empty ring"), config));
-        let dead = push("at least 1 live replicas required, could only find 0");
-        assert!(!explains(explain_in_memory_ring, &dead, config));
+        assert!(explains(explain_in_memory_ring, &push_error_line("empty ring"), config));
+        let no_replicas_line = push_error_line("at least 1 live replicas required, could only find 0");
+        assert!(!explains(explain_in_memory_ring, &no_replicas_line, config));
     }
 
     #[test]
     fn per_distributor_limit_is_traced_to_the_global_limit() {
-        let log = |limit: u32| {
+        let log_with_limit = |limit: u32| {
             format!(
                 "level=error msg=\"write operation failed\" details=\"Ingestion rate limit exceeded (limit: {limit} bytes/sec) while\""
             )
         };
         let config = "limits_config:\n  ingestion_rate_mb: 50\n  ingestion_rate_strategy: global\n";
         assert!(
-            explains(explain_shared_limit, &log(8_738_133), config)
-                && first_incident(&log(8_738_133), config).why.contains("8.3 MB")
+            explains(explain_shared_limit, &log_with_limit(8_738_133), config)
+                && first_incident(&log_with_limit(8_738_133), config).why.contains("8.3 MB")
         );
-        assert!(!explains(explain_shared_limit, &log(52_428_800), config));
+        assert!(!explains(explain_shared_limit, &log_with_limit(52_428_800), config));
     }
 }

@@ -1,4 +1,4 @@
-//! Cross-checks configs, ring pages and logs: finds contradictions, and which input is out of date.
+//! Cross-checks configs, `/ring` responses and logs, to find contradictions and inputs that are out of date.
 //!
 //! The checks work on inputs that are already parsed. From a log they only need a few facts.
 
@@ -10,7 +10,7 @@ use crate::base::text::plain_plural;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
-    ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity, finding,
+    ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity, build_finding,
 };
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
@@ -20,7 +20,7 @@ use crate::dskit::ring::{DisplayedState, InstanceState, push_quorum, query_quoru
 /// The facts from a log that the cross-checks need.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct LogFacts {
-    /// The evidence lines of the log's incidents.
+    /// The text of the log lines that are evidence for the log's incidents.
     pub words: Vec<String>,
     /// Pods that logged that they joined the memberlist cluster.
     pub joined: Vec<String>,
@@ -40,13 +40,13 @@ impl LogFacts {
     }
 }
 
-/// A ring as one process shows it.
+/// One process's view of a ring.
 #[derive(Debug, Clone, Copy)]
 pub struct RingObservation<'p> {
     pub page: &'p RingPage,
     /// The time on the process's clock when it responded.
     pub now: WallTime,
-    /// Whether the doctor finds nothing wrong with the ring.
+    /// Whether the ring is healthy: the doctor finds nothing wrong with it.
     pub is_calm: bool,
 }
 
@@ -60,11 +60,11 @@ const MAX_CONFIGS: usize = 16;
 /// The configs to compare with rings and logs. Loki's configs are preferred, because related products such as
 /// Mimir have rings of their own.
 pub(crate) fn comparable_configs(configs: &[NamedConfigReport]) -> Vec<NamedConfig<'_>> {
-    let is_sibling = |part: &NamedConfigReport| matches!(part.examined.flavour, ConfigFlavour::Sibling(_));
-    let are_all_siblings = configs.iter().all(is_sibling);
-    let relevant = configs.iter().filter(|part| are_all_siblings || !is_sibling(part));
+    let is_other_product = |config: &NamedConfigReport| matches!(config.examined.flavour, ConfigFlavour::Sibling(_));
+    let has_only_other_products = configs.iter().all(is_other_product);
+    let relevant = configs.iter().filter(|config| has_only_other_products || !is_other_product(config));
     let relevant: Vec<_> = relevant.take(MAX_CONFIGS).collect();
-    relevant.iter().map(|part| (&part.examined, (relevant.len() > 1).then_some(part.name.as_str()))).collect()
+    relevant.iter().map(|config| (&config.examined, (relevant.len() > 1).then_some(config.name.as_str()))).collect()
 }
 
 /// Cross-checks one config, ring and log. Returns the most severe findings first.
@@ -87,7 +87,7 @@ pub(crate) fn compare_with_ring(
     log: Option<&LogFacts>,
 ) -> Vec<ConfigFinding> {
     const RULES: [fn(NamedConfig<'_>, RingObservation<'_>) -> Option<ConfigFinding>; 5] =
-        [check_factor, check_ingester_count, check_zones, check_heartbeat_period, check_token_count];
+        [check_replication_factor, check_ingester_count, check_zones, check_heartbeat_period, check_token_count];
     let config_findings =
         RULES.iter().filter_map(|rule| configs.iter().find_map(|config| rule(*config, ring)));
     let log_findings = log
@@ -98,7 +98,7 @@ pub(crate) fn compare_with_ring(
 }
 
 /// The subject of a sentence about a config: its name, or "The configuration".
-fn subject<'c>((_, name): NamedConfig<'c>) -> &'c str {
+fn config_subject<'c>((_, name): NamedConfig<'c>) -> &'c str {
     name.unwrap_or("The configuration")
 }
 
@@ -109,24 +109,24 @@ fn int_setting(config: &ConfigReport, key: &str) -> Option<usize> {
     }
 }
 
-fn check_factor(
-    named: NamedConfig<'_>,
+fn check_replication_factor(
+    named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let factor = int_setting(named.0, "ingester.lifecycler.ring.replication_factor")?;
-    let instances = page.desc.ingesters.len();
+    let factor = int_setting(named_config.0, "ingester.lifecycler.ring.replication_factor")?;
+    let instance_count = page.desc.ingesters.len();
     let required = push_quorum(factor);
-    if instances == 0 || instances >= factor {
+    if instance_count == 0 || instance_count >= factor {
         return None;
     }
     // With an even replication factor, a query needs one ingester fewer than a push.
-    let requests = if query_quorum(instances, factor) == required { "Pushes and queries" } else { "Pushes" };
-    let (severity, consequence) = match instances.checked_sub(required) {
+    let requests = if query_quorum(instance_count, factor) == required { "Pushes and queries" } else { "Pushes" };
+    let (severity, consequence) = match instance_count.checked_sub(required) {
         None => (Severity::Act, "so they fail".to_owned()),
         Some(0) => (Severity::Look, "so one more loss breaks them".to_owned()),
         Some(spare) => (Severity::Look, format!("so only {spare} may be lost")),
     };
-    let rule = match instances {
+    let rule = match instance_count {
         1 => "RING-FACTOR/one",
         // A factor of 1 is only suggested for a single ingester, because with it each lost ingester takes its
         // logs along.
@@ -134,55 +134,55 @@ fn check_factor(
         _ => "RING-FACTOR/several",
     };
     let args: &TemplateArgs<'_> = &[
-        ("who", &subject(named)),
+        ("who", &config_subject(named_config)),
         ("factor", &factor),
-        ("count", &plain_plural(instances, "ingester")),
+        ("count", &plain_plural(instance_count, "ingester")),
         ("requests", &requests),
         ("required", &plain_plural(required, "ingester")),
         ("fate", &consequence),
     ];
-    Some(ConfigFinding { severity, ..finding(rule, None, args) })
+    Some(ConfigFinding { severity, ..build_finding(rule, None, args) })
 }
 
 fn check_ingester_count(
-    named: NamedConfig<'_>,
+    named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let deployed = named.0.topology.as_ref()?.ingesters?;
-    let instances = page.desc.ingesters.len();
-    if deployed == 0 || instances == 0 || deployed == instances {
+    let deployed = named_config.0.topology.as_ref()?.ingesters?;
+    let instance_count = page.desc.ingesters.len();
+    if deployed == 0 || instance_count == 0 || deployed == instance_count {
         return None;
     }
-    let rule = if instances > deployed { "RING-COUNT" } else { "RING-COUNT/fewer" };
-    let opening =
-        named.1.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
+    let rule = if instance_count > deployed { "RING-COUNT" } else { "RING-COUNT/fewer" };
+    let subject_and_verb =
+        named_config.1.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
     let deployed_text = plain_plural(deployed, "ingester");
-    Some(finding(rule, None, &[("who", &opening), ("wanted", &deployed_text), ("found", &instances)]))
+    Some(build_finding(rule, None, &[("who", &subject_and_verb), ("wanted", &deployed_text), ("found", &instance_count)]))
 }
 
 fn check_zones(
-    named: NamedConfig<'_>,
+    named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let (config, name) = named;
+    let (config, name) = named_config;
     let awareness = config.get("ingester.lifecycler.ring.zone_awareness_enabled")?;
     let zones: BTreeSet<&str> = page.desc.ingesters.iter().map(|(_, instance)| &*instance.zone).collect();
     if page.desc.ingesters.is_empty() {
         return None;
     }
-    let count = plain_plural(zones.len(), "zone");
+    let zone_count_text = plain_plural(zones.len(), "zone");
     match awareness.value {
         ConfigValue::Bool(true) if zones.contains("") => {
-            Some(finding("RING-ZONES", None, &[("who", &subject(named))]))
+            Some(build_finding("RING-ZONES", None, &[("who", &config_subject(named_config))]))
         }
         ConfigValue::Bool(true) => {
             let factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
             (zones.len() < factor)
-                .then(|| finding("RING-ZONES/few", None, &[("factor", &factor), ("zones", &count)]))
+                .then(|| build_finding("RING-ZONES/few", None, &[("factor", &factor), ("zones", &zone_count_text)]))
         }
         ConfigValue::Bool(false) if zones.len() > 1 => {
             let config_name = name.unwrap_or("the configuration");
-            Some(finding("RING-ZONES/off", None, &[("zones", &count), ("who", &config_name)]))
+            Some(build_finding("RING-ZONES/off", None, &[("zones", &zone_count_text), ("who", &config_name)]))
         }
         _ => None,
     }
@@ -190,10 +190,10 @@ fn check_zones(
 
 /// Reports heartbeats that are older than the configured period allows.
 fn check_heartbeat_period(
-    named: NamedConfig<'_>,
+    named_config: NamedConfig<'_>,
     RingObservation { page, now, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let ConfigValue::Span(period) = named.0.get("ingester.lifecycler.heartbeat_period")?.value else {
+    let ConfigValue::Span(period) = named_config.0.get("ingester.lifecycler.heartbeat_period")?.value else {
         return None;
     };
     let active = page.desc.ingesters.iter().filter(|(id, _)| page.shown_state(id) == DisplayedState::ACTIVE);
@@ -208,14 +208,14 @@ fn check_heartbeat_period(
     }
     let rule = if *youngest > period + slack { "RING-HEARTBEAT" } else { "RING-HEARTBEAT/some" };
     let (period, age) = (duration::format(period), format_age(*oldest));
-    Some(finding(rule, None, &[("who", &subject(named)), ("period", &period), ("age", &age)]))
+    Some(build_finding(rule, None, &[("who", &config_subject(named_config)), ("period", &period), ("age", &age)]))
 }
 
 fn check_token_count(
-    named: NamedConfig<'_>,
+    named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let expected = int_setting(named.0, "ingester.lifecycler.num_tokens")?;
+    let expected = int_setting(named_config.0, "ingester.lifecycler.num_tokens")?;
     let mismatch = page.desc.ingesters.iter().find(|(_, instance)| {
         instance.state == InstanceState::Active
             && !instance.tokens.is_empty()
@@ -224,11 +224,11 @@ fn check_token_count(
     let (id, instance) = mismatch?;
     let actual = instance.tokens.len();
     let args: &TemplateArgs<'_> =
-        &[("who", &subject(named)), ("wanted", &expected), ("id", id), ("found", &actual)];
-    Some(finding("RING-TOKENS", None, args))
+        &[("who", &config_subject(named_config)), ("wanted", &expected), ("id", id), ("found", &actual)];
+    Some(build_finding("RING-TOKENS", None, args))
 }
 
-/// Reports logged errors that are over, because the ring is healthy.
+/// Reports ring errors in the log as resolved if the ring is healthy.
 fn check_past_errors(ring: RingObservation<'_>, log: &LogFacts) -> Option<ConfigFinding> {
     const RING_ERRORS: [&str; 4] =
         ["empty ring", "too many unhealthy instances in the ring", "live replicas required", "fast-join"];
@@ -237,7 +237,7 @@ fn check_past_errors(ring: RingObservation<'_>, log: &LogFacts) -> Option<Config
     }
     let is_logged = |error: &&&str| log.words.iter().any(|line| line.contains(**error));
     let error = RING_ERRORS.iter().find(is_logged)?;
-    Some(finding("LOG-PAST", None, &[("error", &format!("{error:?}"))]))
+    Some(build_finding("LOG-PAST", None, &[("error", &format!("{error:?}"))]))
 }
 
 /// Reports a pod that joined memberlist but has no ring entry.
@@ -251,23 +251,24 @@ fn check_joined_pods(
     }
     let mut ingesters = log.joined.iter().filter(|pod| role::may_be_ingester(pod));
     let pod = ingesters.find(|pod| !ids.contains(&strip_random_suffix(pod)))?;
-    Some(finding("LOG-JOINED", None, &[("pod", pod)]))
+    Some(build_finding("LOG-JOINED", None, &[("pod", pod)]))
 }
 
-/// Reports a log whose `cluster_label` differs from the config's. No ring shows that.
-pub(crate) fn check_cluster_label(named: NamedConfig<'_>, log: &LogFacts) -> Option<ConfigFinding> {
-    let (config, _) = named;
+/// Reports a log whose `cluster_label` differs from the config's. The label doesn't appear in `/ring`
+/// responses, so only a log can reveal this.
+pub(crate) fn check_cluster_label(named_config: NamedConfig<'_>, log: &LogFacts) -> Option<ConfigFinding> {
+    let (config, _) = named_config;
     let ConfigValue::Text(label) = &config.get("memberlist.cluster_label")?.value else { return None };
     let logged_label = log.labels.iter().find(|logged| *logged != label)?;
     let rule = if label.is_empty() { "LOG-LABEL/none" } else { "LOG-LABEL" };
-    let logged = if logged_label.is_empty() { "none".to_owned() } else { format!("{logged_label:?}") };
+    let logged_text = if logged_label.is_empty() { "none".to_owned() } else { format!("{logged_label:?}") };
     let args: &TemplateArgs<'_> =
-        &[("who", &subject(named)), ("label", &format!("{label:?}")), ("logged", &logged)];
-    let mismatch = finding(rule, None, args);
-    let is_unchecked =
+        &[("who", &config_subject(named_config)), ("label", &format!("{label:?}")), ("logged", &logged_text)];
+    let mismatch = build_finding(rule, None, args);
+    let is_verification_disabled =
         config.get("memberlist.cluster_label_verification_disabled").map(|setting| &setting.value)
             == Some(&ConfigValue::Bool(true));
-    Some(if is_unchecked { ConfigFinding { severity: Severity::Note, ..mismatch } } else { mismatch })
+    Some(if is_verification_disabled { ConfigFinding { severity: Severity::Note, ..mismatch } } else { mismatch })
 }
 
 #[cfg(test)]
@@ -323,7 +324,7 @@ mod tests {
 
     #[test]
     fn queries_are_only_mentioned_if_they_need_as_many_ingesters() {
-        let severity_and_queries = |factor: usize, page: &str| {
+        let severity_and_mentions_queries = |factor: usize, page: &str| {
             let config = examine(&format!("common: {{replication_factor: {factor}}}\n")).unwrap();
             let page = ring::parse(page).unwrap();
             let ring = RingObservation { page: &page, now: page.now.unwrap(), is_calm: true };
@@ -332,11 +333,11 @@ mod tests {
             (finding.severity, finding.why.contains("queries"))
         };
         assert_eq!(
-            [severity_and_queries(3, SINGLE_INGESTER), severity_and_queries(2, SINGLE_INGESTER)],
+            [severity_and_mentions_queries(3, SINGLE_INGESTER), severity_and_mentions_queries(2, SINGLE_INGESTER)],
             [(Severity::Act, true), (Severity::Act, false)]
         );
         assert_eq!(
-            [severity_and_queries(4, HEALTHY), severity_and_queries(5, HEALTHY)],
+            [severity_and_mentions_queries(4, HEALTHY), severity_and_mentions_queries(5, HEALTHY)],
             [(Severity::Look, false), (Severity::Look, true)]
         );
     }
@@ -344,9 +345,9 @@ mod tests {
     #[test]
     fn findings_about_contradicting_inputs_match_their_snapshots() {
         let ring = "kvstore: {store: memberlist}";
-        let joined =
+        let log_with_join =
             LogFacts { joined: vec!["loki-9-0123abcd".into()], ..log_with_line("err=\"empty ring\"") };
-        let labelled = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
+        let log_with_label = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
         let values = "deploymentMode: SingleBinary\nsingleBinary: {replicas: REPLICAS}\nloki: {commonConfig: {ring: {kvstore: {store: memberlist}}}}\n";
         let configs = [
             ("cluster label", MEMBERLIST.to_owned()),
@@ -380,11 +381,11 @@ mod tests {
             {
                 let page = ring::parse(page).unwrap();
                 let ring = RingObservation { page: &page, now: page.now.unwrap(), is_calm: true };
-                for log in [None, Some(&joined), Some(&labelled)] {
-                    for ConfigFinding { rule, severity, what, why, advice, .. } in
+                for log in [None, Some(&log_with_join), Some(&log_with_label)] {
+                    for ConfigFinding { rule, severity, what: title, why: explanation, advice, .. } in
                         compare(Some(&config), Some(ring), log)
                     {
-                        let line = format!("{name} [{rule}] {}: {what}\n  {why} {advice}\n", severity.name());
+                        let line = format!("{name} [{rule}] {}: {title}\n  {explanation} {advice}\n", severity.name());
                         if !snapshot.contains(&line) {
                             snapshot.push_str(&line);
                         }
@@ -400,24 +401,24 @@ mod tests {
     fn deployed_pods_should_be_in_the_ring() {
         let values = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 5}\nloki: {commonConfig: {ring: {kvstore: {store: memberlist}}}}\n";
         assert_eq!(triggered_rules(values, Some(HEALTHY), None), [("RING-COUNT", Severity::Look)]);
-        let as_many = values.replace('5', "3");
-        assert_eq!(triggered_rules(&as_many, Some(HEALTHY), None), []);
+        let matching_values = values.replace('5', "3");
+        assert_eq!(triggered_rules(&matching_values, Some(HEALTHY), None), []);
     }
 
     #[test]
     fn missing_zones_are_reported() {
-        let aware = "common:\n  ring: {zone_awareness_enabled: true, instance_availability_zone: a, kvstore: {store: memberlist}}\n";
-        assert_eq!(triggered_rules(aware, Some(HEALTHY), None), [("RING-ZONES", Severity::Act)]);
+        let zone_aware_config = "common:\n  ring: {zone_awareness_enabled: true, instance_availability_zone: a, kvstore: {store: memberlist}}\n";
+        assert_eq!(triggered_rules(zone_aware_config, Some(HEALTHY), None), [("RING-ZONES", Severity::Act)]);
     }
 
     #[test]
-    fn heartbeats_cannot_be_older_than_their_period_for_long() {
-        let late = ("RING-HEARTBEAT", Severity::Look);
-        let fast = "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
-        assert!(triggered_rules(fast, Some(RESTARTED), None).contains(&late));
-        let slow =
+    fn heartbeats_much_older_than_their_period_are_reported() {
+        let heartbeat_finding = ("RING-HEARTBEAT", Severity::Look);
+        let short_period_config = "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
+        assert!(triggered_rules(short_period_config, Some(RESTARTED), None).contains(&heartbeat_finding));
+        let long_period_config =
             "common: {ring: {heartbeat_period: 1m, heartbeat_timeout: 5m, kvstore: {store: memberlist}}}\n";
-        assert!(!triggered_rules(slow, Some(RESTARTED), None).contains(&late));
+        assert!(!triggered_rules(long_period_config, Some(RESTARTED), None).contains(&heartbeat_finding));
     }
 
     #[test]
@@ -430,14 +431,14 @@ mod tests {
     #[test]
     fn logged_error_counts_as_past_if_the_ring_is_healthy() {
         let config = "common: {ring: {kvstore: {store: memberlist}}}\n";
-        let past = [("LOG-PAST", Severity::Note)];
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&log_with_line("err=\"empty ring\""))), past);
-        let joining = log_with_line("msg=\"fast-joining node failed\"");
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&joining)), past);
-        assert_eq!(triggered_rules(config, None, Some(&joining)), []);
+        let expected = [("LOG-PAST", Severity::Note)];
+        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&log_with_line("err=\"empty ring\""))), expected);
+        let fast_join_log = log_with_line("msg=\"fast-joining node failed\"");
+        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&fast_join_log)), expected);
+        assert_eq!(triggered_rules(config, None, Some(&fast_join_log)), []);
         let page = ring::parse(HEALTHY).unwrap();
         let unhealthy = RingObservation { page: &page, now: page.now.unwrap(), is_calm: false };
-        assert_eq!(compare(None, Some(unhealthy), Some(&joining)), []);
+        assert_eq!(compare(None, Some(unhealthy), Some(&fast_join_log)), []);
     }
 
     #[test]
@@ -451,14 +452,14 @@ mod tests {
 
     #[test]
     fn log_facts_have_joined_pods_and_labels() {
-        let mut decoder = crate::doctor::logs::LogDecoder::new();
-        decoder.begin_file("loki-9");
-        decoder.feed(
+        let mut analyzer = crate::doctor::logs::LogAnalyzer::new();
+        analyzer.begin_file("loki-9");
+        analyzer.feed(
             b"level=info ts=2026-11-22T10:15:37Z msg=\"Starting Loki\" version=\"3.7.3\"\n\
               level=info ts=2026-11-22T10:15:37Z msg=\"Using memberlist cluster label and node name\" cluster_label=test node=loki-9-0123abcd\n\
               level=info ts=2026-11-22T10:15:38Z msg=\"joining memberlist cluster succeeded\" reached_nodes=2 elapsed_time=1s\n",
         );
-        let facts = LogFacts::from_report(&decoder.finish());
+        let facts = LogFacts::from_report(&analyzer.finish());
         assert_eq!(facts.labels, BTreeSet::from(["test".to_owned()]));
         assert_eq!(facts.joined, ["loki-9"]);
         assert_eq!(cluster_label(r#"{"cluster_label":"a b","x":1}"#).as_deref(), Some("a b"));
@@ -470,7 +471,7 @@ mod tests {
     fn different_cluster_labels_are_reported() {
         let facts = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
         assert_eq!(triggered_rules(MEMBERLIST, None, Some(&facts)), [("LOG-LABEL", Severity::Act)]);
-        let unchecked = "memberlist: {cluster_label: prod, cluster_label_verification_disabled: true}\n";
-        assert_eq!(triggered_rules(unchecked, None, Some(&facts)), [("LOG-LABEL", Severity::Note)]);
+        let unverified_config = "memberlist: {cluster_label: prod, cluster_label_verification_disabled: true}\n";
+        assert_eq!(triggered_rules(unverified_config, None, Some(&facts)), [("LOG-LABEL", Severity::Note)]);
     }
 }

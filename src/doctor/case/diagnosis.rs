@@ -15,12 +15,14 @@ use crate::doctor::rings::{
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct CheckResult {
+    /// The diagnosis: the verdict and its findings.
     pub situation: ClusterDiagnosis,
-    /// Contradictions between pages, logs and configs, most severe first.
+    /// Contradictions between endpoint responses, logs and configs, most severe first.
     pub together: Vec<config::ConfigFinding>,
 }
 
-/// Diagnoses processes, logs and configs together. A ring page without a timestamp is taken to be from `now`.
+/// Diagnoses processes, logs and configs together. A `/ring` response without a timestamp is assumed to be
+/// from `now`.
 pub(crate) fn check_all(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
@@ -28,41 +30,41 @@ pub(crate) fn check_all(
     configs: &[NamedConfigReport],
     now: WallTime,
 ) -> CheckResult {
-    let rings = RingDiagnosis::new(processes, assumptions, log);
-    let (is_all_clear, facts, named_configs) =
-        (rings.is_all_clear(), log.map(LogFacts::from_report), cross_check::comparable_configs(configs));
+    let ring_diagnosis = RingDiagnosis::new(processes, assumptions, log);
+    let (is_all_clear, log_facts, comparable_configs) =
+        (ring_diagnosis.is_all_clear(), log.map(LogFacts::from_report), cross_check::comparable_configs(configs));
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions with
-    // a ring or a log don't: the ring's own findings already use these configs, and a log may be older than a
-    // label.
-    let named: Vec<_> = configs.iter().map(|part| (part.name.as_str(), &part.examined)).collect();
-    let mut contradictions = config::compare(&named);
-    // If configs are the only input, findings that only need a check also affect the verdict.
+    // a ring or a log don't, because the ring's own findings already use these configs, and a log may predate
+    // a change of `cluster_label`.
+    let named_configs: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
+    let mut contradictions = config::compare(&named_configs);
+    // If configs are the only input, findings of severity `Look` also affect the verdict.
     let min_severity = if processes.is_empty() && log.is_none() { Severity::Look } else { Severity::Act };
     let config_findings = configs
         .iter()
-        .filter_map(|part| part.examined.findings.first()?.to_doctor_finding("config", min_severity));
-    let finding = config_findings.chain(
+        .filter_map(|config| config.examined.findings.first()?.to_doctor_finding("config", min_severity));
+    let verdict_findings = config_findings.chain(
         contradictions.iter().filter_map(|finding| finding.to_doctor_finding(finding.rule, Severity::Act)),
     );
-    let diagnosis = rings.conclude(configs.len(), finding);
+    let diagnosis = ring_diagnosis.conclude(configs.len(), verdict_findings);
     contradictions.extend(
-        named_configs.iter().filter_map(|config| cross_check::check_cluster_label(*config, facts.as_ref()?)),
+        comparable_configs.iter().filter_map(|config| cross_check::check_cluster_label(*config, log_facts.as_ref()?)),
     );
 
-    let pages = processes.iter().filter_map(|process| process.answer.as_ref().ok());
-    for (pages, page) in pages.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
+    let responses = processes.iter().filter_map(|process| process.answer.as_ref().ok());
+    for (pages, page) in responses.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
         let observation =
             RingObservation { page, now: page.now.or(pages.at).unwrap_or(now), is_calm: is_all_clear };
-        for finding in cross_check::compare_with_ring(&named_configs, observation, facts.as_ref()) {
+        for finding in cross_check::compare_with_ring(&comparable_configs, observation, log_facts.as_ref()) {
             if !contradictions.contains(&finding) {
                 contradictions.push(finding);
             }
         }
     }
-    // Say only once that a log describes the past.
-    let is_past = |finding: &Finding| finding.key == "log" && finding.verdict >= Verdict::Harmless;
-    let is_already_reported = diagnosis.findings.iter().any(is_past);
+    // Drop LOG-PAST if the diagnosis already reports that the log's errors are over.
+    let is_past_log_finding = |finding: &Finding| finding.key == "log" && finding.verdict >= Verdict::Harmless;
+    let is_already_reported = diagnosis.findings.iter().any(is_past_log_finding);
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     contradictions.sort_by_key(|finding| Reverse(finding.severity));
     let platform = detect_platform(processes, log);

@@ -16,67 +16,69 @@ use super::input::file;
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
 use super::input::kind::InputKind;
-use super::logs::{LogDecoder, LogReport};
+use super::logs::{LogAnalyzer, LogReport};
 use super::rings::facts::gather;
 use super::rings::{ProcessEvidence, RingAssumptions};
 use crate::base::time::WallTime;
 use crate::cluster::{pasted, recording};
 
-/// The pages, logs and configs of one cluster.
+/// The endpoint responses, logs and configs of one cluster.
 #[derive(Default)]
 pub struct ClusterInputs<'a> {
-    /// The processes, each with what it returned.
+    /// The Loki processes, each with the responses of its endpoints.
     pub witnesses: Vec<ProcessEvidence>,
     configs: Cow<'a, [NamedConfigReport]>,
-    /// Decodes the logs that are added here. More may follow.
-    decoder: Option<LogDecoder<'static>>,
-    /// Logs that the caller has already decoded.
+    /// Analyzes the logs that `add_input` receives. It stays open until the diagnosis, because more may
+    /// follow.
+    log_analyzer: Option<LogAnalyzer<'static>>,
+    /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
 }
 
 /// What an input was recognised as.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DetectedInput {
+    /// A single file of this kind.
     One(InputKind),
-    /// An archive. `passed_over` names the files in it that say nothing about a cluster.
+    /// An archive. `passed_over` lists the files in it that were skipped because they aren't usable inputs.
     Archive {
         passed_over: Vec<String>,
     },
 }
 
-/// Inputs can only be added if nothing is borrowed, because a borrowed log report is already finished.
+/// Inputs can only be added if nothing is borrowed, because a borrowed log report can't be extended.
 impl ClusterInputs<'static> {
     /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
     pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
-        let mut skipped = Vec::new();
+        let mut skipped_files = Vec::new();
         for file in file::open(name, content)? {
             let inner_name = file.name.clone();
             match (file.is_packed, self.add_file(file)) {
                 (false, result) => return result.map(DetectedInput::One),
                 (true, Ok(_)) => {}
-                (true, Err(_)) => skipped.push(inner_name),
+                (true, Err(_)) => skipped_files.push(inner_name),
             }
         }
-        Ok(DetectedInput::Archive { passed_over: skipped })
+        Ok(DetectedInput::Archive { passed_over: skipped_files })
     }
 
     fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
         let kind = file.kind()?;
         match kind {
-            InputKind::Log => file.feed(self.decoder.get_or_insert_with(LogDecoder::new))?,
+            InputKind::Log => file.feed(self.log_analyzer.get_or_insert_with(LogAnalyzer::new))?,
             InputKind::Config => {
-                let config_report = config::examine(&file.text()?)?;
+                let config_report = config::examine(&file.read_text()?)?;
                 self.add_config(file.name, config_report);
             }
             InputKind::Page => {
-                let text = file.text()?;
+                let text = file.read_text()?;
                 self.add_page(&file.name, &text)?;
             }
         }
         Ok(kind)
     }
 
-    /// Adds a text that is known to be a page, several pages, or a recording.
+    /// Adds text that is known to hold one or more endpoint responses, or a recording.
     pub fn add_page(&mut self, name: &str, text: &str) -> Result<(), UnusableInput> {
         if recording::looks_like_recording(text) {
             gather::add_recording(&mut self.witnesses, text)?;
@@ -93,18 +95,18 @@ impl ClusterInputs<'static> {
 }
 
 impl<'a> ClusterInputs<'a> {
-    /// Builds the inputs from logs that are already decoded and linked to these configs by
-    /// `report::link_to_configs`.
+    /// Builds the inputs from parts that are already analyzed. `log_report` must have been linked to these
+    /// configs with `report::link_to_configs`.
     pub fn new(
         processes: Vec<ProcessEvidence>,
         configs: &'a [NamedConfigReport],
         log_report: Option<&'a LogReport>,
     ) -> Self {
-        Self { witnesses: processes, configs: configs.into(), decoder: None, log_report }
+        Self { witnesses: processes, configs: configs.into(), log_analyzer: None, log_report }
     }
 
     pub fn is_empty(&self) -> bool {
-        let has_log = self.decoder.is_some() || self.log_report.is_some();
+        let has_log = self.log_analyzer.is_some() || self.log_report.is_some();
         self.witnesses.is_empty() && self.configs.is_empty() && !has_log
     }
 
@@ -112,12 +114,13 @@ impl<'a> ClusterInputs<'a> {
         &self.configs
     }
 
-    /// The settings that no page shows, taken from configs and metrics, or else from Loki's defaults.
+    /// The ring settings that no endpoint response contains, taken from configs and metrics, or else from
+    /// Loki's defaults.
     pub fn assumptions(&self) -> RingAssumptions {
-        RingAssumptions::from_evidence(self.configs.iter().map(|part| &part.examined), &self.witnesses)
+        RingAssumptions::from_evidence(self.configs.iter().map(|config| &config.examined), &self.witnesses)
     }
 
-    /// Diagnoses the cluster. A page without a timestamp is taken to be from `now`.
+    /// Diagnoses the cluster. A response without a timestamp is assumed to be from `now`.
     pub fn diagnose(mut self, now: WallTime) -> CheckResult {
         for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
             pages.at.get_or_insert(now);
@@ -127,11 +130,11 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// Diagnoses the cluster with settings that the user has corrected. Unlike `diagnose`, it doesn't fill in
-    /// missing page times.
+    /// the missing timestamps of responses.
     pub fn diagnose_with(self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
-        let Self { witnesses: processes, configs, decoder: logs, log_report: reading } = self;
-        let decoded = logs.map(|log_decoder| report::link_to_configs(log_decoder.finish(), &configs));
-        diagnosis::check_all(&processes, assumptions, decoded.as_ref().or(reading), &configs, now)
+        let Self { witnesses: processes, configs, log_analyzer: log_analyzer, log_report: log_report } = self;
+        let new_log_report = log_analyzer.map(|analyzer| report::link_to_configs(analyzer.finish(), &configs));
+        diagnosis::check_all(&processes, assumptions, new_log_report.as_ref().or(log_report), &configs, now)
     }
 }
 
@@ -187,10 +190,10 @@ mod tests {
         inputs.add_input("a.yaml", config(1, "x").as_bytes()).unwrap();
         inputs.add_input("b.yaml", config(3, "x").as_bytes()).unwrap();
         let contradictions = inputs.diagnose(now()).together;
-        let is_about_b = |finding: &config::ConfigFinding| {
+        let is_factor_finding_for_b = |finding: &config::ConfigFinding| {
             finding.rule == "RING-FACTOR" && finding.what.starts_with("b.yaml ")
         };
-        assert!(contradictions.iter().any(is_about_b), "{contradictions:?}");
+        assert!(contradictions.iter().any(is_factor_finding_for_b), "{contradictions:?}");
 
         // The log may be from before the label was set.
         let mut inputs = ClusterInputs::default();
@@ -215,18 +218,18 @@ mod tests {
     }
 
     #[test]
-    fn decoded_and_raw_logs_give_the_same_diagnosis() {
+    fn analyzed_and_raw_logs_give_the_same_diagnosis() {
         let mut from_raw = ClusterInputs::default();
         from_raw.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
         from_raw.add_input("loki.yaml", RF3_CONFIG.as_bytes()).unwrap();
         let (processes, configs) = (from_raw.witnesses.clone(), from_raw.configs().to_vec());
         from_raw.add_input("a.log", DEAD_JOIN_LIST_LOG.as_bytes()).unwrap();
 
-        let mut decoder = LogDecoder::new();
-        decoder.begin_file("a.log");
-        decoder.feed(DEAD_JOIN_LIST_LOG.as_bytes());
-        let log_report = report::link_to_configs(decoder.finish(), &configs);
-        let from_decoded = ClusterInputs::new(processes, &configs, Some(&log_report));
-        assert_eq!(from_decoded.diagnose(now()), from_raw.diagnose(now()));
+        let mut analyzer = LogAnalyzer::new();
+        analyzer.begin_file("a.log");
+        analyzer.feed(DEAD_JOIN_LIST_LOG.as_bytes());
+        let log_report = report::link_to_configs(analyzer.finish(), &configs);
+        let from_analyzed = ClusterInputs::new(processes, &configs, Some(&log_report));
+        assert_eq!(from_analyzed.diagnose(now()), from_raw.diagnose(now()));
     }
 }

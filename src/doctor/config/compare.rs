@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::rules::{ConfigRule, cross_file_rules, finding};
+use super::rules::{ConfigRule, cross_file_rules, build_finding};
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
 use crate::doctor::finding::templates::TemplateArgs;
 
@@ -12,8 +12,8 @@ const SKIP_LABEL_CHECK_KEY: &str = "memberlist.cluster_label_verification_disabl
 const PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 const TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
 
-/// Settings that identify a process, so no two processes may share a value. Each is (key, description, is an
-/// address).
+/// Settings that identify a process, so no two processes may share a value. Each is (key, description,
+/// whether the value is an address).
 const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
     ("ingester.lifecycler.id", "the ID in the ring", false),
     ("common.ring.instance_id", "the ID in the ring", false),
@@ -25,8 +25,8 @@ const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
 
 /// Finds contradictions between the configurations of one cluster, each passed with its file name.
 ///
-/// Each rule reports one pair of files; otherwise one odd file out of three would be reported twice. No rule
-/// compares all pairs, because there may be hundreds of files.
+/// Each rule reports at most one pair of files; otherwise one outlier among three files would be reported
+/// twice. No rule compares all pairs, because there may be hundreds of files.
 pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
     let files = files.iter().filter(|(_, report)| !matches!(report.flavour, ConfigFlavour::Sibling(_)));
     let files: Vec<_> = files.copied().collect();
@@ -63,25 +63,25 @@ fn find_mismatch(rule: &ConfigRule, files: &[NamedReport<'_>]) -> Option<ConfigF
         .iter()
         .filter(|(_, file)| !is_label_rollout(file))
         .filter_map(|(name, file)| Some((name, known_value(file, &rule.key)?)));
-    let (first_name, first) = values.next()?;
-    let (second_name, second) = values.find(|(_, value)| *value != first)?;
+    let (first_name, first_value) = values.next()?;
+    let (second_name, second_value) = values.find(|(_, value)| *value != first_value)?;
     let format_value =
         |value: &ConfigValue| if value.is_empty() { "not set".to_owned() } else { value.to_string() };
     let args: &TemplateArgs<'_> = &[
         ("key", &rule.key),
-        ("first", &format_value(first)),
+        ("first", &format_value(first_value)),
         ("one", first_name),
-        ("second", &format_value(second)),
+        ("second", &format_value(second_value)),
         ("other", second_name),
     ];
-    Some(finding(&rule.name, None, args))
+    Some(build_finding(&rule.name, None, args))
 }
 
 /// Reports the first file that has the same ID or address as an earlier one.
 fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let mut owners = BTreeMap::new();
     for (name, file) in files {
-        // Processes on one machine share its address, but not its port.
+        // Processes on one machine share its address, but not their ports.
         let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(file, key));
         for (key, description, is_address) in UNIQUE_SETTINGS {
             let explicit = file.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
@@ -101,7 +101,7 @@ fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
                 ("value", value),
                 ("what", &description),
             ];
-            return Some(finding("FILES-SAME", None, args));
+            return Some(build_finding("FILES-SAME", None, args));
         }
     }
     None
@@ -139,19 +139,19 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
         }
     }
     let unreached = reached.iter().position(|is_reached| !is_reached)?;
-    let ((first_name, first, _), (second_name, second, _)) = (lists[0], lists[unreached]);
+    let ((first_name, first_list, _), (second_name, second_list, _)) = (lists[0], lists[unreached]);
     let args: &TemplateArgs<'_> =
-        &[("one", first_name), ("first", first), ("other", second_name), ("second", second)];
-    Some(finding("FILES-JOIN", None, args))
+        &[("one", first_name), ("first", first_list), ("other", second_name), ("second", second_list)];
+    Some(build_finding("FILES-JOIN", None, args))
 }
 
 /// Reports a heartbeat period in one file that is at least as long as the timeout in another. The period and
 /// timeout within one file are checked separately.
 fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
-    let duration = |file: &ConfigReport, key: &str| file.get(key)?.value.as_duration();
+    let duration_setting = |file: &ConfigReport, key: &str| file.get(key)?.value.as_duration();
     let timings = files
         .iter()
-        .filter_map(|(name, file)| Some((name, duration(file, PERIOD_KEY), duration(file, TIMEOUT_KEY)?)));
+        .filter_map(|(name, file)| Some((name, duration_setting(file, PERIOD_KEY), duration_setting(file, TIMEOUT_KEY)?)));
     let timings: Vec<_> = timings.into_iter().collect();
     // Compares the longest period with the shortest timeout. If both come from one file, uses the second
     // shortest timeout.
@@ -167,7 +167,7 @@ fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let (period, timeout) = (ConfigValue::Span(period), ConfigValue::Span(*timeout));
     let args: &TemplateArgs<'_> =
         &[("one", sender_name), ("period", &period), ("other", observer_name), ("timeout", &timeout)];
-    Some(finding("FILES-HEARTBEAT", None, args))
+    Some(build_finding("FILES-HEARTBEAT", None, args))
 }
 
 #[cfg(test)]
@@ -197,7 +197,7 @@ mod tests {
 
     #[test]
     fn mismatches_and_duplicates_are_reported() {
-        let other = BASE_CONFIG.replace("0.1", "0.2");
+        let second_config = BASE_CONFIG.replace("0.1", "0.2");
         for (change, rule) in [
             (("label: x", "label: y"), "FILES-LABEL"),
             (("store: memberlist", "store: etcd"), "FILES-STORE"),
@@ -205,15 +205,15 @@ mod tests {
             (("ring: {", "ring: {heartbeat_timeout: 5m, "), "FILES-TIMEOUT"),
             (("0.2", "0.1"), "FILES-SAME"),
         ] {
-            assert_eq!(triggered_rules(&[BASE_CONFIG, &other.replace(change.0, change.1)]), [rule]);
+            assert_eq!(triggered_rules(&[BASE_CONFIG, &second_config.replace(change.0, change.1)]), [rule]);
         }
-        let slow = other.replace("ring: {", "ring: {heartbeat_period: 2m, heartbeat_timeout: 10m, ");
-        assert_eq!(triggered_rules(&[BASE_CONFIG, &slow]), ["FILES-HEARTBEAT", "FILES-TIMEOUT"]);
+        let slow_heartbeat_config = second_config.replace("ring: {", "ring: {heartbeat_period: 2m, heartbeat_timeout: 10m, ");
+        assert_eq!(triggered_rules(&[BASE_CONFIG, &slow_heartbeat_config]), ["FILES-HEARTBEAT", "FILES-TIMEOUT"]);
     }
 
     #[test]
     fn processes_on_one_machine_differ_by_their_ports() {
-        let other = format!("{BASE_CONFIG}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
-        assert_eq!(triggered_rules(&[BASE_CONFIG, &other]), [""; 0]);
+        let second_config = format!("{BASE_CONFIG}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
+        assert_eq!(triggered_rules(&[BASE_CONFIG, &second_config]), [""; 0]);
     }
 }

@@ -1,12 +1,13 @@
-//! Computes the configuration Loki would use: each value as given, derived from others, or by default.
+//! Computes the configuration that Loki would use. Each value is set explicitly, derived from other values,
+//! or a default.
 //!
-//! Models loki pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
+//! Models Loki's pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
 
 use super::helm::versions;
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
 use super::{ConfigFlavour, EffectiveValue, ValueOrigin, helm, keys};
-use crate::dskit::settings::{COMMON, MEMBERLIST, OTHERS, RING, RINGS, RingSection, Setting, ValueKind};
+use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind};
 
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]
@@ -16,6 +17,7 @@ pub(super) struct InvalidValue {
     pub(super) kind: ValueKind,
     /// Describes what a valid value looks like.
     pub(super) expected: &'static str,
+    /// The invalid value, formatted for display.
     pub(super) found: String,
 }
 
@@ -35,12 +37,12 @@ pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<Invali
         file,
         values: Vec::new(),
         invalid_values: Vec::new(),
-        is_unknown: file.has_config_template,
+        is_config_external: file.has_config_template,
     };
     resolver.resolve_chart();
     resolver.resolve_common();
     resolver.resolve_memberlist();
-    for setting in OTHERS {
+    for setting in OTHER_SETTINGS {
         resolver.resolve_setting("", setting);
     }
     resolver.resolve_scheduler_ring();
@@ -73,6 +75,7 @@ enum RingSettingsSource {
     Memberlist {
         line: Option<usize>,
     },
+    /// Rings that have no settings of their own copy those of the ingester ring.
     Ingester,
 }
 
@@ -81,7 +84,7 @@ struct Resolver<'a, 'b> {
     values: Vec<EffectiveValue>,
     invalid_values: Vec<InvalidValue>,
     /// Whether Loki's configuration is stored elsewhere, so that all of its values are unknown.
-    is_unknown: bool,
+    is_config_external: bool,
 }
 
 impl Resolver<'_, '_> {
@@ -96,7 +99,7 @@ impl Resolver<'_, '_> {
     /// Returns the value that the text sets for `key`, if any. Records the value if it is invalid.
     fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
         let flags = &self.file.flags;
-        if self.is_unknown || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
+        if self.is_config_external || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
             return Some((ConfigValue::Unknown, ValueOrigin::Default));
         }
         let Some(entry) = self.file.explicit_entry(key) else {
@@ -140,7 +143,7 @@ impl Resolver<'_, '_> {
         if self.file.flavour != ConfigFlavour::Helm {
             return None;
         }
-        let default = versions::config_default(self.file.release, key)?;
+        let default = versions::config_default(self.file.chart_version, key)?;
         let values = self.file.values();
         let is_replaced = helm::overrides_config(values)
             || key.starts_with("memberlist.") && helm::overrides_memberlist(values);
@@ -149,24 +152,24 @@ impl Resolver<'_, '_> {
 
     fn resolve_chart(&mut self) {
         let Some(topology) = &self.file.topology else { return };
-        let origin =
+        let origin_from_line =
             |line: Option<usize>| line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
-        let mode = helm::mode_name(self.file.values(), self.file.release);
+        let mode = helm::mode_name(self.file.values(), self.file.chart_version);
         let mode = mode.map_or(ConfigValue::Unknown, |name| ConfigValue::Text(name.to_owned()));
-        self.push("deploymentMode", mode, origin(topology.mode_line), "from the chart");
-        for pods in &topology.pods {
-            let count = pods.count.map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64));
-            let note = if pods.name == "ingester" && topology.has_zones {
+        self.push("deploymentMode", mode, origin_from_line(topology.mode_line), "from the chart");
+        for replicas in &topology.pods {
+            let count = replicas.count.map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64));
+            let note = if replicas.name == "ingester" && topology.has_zones {
                 "from the chart; a third of them in each of 3 zones"
             } else {
                 "from the chart"
             };
-            self.push(&format!("{}.replicas", pods.name), count, origin(pods.line), note);
+            self.push(&format!("{}.replicas", replicas.name), count, origin_from_line(replicas.line), note);
         }
         let key = "memberlist.service.publishNotReadyAddresses";
-        let line = helm::scalar(self.file.values(), key).map(|node| node.line);
+        let line = helm::get_scalar(self.file.values(), key).map(|node| node.line);
         let value = topology.publish_not_ready.map_or(ConfigValue::Unknown, ConfigValue::Bool);
-        self.push(key, value, origin(line), "from the chart");
+        self.push(key, value, origin_from_line(line), "from the chart");
     }
 
     fn resolve_common(&mut self) {
@@ -179,12 +182,12 @@ impl Resolver<'_, '_> {
         for name in ["instance_addr", "instance_interface_names"] {
             let from = format!("common.{name}");
             let to = format!("common.ring.{name}");
-            self.derive(&to, &from);
+            self.derive_from(&to, &from);
         }
     }
 
     /// Copies the value of `from` to `key` if only `from` is set explicitly.
-    fn derive(&mut self, key: &str, from: &str) {
+    fn derive_from(&mut self, key: &str, from: &str) {
         let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
         else {
             return;
@@ -205,8 +208,8 @@ impl Resolver<'_, '_> {
         for setting in MEMBERLIST {
             self.resolve_setting("memberlist", setting);
         }
-        self.derive("memberlist.advertise_addr", "common.instance_addr");
-        self.derive("memberlist.rejoin_seed_nodes", "memberlist.join_members");
+        self.derive_from("memberlist.advertise_addr", "common.instance_addr");
+        self.derive_from("memberlist.rejoin_seed_nodes", "memberlist.join_members");
     }
 
     fn resolve_scheduler_ring(&mut self) {
@@ -264,10 +267,10 @@ impl Resolver<'_, '_> {
         }
     }
 
-    fn resolve_ring(&mut self, resolve_ring: &RingSection, source: &RingSettingsSource) {
-        let settings = resolve_ring
+    fn resolve_ring(&mut self, ring: &RingSection, source: &RingSettingsSource) {
+        let settings = ring
             .settings()
-            .map(|setting| (format!("{}.{}", resolve_ring.path, setting.name), setting));
+            .map(|setting| (format!("{}.{}", ring.path, setting.name), setting));
         let settings: Vec<_> =
             settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)).collect();
         let is_unconfigured = settings.iter().all(|(explicit, ..)| explicit.is_none());
@@ -275,7 +278,7 @@ impl Resolver<'_, '_> {
             let fixed_value = FIXED_RING_VALUES.iter().find(|(fixed_key, _)| *fixed_key == key);
             let default = match (setting.name, fixed_value) {
                 ("heartbeat_period", _) => {
-                    ConfigValue::Span(resolve_ring.kind.preset(false).heartbeat_period)
+                    ConfigValue::Span(ring.kind.preset(false).heartbeat_period)
                 }
                 (_, Some((_, number))) => ConfigValue::Int(*number),
                 _ => ConfigValue::from_default(setting),
@@ -288,7 +291,7 @@ impl Resolver<'_, '_> {
         match source {
             RingSettingsSource::Common { from, line } => {
                 for field in RING.iter().map(|setting| setting.name).filter(|field| is_inherited(field)) {
-                    let origin = || ValueOrigin::Derived { from: from.clone(), line: *line };
+                    let derived_origin = || ValueOrigin::Derived { from: from.clone(), line: *line };
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
                     let (value, common_origin) = (common.value.clone(), common.origin.clone());
                     let origin = match common_origin {
@@ -296,28 +299,28 @@ impl Resolver<'_, '_> {
                             ValueOrigin::Derived { from: format!("common.ring.{field}"), line: Some(line) }
                         }
                         ValueOrigin::Derived { .. } => common_origin,
-                        ValueOrigin::Default => origin(),
+                        ValueOrigin::Default => derived_origin(),
                     };
-                    self.override_default(&resolve_ring.key(field), value, origin);
+                    self.override_default(&ring.key_path(field), value, origin);
                 }
             }
             RingSettingsSource::Memberlist { line } => {
                 let origin = ValueOrigin::Derived { from: "memberlist.join_members".into(), line: *line };
                 self.override_default(
-                    &resolve_ring.key("kvstore.store"),
+                    &ring.key_path("kvstore.store"),
                     ConfigValue::Text("memberlist".into()),
                     origin,
                 );
             }
-            RingSettingsSource::Ingester if is_unconfigured && !resolve_ring.has_lifecycler() => {
+            RingSettingsSource::Ingester if is_unconfigured && !ring.has_lifecycler() => {
                 let ingester = RINGS[0];
                 for field in ["kvstore.store", "kvstore.prefix", "heartbeat_period", "heartbeat_timeout"] {
-                    let from = ingester.key(field);
+                    let from = ingester.key_path(field);
                     let Some(entry) = self.get(&from) else { continue };
                     let (value, line) = (entry.value.clone(), entry.line());
                     if entry.is_explicit() || field == "heartbeat_period" {
                         self.override_default(
-                            &resolve_ring.key(field),
+                            &ring.key_path(field),
                             value,
                             ValueOrigin::Derived { from, line },
                         );
@@ -348,9 +351,9 @@ impl Resolver<'_, '_> {
             ("query_scheduler.scheduler_ring.tokens_file_path", "scheduler.tokens"),
             ("index_gateway.ring.tokens_file_path", "indexgateway.tokens"),
         ];
-        let setting = |key: &str| self.get(key).map(|setting| (setting.value.clone(), setting.line()));
+        let value_and_line = |key: &str| self.get(key).map(|setting| (setting.value.clone(), setting.line()));
         let (Some((ConfigValue::Bool(true), line)), Some((prefix, _))) =
-            (setting("common.persist_tokens"), setting("common.path_prefix"))
+            (value_and_line("common.persist_tokens"), value_and_line("common.path_prefix"))
         else {
             return;
         };
@@ -374,9 +377,10 @@ impl Resolver<'_, '_> {
         let is_zone_aware =
             topology.updates.migration.is_none_or(|migration| migration.pushes && migration.queries);
         let line =
-            helm::scalar(self.file.values(), "ingester.zoneAwareReplication.enabled").map(|node| node.line);
+            helm::get_scalar(self.file.values(), "ingester.zoneAwareReplication.enabled").map(|node| node.line);
         let flags = [
-            // This is the value on distributors and queriers, which are the ones that look up replicas.
+            // This is the value that distributors and queriers get. It is the one that matters, because they
+            // look up the replicas.
             ("ring.zone_awareness_enabled", ConfigValue::Bool(is_zone_aware)),
             ("availability_zone", ConfigValue::Text("zone-a, zone-b, zone-c".into())),
             ("unregister_on_shutdown", ConfigValue::Bool(false)),

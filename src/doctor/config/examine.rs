@@ -15,7 +15,8 @@ use super::{
 };
 use crate::base::redact::redact;
 
-/// Limits how many fixes are verified. No real configuration has more findings.
+/// The maximum number of fixes that are verified; further ones are dropped. Real configurations have fewer
+/// findings.
 const MAX_FIXES_TO_VERIFY: usize = 40;
 
 /// Examines a pasted text: a configuration, a document that wraps one, or the flags of a command line.
@@ -40,10 +41,11 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
             reindented.and_then(|(text, first_line)| Some((first_line, examine_yaml(&text).ok()?)))
         {
             clear_fixes(&mut report);
-            report.findings.insert(0, rules::first_line_indent(&first_line));
+            report.findings.insert(0, rules::first_line_indent_finding(&first_line));
             return Ok(report);
         }
-        // A syntax error in a configuration matters more than flags in its comments.
+        // If the text looks like a configuration, report its syntax error rather than parse flags in its
+        // comments.
         if text
             .lines()
             .any(|line| line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key)))
@@ -71,10 +73,10 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
     }
 }
 
-/// Returns a fix that sets `key`, of Loki's configuration or of the chart, to `value`.
-pub fn set(text: &str, key: &str, value: &str) -> Option<Fix> {
+/// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
+pub fn build_setting_fix(text: &str, key: &str, value: &str) -> Option<Fix> {
     let file = ConfigFile::parse(text).ok()?;
-    let path = if file.at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
+    let path = if file.entry_at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = Editor { text, tree: &file.tree };
     let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
     Fix::new(text, vec![edit])
@@ -90,7 +92,7 @@ fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
 /// Returns a report whose only finding is that Loki won't start with this file. `None` unless `error` is a
 /// syntax error.
 pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigReport> {
-    let finding = rules::finding("YAML", None, &[("name", &name), ("error", error)]);
+    let finding = rules::build_finding("YAML", None, &[("name", &name), ("error", error)]);
     let report = unknown_config_report().ok().filter(|_| error.is_syntax())?;
     Some(ConfigReport { findings: vec![finding], ..report })
 }
@@ -101,12 +103,12 @@ fn examine_yaml(text: &str) -> Result<ConfigReport, ConfigError> {
 
 fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
     let (mut values, invalid_values) = effective::resolve(file);
-    let config = rules::RuleContext {
+    let context = rules::RuleContext {
         values: values.iter().map(|value| (value.key.as_str(), value)).collect::<BTreeMap<_, _>>(),
         file,
         invalid_values,
     };
-    let mut findings = rules::check_all(&config);
+    let mut findings = rules::check_all(&context);
     mention_removed_lines(&mut findings);
     if let ConfigFlavour::Sibling(_) = file.flavour {
         // Loki's sibling projects have defaults of their own.
@@ -118,12 +120,12 @@ fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
 
 /// If the first finding needs action, appends a note to it that lines were removed from the text.
 fn mention_removed_lines(findings: &mut [ConfigFinding]) {
-    let skipped = findings.iter().find(|finding| finding.rule == "TEXT-TAKEN-OUT");
-    let skipped = skipped.map(|finding| format!(" {}", finding.what));
-    if let (Some(skipped), Some(first)) = (skipped, findings.first_mut())
-        && first.severity == Severity::Act
+    let removal_finding = findings.iter().find(|finding| finding.rule == "TEXT-TAKEN-OUT");
+    let removal_note = removal_finding.map(|finding| format!(" {}", finding.what));
+    if let (Some(removal_note), Some(first_finding)) = (removal_note, findings.first_mut())
+        && first_finding.severity == Severity::Act
     {
-        first.why.push_str(&skipped);
+        first_finding.why.push_str(&removal_note);
     }
 }
 
@@ -139,23 +141,23 @@ fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) 
     if file.flavour != ConfigFlavour::Helm || file.chart.version.is_some() {
         return None;
     }
-    let (assumed, assumed_rules) = (file.release, actionable_rules(report));
-    let mut newer = None;
-    for release in versions::versions_with_changes() {
-        let covers_assumed = release <= assumed && newer.is_none_or(|newer| assumed < newer);
+    let (assumed_version, assumed_rules) = (file.chart_version, actionable_rules(report));
+    let mut next_newer_version = None;
+    for chart_version in versions::versions_with_changes() {
+        let covers_assumed = chart_version <= assumed_version && next_newer_version.is_none_or(|newer_version| assumed_version < newer_version);
         if !covers_assumed {
-            file.set_chart_version(release);
+            file.set_chart_version(chart_version);
             let other_report = examine_file(file);
             if actionable_rules(&other_report) != assumed_rules {
-                return Some(rules::chart_version_matters(
-                    assumed,
-                    (release, newer),
+                return Some(rules::chart_version_finding(
+                    assumed_version,
+                    (chart_version, next_newer_version),
                     &other_report.findings,
                     &assumed_rules,
                 ));
             }
         }
-        newer = Some(release);
+        next_newer_version = Some(chart_version);
     }
     None
 }
@@ -168,20 +170,20 @@ fn clear_fixes(report: &mut ConfigReport) {
 /// Applies each fix, and keeps it only if it resolves its finding and causes no new finding that needs
 /// action.
 fn verify_fixes(text: &str, report: &mut ConfigReport) {
-    let before = actionable_rules(report);
+    let rules_before = actionable_rules(report);
     let fixable = report.findings.iter_mut().filter(|finding| finding.fix.is_some());
     for (index, finding) in fixable.enumerate() {
-        let after = finding
+        let fixed_report = finding
             .fix
             .as_ref()
             .filter(|_| index < MAX_FIXES_TO_VERIFY)
             .map(|fix| examine_yaml(&fix.apply(text)));
-        let is_resolved = after.and_then(Result::ok).is_some_and(|after| {
-            let persists = after
+        let is_resolved = fixed_report.and_then(Result::ok).is_some_and(|fixed_report| {
+            let persists = fixed_report
                 .findings
                 .iter()
                 .any(|remaining| remaining.rule == finding.rule && remaining.what == finding.what);
-            !persists && actionable_rules(&after).iter().all(|rule| before.contains(rule))
+            !persists && actionable_rules(&fixed_report).iter().all(|rule| rules_before.contains(rule))
         });
         if !is_resolved {
             finding.fix = None;
@@ -191,13 +193,13 @@ fn verify_fixes(text: &str, report: &mut ConfigReport) {
 
 /// Examines the settings of a command line. Settings that it lacks may be in a configuration file.
 fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
-    let CommandLine { yaml, file, .. } = command;
+    let CommandLine { yaml, config_file: file, .. } = command;
     if let (true, Some((path, line))) = (yaml.is_empty(), file) {
         return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line: *line });
     }
     let mut report = examine_generated_yaml(command, ChartRef::default(), file.is_some())?;
     let file = file.as_ref().map(|(path, line)| (path.as_str(), *line));
-    report.findings.push(rules::only_flags(file));
+    report.findings.push(rules::flags_only_finding(file));
     Ok(report)
 }
 
@@ -210,9 +212,9 @@ fn examine_generated_yaml(
     let CommandLine { yaml, lines, .. } = command;
     let mut file = ConfigFile::parse(yaml)?;
     file.is_partial = is_partial;
-    if let (ConfigFlavour::Helm, Some(release)) = (file.flavour, chart.version) {
+    if let (ConfigFlavour::Helm, Some(chart_version)) = (file.flavour, chart.version) {
         file.chart = chart;
-        file.set_chart_version(release);
+        file.set_chart_version(chart_version);
     }
     let mut report = examine_file(&file);
     clear_fixes(&mut report);

@@ -1,5 +1,5 @@
-//! Lists of the keys of Loki's configuration, its chart's values and related products, and the flag that sets
-//! each key. The lists are in `keys.json`, which can be extended without writing Rust.
+//! Lists the keys of Loki's configuration, of its Helm chart's values and of related products, and maps keys
+//! to command-line flags. The lists are in `keys.json`, which can be extended without writing Rust.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -11,7 +11,7 @@ const KEYS_JSON: &str = include_str!("keys.json");
 /// The contents of `keys.json`. Some entries are dotted paths, such as `storage.trace`.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Keys {
+pub(super) struct KeyLists {
     /// All top-level sections of any Loki version.
     // Makes every list borrow its strings from the embedded file.
     #[serde(borrow)]
@@ -28,11 +28,12 @@ pub(super) struct Keys {
     pub(super) only_chart: Vec<&'static str>,
     /// Top-level keys that both Loki's configuration and the chart's values have.
     pub(super) loki_and_chart: Vec<&'static str>,
-    /// Keys that are distinctive enough to identify a configuration nested in another document.
+    /// Distinctive keys, which identify a Loki configuration that is nested in another document.
     pub(super) telling: Vec<&'static str>,
     /// Keys below `loki` in the chart's values.
     pub(super) below_loki: Vec<&'static str>,
-    /// Keys that only Loki has. They decide even if the rest looks like Mimir, Tempo or Cortex.
+    /// Keys that only Loki has. They identify a Loki configuration even if the rest looks like Mimir, Tempo
+    /// or Cortex.
     pub(super) never_a_sibling: Vec<&'static str>,
     /// Keys that only Tempo has.
     pub(super) tempo: Vec<&'static str>,
@@ -42,7 +43,8 @@ pub(super) struct Keys {
     pub(super) mimir: Vec<&'static str>,
     /// Keys that Mimir and Cortex have, but Loki doesn't.
     pub(super) mimir_or_cortex: Vec<&'static str>,
-    /// Keys that identify the current chart as a subchart, below its name in a parent chart's values.
+    /// Keys that identify the values of the `loki` chart where it is a subchart, nested under its name in a
+    /// parent chart's values.
     pub(super) chart_loki: Vec<&'static str>,
     /// Keys that only the legacy chart `loki-distributed` has.
     pub(super) chart_loki_distributed: Vec<&'static str>,
@@ -54,7 +56,7 @@ pub(super) struct Keys {
     flags: BTreeMap<&'static str, &'static str>,
 }
 
-pub(super) static KEYS: LazyLock<Keys> =
+pub(super) static KEYS: LazyLock<KeyLists> =
     LazyLock::new(|| serde_json::from_str(KEYS_JSON).unwrap_or_default());
 
 /// Returns the name of the flag that sets a key, without the leading dash.
@@ -113,7 +115,7 @@ mod tests {
     use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 
     #[test]
-    fn flag_names_match_lokis() {
+    fn flag_names_match_those_in_loki() {
         for (key, name) in [
             ("memberlist.cluster_label", "memberlist.cluster-label"),
             ("common.ring.kvstore.store", "common.storage.ring.store"),
@@ -134,7 +136,7 @@ mod tests {
 
     #[test]
     fn the_built_in_lists_have_each_key_once() {
-        assert!(!serde_json::from_str::<Keys>(KEYS_JSON).unwrap().sections.is_empty());
+        assert!(!serde_json::from_str::<KeyLists>(KEYS_JSON).unwrap().sections.is_empty());
         for (name, list) in serde_json::from_str::<BTreeMap<String, Value>>(KEYS_JSON).unwrap() {
             let mut seen = BTreeSet::new();
             for key in list.as_array().into_iter().flatten() {
@@ -146,18 +148,18 @@ mod tests {
 
     #[test]
     fn the_built_in_lists_distinguish_loki_from_its_chart() {
-        let Keys { sections, only_loki, only_chart, loki_and_chart, .. } = &*KEYS;
+        let KeyLists { sections, only_loki, only_chart, loki_and_chart, .. } = &*KEYS;
         for key in only_loki.iter().chain(loki_and_chart) {
             assert!(sections.contains(key), "{key} is missing in `sections`");
             assert!(!only_chart.contains(key), "{key} is also in `only_chart`");
         }
-        let both = only_loki.iter().find(|key| loki_and_chart.contains(key));
-        assert_eq!(both, None, "is in `only_loki` and in `loki_and_chart`");
+        let key_in_both = only_loki.iter().find(|key| loki_and_chart.contains(key));
+        assert_eq!(key_in_both, None, "is in `only_loki` and in `loki_and_chart`");
     }
 
     #[test]
-    fn a_built_in_wrong_name_leads_to_a_key_that_exists() {
-        let nested = SECTIONS.iter().flat_map(|section| section.names());
+    fn every_misnamed_key_maps_to_a_valid_key() {
+        let nested = SECTIONS.iter().flat_map(|section| section.key_names());
         let valid_keys: BTreeSet<_> =
             nested.chain(KVSTORE_KEYS).chain(KEYS.sections.iter().copied()).collect();
         for (wrong_name, key) in &KEYS.misnamed {

@@ -1,10 +1,10 @@
 //! Examines the ring and memberlist settings of a Loki configuration or of Helm values.
 //!
-//! Computes the values Loki would use (loki pkg/loki/config_wrapper.go:71-212): a ring's own settings win,
-//! then `common.ring` if anything in it is set, then `memberlist.join_members`, then the ingesters' ring.
-//! Rules check these values. If a value is unknown (a template, a flag on some pods only, a key of another
-//! version), the rules that need it are skipped. Unlike Loki, this module reads as much as it can of an
-//! invalid text.
+//! First it computes the values that Loki would use (Loki's pkg/loki/config_wrapper.go:71-212): a ring's own
+//! settings take precedence, then `common.ring` if anything in it is set, then `memberlist.join_members`,
+//! then the ingesters' ring. Rules then check these values. If a value is unknown (a template, a flag on some
+//! pods only, a key of another version), the rules that need it are skipped. Unlike Loki, this module parses
+//! as much of an invalid file as it can.
 
 pub(crate) mod compare;
 pub(crate) mod edit;
@@ -22,18 +22,18 @@ mod value;
 mod tests;
 
 pub use compare::compare;
-pub use edit::changes::{Change, changes};
+pub use edit::changes::{Change, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::redact::redact_config;
-pub use examine::{examine, set, syntax_error_report};
+pub use examine::{examine, build_setting_fix, syntax_error_report};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
 pub(crate) use helm::versions::known_component as kind_of_pods;
 pub use helm::{Mode, Replicas, Topology};
-pub(super) use rules::finding;
-pub use scenario::{ConfigScenario, scenario};
+pub(super) use rules::build_finding;
+pub use scenario::{ConfigScenario, build_scenario};
 pub use source::product::Product;
 pub(super) use source::recognise::has_section;
-pub(crate) use source::unread::unread_change;
+pub(crate) use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 pub use value::{ConfigValue, without_password};
 
@@ -66,7 +66,7 @@ impl ConfigFlavour {
 /// Where a value comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ValueOrigin {
-    /// Set in the text.
+    /// Set explicitly in the configuration.
     Given {
         /// 1-based.
         line: usize,
@@ -174,8 +174,8 @@ pub struct ConfigReport {
     pub effective: Vec<EffectiveValue>,
     /// The deployment that the values describe; `None` unless the text is Helm values.
     pub topology: Option<Topology>,
-    /// The dotted path to the configuration in the text, such as `spec.source.helm.values`; empty if it is
-    /// the whole text.
+    /// The location of the configuration within the input, as a dotted path such as
+    /// `spec.source.helm.values`. Empty if the configuration is the whole input.
     pub place: String,
 }
 
@@ -194,5 +194,6 @@ impl ConfigReport {
 #[derive(Debug, Clone, PartialEq)]
 pub struct NamedConfigReport {
     pub name: String,
+    /// The report on the configuration.
     pub examined: ConfigReport,
 }

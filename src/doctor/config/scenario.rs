@@ -12,13 +12,13 @@ use super::value::{ConfigValue, display_value};
 use super::{ConfigReport, Topology};
 use crate::base::text::format_list;
 use crate::dskit::settings::{MEMBERLIST, RingSection};
-use crate::sim::{LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, Span, StoreKind, Target};
+use crate::sim::{LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, GoDuration, StoreKind, Target};
 
 /// A scenario built from a configuration, with notes on where it may differ from the real cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConfigScenario {
     pub scenario: Scenario,
-    /// Assumptions, one sentence each.
+    /// The assumptions that were made for missing information, one sentence each.
     pub assumed: Vec<String>,
     /// Settings that the simulator does not model, one sentence each.
     pub left_out: Vec<String>,
@@ -32,14 +32,14 @@ const ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 /// # Errors
 ///
 /// Fails if the simulator rejects a value, such as more than 10,000 pods.
-pub fn scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
+pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
     let mut builder = ScenarioBuilder {
         report,
         defaulted_keys: Vec::new(),
         assumptions: Vec::new(),
         omissions: Vec::new(),
     };
-    let mut options = Options { groups: builder.groups(), ..Options::default() };
+    let mut options = Options { groups: builder.build_groups(), ..Options::default() };
     builder.apply_memberlist(&mut options);
     builder.apply_join_members(&mut options);
     builder.apply_store(&mut options);
@@ -63,19 +63,19 @@ pub fn scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
         [key] => Some(format!("{key} isn’t set, so it has its default.")),
         keys => Some(format!("These keys aren’t set, so they have their defaults: {}.", format_list(keys))),
     });
-    let (assumed, left_out) = (builder.assumptions, builder.omissions);
+    let (assumptions, omissions) = (builder.assumptions, builder.omissions);
     let scenario = Scenario {
         name: "your-configuration".into(),
         title: "The cluster in your configuration".into(),
-        about: assumed.iter().chain(&left_out).cloned().collect::<Vec<_>>().join(" "),
+        about: assumptions.iter().chain(&omissions).cloned().collect::<Vec<_>>().join(" "),
         seed: 1,
-        until: Span::secs(300),
+        until: GoDuration::secs(300),
         options,
         steps: Vec::new(),
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    Ok(ConfigScenario { scenario, assumed, left_out })
+    Ok(ConfigScenario { scenario, assumed: assumptions, left_out: omissions })
 }
 
 struct ScenarioBuilder<'a> {
@@ -95,7 +95,7 @@ impl<'a> ScenarioBuilder<'a> {
         self.value(key).as_bool() == Some(true)
     }
 
-    fn groups(&mut self) -> Vec<PodGroup> {
+    fn build_groups(&mut self) -> Vec<PodGroup> {
         match &self.report.topology {
             Some(topology) => self.groups_from_topology(topology),
             None => self.guess_groups().into_iter().map(new_group).collect(),
@@ -293,10 +293,10 @@ impl<'a> ScenarioBuilder<'a> {
             }
         };
         let rings = self.rings();
-        let others = rings.iter().filter(|ring| self.value(&ring.key("kvstore.store")).as_text() != store);
-        let others = others.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
-        if !others.is_empty() {
-            self.omissions.push(format!("Rings in other stores ({others}): all use the ingesters’ store."));
+        let other_rings = rings.iter().filter(|ring| self.value(&ring.key_path("kvstore.store")).as_text() != store);
+        let other_ring_names = other_rings.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
+        if !other_ring_names.is_empty() {
+            self.omissions.push(format!("Rings in other stores ({other_ring_names}): all use the ingesters’ store."));
         }
     }
 
@@ -339,28 +339,28 @@ impl<'a> ScenarioBuilder<'a> {
         options.ingester.autoforget_unhealthy = self.is_true("ingester.autoforget_unhealthy");
         options.ingester.wal = self.value("ingester.wal.enabled").as_bool() != Some(false);
         options.ingester.flush_on_shutdown = self.is_true("ingester.wal.flush_on_shutdown");
-        let updates = self.report.topology.as_ref().map(|topology| &topology.updates);
-        let grace = updates.and_then(|updates| u64::try_from(updates.grace_seconds.value.as_int()?).ok());
+        let rollout = self.report.topology.as_ref().map(|topology| &topology.updates);
+        let grace = rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
         options.deployment.termination_grace_period =
-            grace.map_or(options.deployment.termination_grace_period, |grace| Span::secs(grace.min(86_400)));
+            grace.map_or(options.deployment.termination_grace_period, |grace| GoDuration::secs(grace.min(86_400)));
     }
 
-    /// Notes the heartbeat periods that can't be modelled. The simulator has one period for all rings, except
-    /// those with a default of 15 s.
+    /// Records an omission for heartbeat periods that can't be modelled. The simulator has one period for all
+    /// rings, except for rings whose default is 15 s.
     fn note_heartbeat_periods(&mut self, options: &mut Options) {
         let period = options.lifecycler.heartbeat_period;
         let differs = |ring: &&&RingSection| {
             let simulated = match period {
-                LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => Span(ring.kind.preset(false).heartbeat_period),
+                LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => GoDuration(ring.kind.preset(false).heartbeat_period),
                 _ => period,
             };
-            let configured = self.value(&ring.key("heartbeat_period"));
-            configured.as_duration().is_some_and(|configured| Span(configured) != simulated)
+            let configured = self.value(&ring.key_path("heartbeat_period"));
+            configured.as_duration().is_some_and(|configured| GoDuration(configured) != simulated)
         };
         let rings = self.rings();
-        let others = rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
-        if !others.is_empty() {
-            self.omissions.push(format!("Different heartbeat periods ({others})."));
+        let differing_rings = rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
+        if !differing_rings.is_empty() {
+            self.omissions.push(format!("Different heartbeat periods ({differing_rings})."));
         }
     }
 
@@ -416,7 +416,7 @@ fn to_json(value: &ConfigValue) -> Option<Json> {
         ConfigValue::Unknown => return None,
         ConfigValue::Bool(value) => (*value).into(),
         ConfigValue::Int(value) => (*value).into(),
-        ConfigValue::Span(value) => Span(*value).to_string().into(),
+        ConfigValue::Span(value) => GoDuration(*value).to_string().into(),
         ConfigValue::Text(text) => text.as_str().into(),
         ConfigValue::List(items) => items.clone().into(),
     })

@@ -1,3 +1,5 @@
+//! Typed configuration values: parses them from YAML as Loki would, and formats them without credentials.
+
 use std::fmt;
 use std::time::Duration;
 
@@ -92,7 +94,7 @@ impl ConfigValue {
                     let node = tree.node(item.node);
                     match node.text() {
                         _ if is_unknown(node) => return Ok(Self::Unknown),
-                        Some(text) => items.push(without_credentials(text)),
+                        Some(text) => items.push(strip_credentials_on_parse(text)),
                         None => return Err("a list of words"),
                     }
                 }
@@ -120,7 +122,7 @@ impl ConfigValue {
             ValueKind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
             ValueKind::Span { .. } => duration::parse(text).ok().map(Self::Span),
             ValueKind::Text | ValueKind::Store | ValueKind::List => {
-                Some(Self::Text(without_credentials(text)))
+                Some(Self::Text(strip_credentials_on_parse(text)))
             }
         };
         value.ok_or(expected_format(kind))
@@ -165,8 +167,9 @@ impl fmt::Display for ConfigValue {
     }
 }
 
-/// Rules split and quote values, after which a password can no longer be recognised.
-fn without_credentials(text: &str) -> String {
+/// Removes credentials from a value as soon as it is parsed, because a password can't be recognised after
+/// rules have split or quoted the value.
+fn strip_credentials_on_parse(text: &str) -> String {
     if redact(text) == text { text.to_owned() } else { without_password(text) }
 }
 

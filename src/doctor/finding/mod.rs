@@ -1,4 +1,4 @@
-//! The common form of findings from rings, logs and configs, and the scales of urgency.
+//! Defines `Finding`, the common form of findings from rings, logs and configs, and the scales of urgency.
 //!
 //! The doctor works with [`Verdict`]s. Logs and configs have scales of their own, because other tools read
 //! their names in JSON. This file converts between the scales.
@@ -21,9 +21,9 @@ pub enum Verdict {
     Act,
     /// Requests work, but one more loss breaks them.
     NoSpare,
-    /// The cluster recovers by itself, and the text says when.
+    /// The cluster will recover by itself. The finding says when.
     Wait,
-    /// The input isn't enough for a verdict; the text says what to add.
+    /// The input isn't enough for a verdict. The finding says what to add.
     CantTell,
     /// The symptom looks worse than it is.
     Harmless,
@@ -57,8 +57,8 @@ impl Verdict {
 }
 
 impl From<Availability> for Verdict {
-    fn from(service: Availability) -> Self {
-        match service {
+    fn from(availability: Availability) -> Self {
+        match availability {
             Availability::Fails => Self::Act,
             Availability::NoSpare => Self::NoSpare,
             Availability::Works => Self::Healthy,
@@ -91,9 +91,9 @@ pub enum Urgency {
     Harmless,
     /// Usually harmless, but something outside the log has to confirm it.
     Look,
-    /// Normal for the moment. The text says what to wait for.
+    /// Normal for the moment. The finding says what to wait for.
     Wait,
-    /// Action is needed. The text says what to do first.
+    /// Action is needed. The finding says what to do first.
     Act,
 }
 
@@ -165,9 +165,10 @@ impl Severity {
     }
 }
 
-/// The first thing to do about a finding. It inspects the cluster and changes nothing.
+/// The first thing to do about a finding. It only inspects the cluster and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct NextStep {
+    /// The description of the step.
     pub what: String,
     /// A command to copy into a terminal.
     pub command: Option<String>,
@@ -195,6 +196,7 @@ pub(super) fn format_follow_up(fix: &str) -> String {
 /// A section of the description of a log incident.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IncidentSection {
+    /// The explanation of the cause.
     Why,
     Check,
     Fix,
@@ -253,9 +255,9 @@ pub struct Finding {
     pub verdict: Verdict,
     /// The headline: what is wrong, followed by its consequences.
     pub what: String,
-    /// The length in bytes of the part of [`Self::what`] that says what is wrong.
+    /// The length in bytes of the headline's summary: the start of [`Self::what`], which says what is wrong.
     pub gist: usize,
-    /// A shorter version of that part, without a long quote. Empty if it is already short. See
+    /// A shorter version of the summary, without a long quote. Empty if the summary is already short. See
     /// [`Self::brief`].
     pub brief: String,
     /// The quote that `brief` leaves out.
@@ -271,6 +273,7 @@ pub struct Finding {
     pub repeats: Vec<IncidentSection>,
     /// When the problem started, if known.
     pub since: Option<WallTime>,
+    /// The first step to take.
     pub first: NextStep,
     /// What to do after the first step. Empty if that depends on the first step's result.
     pub fix: String,
@@ -286,12 +289,12 @@ impl Finding {
         explanation: impl Into<String>,
         next_step: NextStep,
     ) -> Self {
-        let Headline { text: what, summary_len: gist, brief, quote } = headline.into();
+        let Headline { text: text, summary_len: summary_len, brief, quote } = headline.into();
         Self {
             key,
             verdict,
-            what,
-            gist,
+            what: text,
+            gist: summary_len,
             brief,
             quote,
             about: Vec::new(),
@@ -349,9 +352,9 @@ impl Finding {
         join_sentences([&self.why, &follow_up].into_iter().chain(&self.avoid).map(String::as_str))
     }
 
-    /// The explanation and the warnings, without the warning `shown` that the user has already seen.
-    pub(super) fn reason_without(&self, shown: Option<&String>) -> String {
-        let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown);
+    /// The explanation and the warnings, except `shown_warning`, which the user has already seen.
+    pub(super) fn reason_without(&self, shown_warning: Option<&String>) -> String {
+        let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown_warning);
         join_sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))
     }
 
@@ -363,9 +366,9 @@ impl Finding {
 
     /// The first step and the fix, each with its label. Empty if there is no fix.
     pub fn steps(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        let first =
+        let first_step =
             Some(("First", self.first.what.as_str())).filter(|(_, description)| !description.is_empty());
-        self.follow_up().into_iter().flat_map(move |follow_up| first.into_iter().chain([follow_up]))
+        self.follow_up().into_iter().flat_map(move |follow_up| first_step.into_iter().chain([follow_up]))
     }
 }
 

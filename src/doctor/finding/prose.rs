@@ -1,31 +1,32 @@
-//! Parses the texts of the catalogue and of findings, in which text between backticks is code, and some of
-//! that code is a command.
+//! Parses the markup in findings and in the catalogue of log messages: text between backticks is code, and
+//! some of that code is a shell command.
 
 use crate::base::markdown::{TextSpan, parse_spans};
-use crate::cluster::platform::PROGRAMS;
+use crate::cluster::platform::COMMAND_PREFIXES;
 
-/// The commands in a text that can be run as they are, without an ellipsis.
-pub fn commands(text: &str) -> Vec<&str> {
+/// Returns the commands in a text that can be run as they are, which excludes those with an ellipsis.
+pub fn runnable_commands(text: &str) -> Vec<&str> {
     let code = parse_spans(text).into_iter().filter_map(|span| match span {
         TextSpan::Code(code) => Some(code),
         TextSpan::Words(_) => None,
     });
-    code.filter(|code| !code.contains('…') && PROGRAMS.iter().any(|prefix| code.starts_with(prefix)))
+    code.filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
         .collect()
 }
 
 /// A stretch of text and the command that follows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Passage<'a> {
+    /// The text before the command.
     pub words: String,
     pub command: Option<&'a str>,
 }
 
 /// Splits a text at its commands, so that each can be shown on its own line.
-pub fn passages(text: &str) -> Vec<Passage<'_>> {
+pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
     let mut passages = Vec::new();
     let mut rest = text;
-    for command in commands(text) {
+    for command in runnable_commands(text) {
         let Some((before, after)) = rest.split_once(&format!("`{command}`")) else { continue };
         let mut lead_in = before.trim_end_matches([' ', '(']).to_owned();
         let after = after.trim_start_matches(')');
@@ -41,8 +42,8 @@ pub fn passages(text: &str) -> Vec<Passage<'_>> {
     passages
 }
 
-/// Splits a source reference at its semicolons. URLs become `Code`, and references to source files become
-/// `Words`.
+/// Splits a source reference at its semicolons. URLs become `TextSpan::Code`, and references to source files
+/// become `TextSpan::Words`.
 pub fn parse_sources(source: &str) -> Vec<TextSpan<'_>> {
     let parts = source.split("; ").filter(|part| !part.is_empty());
     parts
@@ -61,15 +62,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_whole_commands_can_be_run() {
+    fn only_complete_commands_are_runnable() {
         let text = "Run `kubectl get pods`, not `joining` or `kubectl exec … nslookup`.";
-        assert_eq!(commands(text), ["kubectl get pods"]);
+        assert_eq!(runnable_commands(text), ["kubectl get pods"]);
     }
 
     #[test]
     fn each_command_appears_once_and_on_its_own_line() {
         let split = |text| {
-            let parts = passages(text).into_iter();
+            let parts = split_into_passages(text).into_iter();
             parts.map(|part| [&part.words, part.command.unwrap_or("-")].join(" | ")).collect::<Vec<_>>()
         };
         assert_eq!(split("Is it `up`? `kubectl get pods`"), ["Is it `up`? | kubectl get pods"]);

@@ -1,5 +1,5 @@
 //! Maps findings, config rules and log causes to the built-in scenarios that demonstrate them. A test runs
-//! each scenario of a finding and queries its pods.
+//! each scenario in `FINDING_SCENARIOS` and queries its pods.
 
 use std::ops::RangeInclusive;
 

@@ -1,5 +1,5 @@
 //! Loads tables of message templates from JSON, so that they can be extended without touching Rust:
-//! `config/rules.json` and `log/cause/causes.json`.
+//! `rules.json` for config rules and `causes.json` for the causes of log incidents.
 //!
 //! An entry may be followed by cases, which are named like `clock/removes`. A case inherits the fields that
 //! it omits from its entry.

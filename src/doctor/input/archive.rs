@@ -37,32 +37,32 @@ const TAR_MAGIC: (usize, &[u8]) = (257, b"ustar");
 /// The markers around a container's log in a kubectl dump.
 const LOG_START_MARKER: &str = "==== START logs for container ";
 const LOG_END_MARKER: &str = "==== END logs for container ";
-/// A kubectl dump has this near its start.
+/// The output of `kubectl cluster-info dump` has this text near its start.
 const DUMP_MARKER: &str = "\"kind\": \"NodeList\"";
 
 /// Whether an input that starts with these bytes contains other files.
-pub fn is_archive(start: &[u8]) -> bool {
-    start.starts_with(ZIP_MAGIC) || is_tar(start) || is_tar(&gunzip_first_block(start)) || is_dump(start)
+pub fn is_archive(prefix: &[u8]) -> bool {
+    prefix.starts_with(ZIP_MAGIC) || is_tar(prefix) || is_tar(&gunzip_first_block(prefix)) || is_kubectl_dump(prefix)
 }
 
-fn is_tar(start: &[u8]) -> bool {
-    start.get(TAR_MAGIC.0..).is_some_and(|magic| magic.starts_with(TAR_MAGIC.1))
+fn is_tar(prefix: &[u8]) -> bool {
+    prefix.get(TAR_MAGIC.0..).is_some_and(|magic| magic.starts_with(TAR_MAGIC.1))
 }
 
 /// The first decompressed block of a gzip file. Empty for any other file.
-fn gunzip_first_block(start: &[u8]) -> Vec<u8> {
+fn gunzip_first_block(prefix: &[u8]) -> Vec<u8> {
     let mut block = Vec::new();
-    if start.starts_with(GZIP_MAGIC) {
+    if prefix.starts_with(GZIP_MAGIC) {
         // A file that can't be decompressed isn't an archive.
-        let _ = MultiGzDecoder::new(start).take(512).read_to_end(&mut block);
+        let _ = MultiGzDecoder::new(prefix).take(512).read_to_end(&mut block);
     }
     block
 }
 
-fn is_dump(start: &[u8]) -> bool {
-    let head = String::from_utf8_lossy(&start[..start.len().min(200)]);
-    head.trim_start().starts_with(LOG_START_MARKER)
-        || head.trim_start().starts_with('{') && head.contains(DUMP_MARKER)
+fn is_kubectl_dump(prefix: &[u8]) -> bool {
+    let start_text = String::from_utf8_lossy(&prefix[..prefix.len().min(200)]);
+    start_text.trim_start().starts_with(LOG_START_MARKER)
+        || start_text.trim_start().starts_with('{') && start_text.contains(DUMP_MARKER)
 }
 
 /// Decompresses at most `max_bytes` of a file, and normalises its text encoding. Binary data is returned
@@ -77,14 +77,14 @@ pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
     encoding::to_plain_utf8(&text).into_owned().into()
 }
 
-/// Decodes a whole file for the log decoder. A large file is returned unchanged, and the decoder handles it
-/// in chunks.
+/// Decompresses and decodes a whole small file for log analysis. A large file is returned unchanged, because
+/// the log analyzer decodes it in chunks.
 pub fn decode_if_small(bytes: &[u8]) -> Cow<'_, [u8]> {
     let text = decode_text(bytes, MAX_SMALL_FILE_BYTES);
     if text.len() < MAX_SMALL_FILE_BYTES { text } else { bytes.into() }
 }
 
-/// More than people copy from a chat.
+/// The size up to which a file is decoded in one piece. It covers any log that is pasted from a chat.
 const MAX_SMALL_FILE_BYTES: usize = 2 << 20;
 
 /// Extracts the files from a zip or tar archive or from a kubectl dump.
@@ -93,19 +93,19 @@ pub fn unpack(bytes: &[u8]) -> Result<Vec<ArchivedFile>, UnpackError> {
 }
 
 fn unpack_at_most(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
-    let mut files = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
+    let mut collector = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
     if bytes.len() > max_bytes {
         return Err(UnpackError::TooLarge);
     } else if bytes.starts_with(ZIP_MAGIC) {
-        unpack_zip(bytes, &mut files)?
+        unpack_zip(bytes, &mut collector)?
     } else if is_tar(bytes) {
-        unpack_tar(Cursor::new(bytes), &mut files)?
+        unpack_tar(Cursor::new(bytes), &mut collector)?
     } else if bytes.starts_with(GZIP_MAGIC) {
-        unpack_tar(MultiGzDecoder::new(bytes), &mut files)?
+        unpack_tar(MultiGzDecoder::new(bytes), &mut collector)?
     } else {
-        unpack_dump(&String::from_utf8_lossy(bytes), &mut files)?
+        unpack_dump(&String::from_utf8_lossy(bytes), &mut collector)?
     }
-    Ok(files.files)
+    Ok(collector.files)
 }
 
 struct FileCollector {
@@ -122,7 +122,7 @@ impl FileCollector {
             return Ok(());
         }
         let mut bytes = Vec::new();
-        content.take(self.remaining_bytes as u64 + 1).read_to_end(&mut bytes).map_err(damaged)?;
+        content.take(self.remaining_bytes as u64 + 1).read_to_end(&mut bytes).map_err(damaged_error)?;
         if bytes.len() > self.remaining_bytes || self.files.len() >= MAX_FILES {
             return Err(UnpackError::TooLarge);
         }
@@ -135,50 +135,50 @@ impl FileCollector {
     }
 }
 
-fn damaged(error: impl std::fmt::Display) -> UnpackError {
+fn damaged_error(error: impl std::fmt::Display) -> UnpackError {
     UnpackError::Damaged(error.to_string())
 }
 
-fn unpack_tar(archive: impl Read, files: &mut FileCollector) -> Result<(), UnpackError> {
+fn unpack_tar(archive: impl Read, collector: &mut FileCollector) -> Result<(), UnpackError> {
     // Skipped entries are also read, so limit the whole stream.
     let mut archive = tar::Archive::new(archive.take(2 * MAX_ARCHIVE_BYTES as u64));
-    for entry in archive.entries().map_err(damaged)? {
-        let entry = entry.map_err(damaged)?;
+    for entry in archive.entries().map_err(damaged_error)? {
+        let entry = entry.map_err(damaged_error)?;
         if entry.header().entry_type().is_file() {
             let name = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
-            files.add(&name, entry)?;
+            collector.add(&name, entry)?;
         }
     }
     Ok(())
 }
 
-fn unpack_zip(bytes: &[u8], files: &mut FileCollector) -> Result<(), UnpackError> {
-    let archive = ZipArchive::from_slice(bytes).map_err(damaged)?;
+fn unpack_zip(bytes: &[u8], collector: &mut FileCollector) -> Result<(), UnpackError> {
+    let archive = ZipArchive::from_slice(bytes).map_err(damaged_error)?;
     let mut entries = archive.entries();
-    while let Some(entry) = entries.next_entry().map_err(damaged)? {
+    while let Some(entry) = entries.next_entry().map_err(damaged_error)? {
         if entry.is_dir() {
             continue;
         }
         let name = String::from_utf8_lossy(entry.file_path().as_ref()).into_owned();
-        let content = archive.get_entry(entry.wayfinder()).map_err(damaged)?;
+        let content = archive.get_entry(entry.wayfinder()).map_err(damaged_error)?;
         match entry.compression_method() {
-            CompressionMethod::STORE => files.add(&name, content.data())?,
-            CompressionMethod::DEFLATE => files.add(&name, DeflateDecoder::new(content.data()))?,
-            _ => return Err(damaged(format!("{name} uses an unsupported compression method"))),
+            CompressionMethod::STORE => collector.add(&name, content.data())?,
+            CompressionMethod::DEFLATE => collector.add(&name, DeflateDecoder::new(content.data()))?,
+            _ => return Err(damaged_error(format!("{name} uses an unsupported compression method"))),
         }
     }
     Ok(())
 }
 
 /// Extracts the logs of all containers, and skips the lists of Kubernetes objects around them.
-fn unpack_dump(text: &str, files: &mut FileCollector) -> Result<(), UnpackError> {
+fn unpack_dump(text: &str, collector: &mut FileCollector) -> Result<(), UnpackError> {
     for part in text.split(LOG_START_MARKER).skip(1) {
-        // `loki of pod logging/loki-0 ====`
+        // Each part starts with a title line such as `loki of pod logging/loki-0 ====`.
         let (title, log) = part.split_once('\n').unwrap_or((part, ""));
         let title = title.trim_end().trim_end_matches(" ====");
         let (container, pod) = title.split_once(" of pod ").unwrap_or((title, "pod"));
         let log = log.split(LOG_END_MARKER).next().unwrap_or_default();
-        files.add(&format!("{pod}/{container}.log"), log.as_bytes())?;
+        collector.add(&format!("{pod}/{container}.log"), log.as_bytes())?;
     }
     Ok(())
 }
@@ -187,8 +187,8 @@ fn unpack_dump(text: &str, files: &mut FileCollector) -> Result<(), UnpackError>
 pub fn is_kubernetes_list(text: &str) -> bool {
     const OBJECT_KINDS: [&str; 8] =
         ["DaemonSet", "Deployment", "Event", "Node", "Pod", "ReplicaSet", "ReplicationController", "Service"];
-    let head = text.get(..100).unwrap_or(text);
-    let kind = head.split_once("\"kind\": \"").or_else(|| head.split_once("kind: "));
+    let start_text = text.get(..100).unwrap_or(text);
+    let kind = start_text.split_once("\"kind\": \"").or_else(|| start_text.split_once("kind: "));
     kind.is_some_and(|(_, kind)| {
         OBJECT_KINDS
             .iter()
@@ -205,11 +205,11 @@ mod tests {
 
     use super::*;
 
-    fn archived(name: &str, text: &str) -> ArchivedFile {
+    fn archived_file(name: &str, text: &str) -> ArchivedFile {
         ArchivedFile { name: name.into(), bytes: text.into() }
     }
 
-    fn tarred(files: &[(&str, &[u8])]) -> Vec<u8> {
+    fn make_tar(files: &[(&str, &[u8])]) -> Vec<u8> {
         let mut builder = tar::Builder::new(Vec::new());
         for (name, bytes) in files {
             let mut header = tar::Header::new_gnu();
@@ -219,13 +219,13 @@ mod tests {
         builder.into_inner().unwrap()
     }
 
-    fn gzipped(bytes: &[u8]) -> Vec<u8> {
+    fn make_gzip(bytes: &[u8]) -> Vec<u8> {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
         encoder.write_all(bytes).unwrap();
         encoder.finish().unwrap()
     }
 
-    fn zipped(name: &str, bytes: &[u8]) -> Vec<u8> {
+    fn make_zip(name: &str, bytes: &[u8]) -> Vec<u8> {
         let mut output = Vec::new();
         let mut archive = rawzip::ZipArchiveWriter::new(&mut output);
         let method = CompressionMethod::DEFLATE;
@@ -240,40 +240,40 @@ mod tests {
     }
 
     #[test]
-    fn files_come_out_of_every_archive_with_their_names() {
-        let long = format!("logs/{}/loki.log", "a".repeat(150));
-        let tar = tarred(&[("loki-0/ring.json", b"{}"), (&long, b"level=info"), ("._x", b"")]);
-        let expected = [archived("loki-0/ring.json", "{}"), archived(&long, "level=info")];
-        for archive in [tar.clone(), gzipped(&tar)] {
+    fn every_archive_format_unpacks_with_file_names() {
+        let long_name = format!("logs/{}/loki.log", "a".repeat(150));
+        let tar = make_tar(&[("loki-0/ring.json", b"{}"), (&long_name, b"level=info"), ("._x", b"")]);
+        let expected = [archived_file("loki-0/ring.json", "{}"), archived_file(&long_name, "level=info")];
+        for archive in [tar.clone(), make_gzip(&tar)] {
             assert!(is_archive(&archive));
             assert_eq!(unpack(&archive).unwrap(), expected);
         }
-        let zip = zipped("a/b.log", b"level=info");
+        let zip = make_zip("a/b.log", b"level=info");
         assert!(is_archive(&zip));
-        assert_eq!(unpack(&zip).unwrap(), [archived("a/b.log", "level=info")]);
+        assert_eq!(unpack(&zip).unwrap(), [archived_file("a/b.log", "level=info")]);
     }
 
     #[test]
-    fn a_compressed_log_and_a_text_are_no_archives() {
+    fn gzipped_logs_and_plain_text_are_not_archives() {
         for other in
-            [gzipped(b"level=info msg=x"), b"level=info".to_vec(), b"{\"shards\":[]}".to_vec(), Vec::new()]
+            [make_gzip(b"level=info msg=x"), b"level=info".to_vec(), b"{\"shards\":[]}".to_vec(), Vec::new()]
         {
             assert!(!is_archive(&other));
         }
     }
 
     #[test]
-    fn decompression_bomb_and_damaged_archive_are_refused() {
-        let bomb = gzipped(&tarred(&[("zeros", &[0; 100_000])]));
+    fn decompression_bomb_and_damaged_archive_are_rejected() {
+        let bomb = make_gzip(&make_tar(&[("zeros", &[0; 100_000])]));
         assert!(bomb.len() < 1_000 && unpack_at_most(&bomb, 100_000).is_ok());
         assert_eq!(unpack_at_most(&bomb, 99_999), Err(UnpackError::TooLarge));
-        let mut broken = zipped("a", b"level=info");
+        let mut broken = make_zip("a", b"level=info");
         broken.truncate(40);
         assert!(matches!(unpack(&broken), Err(UnpackError::Damaged(_))));
     }
 
     #[test]
-    fn a_dump_of_kubectl_has_the_logs_of_all_containers() {
+    fn kubectl_dump_unpacks_to_one_log_per_container() {
         let dump = "{\n    \"kind\": \"NodeList\",\n    \"apiVersion\": \"v1\"\n}\n\
                     ==== START logs for container loki of pod logging/loki-0 ====\nlevel=info msg=a\n\
                     ==== END logs for container loki of pod logging/loki-0 ====\n\
@@ -281,8 +281,8 @@ mod tests {
                     ==== END logs for container loki of pod logging/loki-1 ====\n";
         assert!(is_archive(dump.as_bytes()) && is_kubernetes_list(dump));
         let logs = [
-            archived("logging/loki-0/loki.log", "level=info msg=a\n"),
-            archived("logging/loki-1/loki.log", "level=info msg=b\n"),
+            archived_file("logging/loki-0/loki.log", "level=info msg=a\n"),
+            archived_file("logging/loki-1/loki.log", "level=info msg=b\n"),
         ];
         assert_eq!(unpack(dump.as_bytes()).unwrap(), logs);
     }

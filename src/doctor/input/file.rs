@@ -1,5 +1,5 @@
-//! Opens input files of any kind and reads only as much as is needed to get their kind, their text, or an
-//! error.
+//! Opens input files of any kind. Files are read lazily: only as far as is needed to detect their kind or to
+//! return their text.
 
 use std::io::{self, Read, empty};
 
@@ -10,7 +10,7 @@ use super::unsupported::UnsupportedInput;
 use crate::cluster::endpoints::ring::PageError;
 use crate::cluster::recording::{MAX_RECORDING_BYTES, RecordingError};
 use crate::doctor::config::ConfigError;
-use crate::doctor::logs::LogDecoder;
+use crate::doctor::logs::LogAnalyzer;
 
 /// Why an input can't be used.
 #[derive(Debug, thiserror::Error)]
@@ -19,6 +19,7 @@ pub enum UnusableInput {
     Read(#[from] io::Error),
     #[error(transparent)]
     Archive(#[from] UnpackError),
+    /// The input isn't a log, a config or an endpoint response.
     #[error(transparent)]
     Foreign(#[from] UnsupportedInput),
     #[error(transparent)]
@@ -48,13 +49,13 @@ pub fn open<'r>(name: &str, content: impl Read + 'r) -> Result<Vec<OpenedFile<'r
         return Ok(vec![file]);
     }
     file.fill_buffer(archive::MAX_ARCHIVE_BYTES + 1)?;
-    let to_file = |ArchivedFile { name: to_file, bytes }| OpenedFile {
-        name: format!("{name}/{to_file}"),
+    let inner_file = |ArchivedFile { name: inner_file, bytes }| OpenedFile {
+        name: format!("{name}/{inner_file}"),
         is_packed: true,
         buffer: bytes,
         rest: Box::new(empty()),
     };
-    Ok(archive::unpack(&file.buffer)?.into_iter().map(to_file).collect())
+    Ok(archive::unpack(&file.buffer)?.into_iter().map(inner_file).collect())
 }
 
 impl OpenedFile<'_> {
@@ -69,24 +70,25 @@ impl OpenedFile<'_> {
         kind::identify(start, self.buffer.len() < DETECTION_BYTES)
     }
 
-    /// The whole text of a configuration or a page. One byte more than allowed lets the parser report that it is too large.
-    pub fn text(&mut self) -> io::Result<String> {
+    /// Returns the whole text of a configuration or an endpoint response. It reads one byte more than the
+    /// limit, so that the parser can report that the input is too large.
+    pub fn read_text(&mut self) -> io::Result<String> {
         self.fill_buffer(MAX_RECORDING_BYTES + 1)?;
         let text = archive::decode_text(&self.buffer, MAX_RECORDING_BYTES + 1);
         Ok(String::from_utf8_lossy(&text).into_owned())
     }
 
-    /// Feeds a log to the decoder in chunks.
-    pub fn feed(mut self, decoder: &mut LogDecoder<'_>) -> io::Result<()> {
+    /// Feeds a log to the analyzer in chunks.
+    pub fn feed(mut self, analyzer: &mut LogAnalyzer<'_>) -> io::Result<()> {
         const CHUNK_BYTES: usize = 256 << 10;
 
-        decoder.begin_file(&self.name);
+        analyzer.begin_file(&self.name);
         if self.buffer.len() < DETECTION_BYTES {
-            decoder.feed(&archive::decode_if_small(&self.buffer));
+            analyzer.feed(&archive::decode_if_small(&self.buffer));
             return Ok(());
         }
         while !self.buffer.is_empty() {
-            decoder.feed(&self.buffer);
+            analyzer.feed(&self.buffer);
             self.buffer.clear();
             self.fill_buffer(CHUNK_BYTES)?;
         }

@@ -1,4 +1,5 @@
-//! Detects the kind of a pasted or dropped input: a log, a config or a page. The user can correct the result.
+//! Detects the kind of a pasted or dropped input: a log, a config or a "page", which is the response of one
+//! of Loki's HTTP endpoints. The user can correct the result.
 
 use super::unsupported::UnsupportedInput;
 use super::{archive, unsupported};
@@ -14,7 +15,7 @@ pub enum InputKind {
     Log,
     /// Loki's configuration, or values of its Helm chart.
     Config,
-    /// `/ring`, `/memberlist` or `/metrics`, or what the bookmarklet copies.
+    /// A response of `/ring`, `/memberlist` or `/metrics`, or the output of the bookmarklet.
     Page,
 }
 
@@ -45,17 +46,17 @@ impl InputKind {
     }
 }
 
-/// The number of bytes that detection needs. A config must fit completely, and this is the maximum size of
-/// one.
+/// The number of bytes that detection needs. It is the maximum size of a config, because a config must be
+/// parsed completely.
 pub const DETECTION_BYTES: usize = MAX_BYTES;
 
-/// Markers of pages and config sections are only searched for in this many bytes.
-const HEAD_BYTES: usize = 64 << 10;
+/// Markers of endpoint responses and config sections are only searched for in this many leading bytes.
+const MAX_SNIFF_BYTES: usize = 64 << 10;
 
-/// Detection only inspects this many lines.
-const HEAD_LINES: usize = 400;
+/// Detection only inspects this many leading lines.
+const MAX_SNIFF_LINES: usize = 400;
 
-/// JSON keys that only appear in a process's pages.
+/// JSON keys that only appear in endpoint responses, or in Ringside's captures of them.
 const PAGE_KEYS: [&str; 6] = [
     "\"shards\"",
     "\"SortedMembers\"",
@@ -89,25 +90,25 @@ pub fn detect(start: &[u8], is_whole: bool) -> InputKind {
     identify(start, is_whole).unwrap_or(InputKind::Log)
 }
 
-/// Like `detect`, but returns an error for an input that says nothing about a cluster.
+/// Like `detect`, but returns an error for an input that isn't a log, a config or an endpoint response.
 pub fn identify(start: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
     let text = archive::decode_text(start, DETECTION_BYTES);
     identify_text(&text, is_whole && text.len() < DETECTION_BYTES)
 }
 
-/// A hint on where to open a text that was given to a command that only reads `expected`. `None` if the text
-/// is of that kind, or if nothing opens it.
+/// Returns a hint on where to open a text that was passed to a command that only accepts `expected`. `None`
+/// if the text is of that kind, or if there is no better place for it.
 pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput>) -> Option<String> {
-    let head = text[..text.floor_char_boundary(HEAD_BYTES)].trim_start();
+    let sample = text[..text.floor_char_boundary(MAX_SNIFF_BYTES)].trim_start();
     let start = &text.as_bytes()[..text.len().min(DETECTION_BYTES)];
     let (description, command) = match identify(start, text.len() < DETECTION_BYTES) {
         detected if detected == expected => return None,
         Err(UnsupportedInput::Nothing) => return None,
-        Err(foreign) => return Some(foreign.to_string()),
+        Err(unsupported_input) => return Some(unsupported_input.to_string()),
         Ok(InputKind::Config) => ("a configuration", "config"),
-        Ok(InputKind::Page) if recording::looks_like_recording(head) => ("a recording of a cluster", "check"),
-        Ok(InputKind::Page) if is_page(head) => ("a page of a process", "check"),
-        Ok(InputKind::Log) if has_log_line(head) => ("a log", "decode"),
+        Ok(InputKind::Page) if recording::looks_like_recording(sample) => ("a recording of a cluster", "check"),
+        Ok(InputKind::Page) if is_page(sample) => ("a page of a process", "check"),
+        Ok(InputKind::Log) if has_log_line(sample) => ("a log", "decode"),
         // A text that isn't recognised counts as a log.
         Ok(_) => return None,
     };
@@ -117,30 +118,30 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
 fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
     use ConfigError::{Named, OldChart, Wrapped};
 
-    if let Some(foreign) = unsupported::detect(bytes, is_whole) {
-        return Err(foreign);
+    if let Some(unsupported_input) = unsupported::detect(bytes, is_whole) {
+        return Err(unsupported_input);
     }
-    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD_BYTES)]);
-    let head = head.trim_start();
-    if is_page(head) {
+    let sample = String::from_utf8_lossy(&bytes[..bytes.len().min(MAX_SNIFF_BYTES)]);
+    let sample = sample.trim_start();
+    if is_page(sample) {
         return Ok(InputKind::Page);
     }
-    if has_log_line(head) {
+    if has_log_line(sample) {
         return Ok(InputKind::Log);
     }
-    // A config with a mistake is still a config, and its author wants to know where the mistake is.
-    if has_config_section(head) {
+    // A config with a syntax error still counts as a config, so that the error can be reported with its line.
+    if has_config_section(sample) {
         return Ok(InputKind::Config);
     }
-    let whole = std::str::from_utf8(bytes).ok().filter(|_| is_whole && bytes.len() <= MAX_BYTES);
-    let is_config = whole.is_some_and(|text| match config::examine(text) {
+    let whole_text = std::str::from_utf8(bytes).ok().filter(|_| is_whole && bytes.len() <= MAX_BYTES);
+    let is_config = whole_text.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
         Err(_) => config::has_section(text),
     });
     Ok(if is_config {
         InputKind::Config
-    } else if is_non_log_json(head) {
+    } else if is_non_log_json(sample) {
         // The page parser gives the best error message for malformed JSON.
         InputKind::Page
     } else {
@@ -149,42 +150,42 @@ fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
 }
 
 /// Whether a text is JSON that contains no log lines.
-fn is_non_log_json(head: &str) -> bool {
+fn is_non_log_json(sample: &str) -> bool {
     const LOG_LINE_KEYS: [&str; 9] =
         ["body", "line", "log", "message", "msg", "MESSAGE", "level", "stream", "textPayload"];
-    let has_line = || LOG_LINE_KEYS.iter().any(|key| head.contains(&format!("\"{key}\"")));
-    head.starts_with(['{', '['])
-        && head[1..].trim_start().starts_with(['"', '{', '}', '[', ']'])
-        && !has_line()
+    let has_log_line_key = || LOG_LINE_KEYS.iter().any(|key| sample.contains(&format!("\"{key}\"")));
+    sample.starts_with(['{', '['])
+        && sample[1..].trim_start().starts_with(['"', '{', '}', '[', ']'])
+        && !has_log_line_key()
 }
 
-fn is_page(head: &str) -> bool {
+fn is_page(sample: &str) -> bool {
     // The shell command may precede the first `==> name <==` header.
-    is_single_page(head) || head.contains("==> ") && response::split_responses(head).any(is_single_page)
+    is_single_page(sample) || sample.contains("==> ") && response::split_responses(sample).any(is_single_page)
 }
 
-fn is_single_page(head: &str) -> bool {
+fn is_single_page(sample: &str) -> bool {
     let has_prefix =
-        |prefix: &str| head.get(..prefix.len()).is_some_and(|actual| actual.eq_ignore_ascii_case(prefix));
+        |prefix: &str| sample.get(..prefix.len()).is_some_and(|actual| actual.eq_ignore_ascii_case(prefix));
     if has_prefix("<!doctype") || has_prefix("<html") || has_prefix("# HELP ") || has_prefix("# TYPE ") {
         return true;
     }
-    if pod_list::looks_like_pod_list(head) {
+    if pod_list::looks_like_pod_list(sample) {
         return true;
     }
     // A table that was copied from a browser.
     const TABLE_HEADERS: [&str; 3] = ["Instance ID\t", "Partition ID\t", "Name\tAddress\tState"];
     let is_table = |line: &str| TABLE_HEADERS.iter().any(|header| line.starts_with(header));
-    if head.lines().take(HEAD_LINES).any(is_table) {
+    if sample.lines().take(MAX_SNIFF_LINES).any(is_table) {
         return true;
     }
-    // The page may be saved with its response headers or its request. An HTTP error in place of a page is
-    // also evidence.
-    let saved = SavedResponse::parse(head);
+    // A response may be saved with its headers or its request. An HTTP error in place of the expected body
+    // also counts.
+    let saved = SavedResponse::parse(sample);
     if saved.status.is_none() && ready::names_blocking_instance(saved.body) {
         return false;
     }
-    if memberlist::is_unused(saved.body) {
+    if memberlist::is_memberlist_unused(saved.body) {
         return true;
     }
     if saved.status.is_some() || ready::parse(saved.body).is_some() {
@@ -193,25 +194,25 @@ fn is_single_page(head: &str) -> bool {
         return !saved.is_ok() || !is_log_or_config;
     }
     if saved.body.starts_with('{') {
-        // A JSON log has one object per line, and none of them is a page.
+        // A JSON log may also contain these keys, so it is ruled out by its log lines.
         PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !has_log_line(saved.body)
     } else {
         metrics::parse(saved.body).is_some()
     }
 }
 
-/// Whether the text contains a log line. Bug reports often include a config as well, but the log is more
-/// informative.
-fn has_log_line(head: &str) -> bool {
-    head.lines().take(HEAD_LINES).any(|line| {
+/// Whether the text contains a log line. Bug reports often include a config as well, but then the log takes
+/// precedence, because it is more informative.
+fn has_log_line(sample: &str) -> bool {
+    sample.lines().take(MAX_SNIFF_LINES).any(|line| {
         let has_any = |fields: &[&str]| fields.iter().any(|field| line.contains(field));
         has_any(&["level=", "\"level\":"]) && has_any(&["msg=", "caller=", "ts=", "\"msg\":", "\"caller\":"])
     })
 }
 
 /// Whether one of the first lines starts a section that only a config or the chart's values have.
-fn has_config_section(head: &str) -> bool {
-    head.lines().take(HEAD_LINES).filter_map(|line| line.split_once(':')).any(|(key, rest)| {
+fn has_config_section(sample: &str) -> bool {
+    sample.lines().take(MAX_SNIFF_LINES).filter_map(|line| line.split_once(':')).any(|(key, rest)| {
         CONFIG_SECTIONS.contains(&key) && (rest.trim().is_empty() || rest.trim_start().starts_with('#'))
     })
 }

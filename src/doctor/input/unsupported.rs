@@ -1,12 +1,12 @@
-//! Identifies input that isn't a log, a config or a page, and says what opens it: files that other parts of
-//! Ringside save, images, and the output of other tools.
+//! Identifies input that isn't a log, a config or an endpoint response, and tells the user where to open it
+//! instead: files that other parts of Ringside save, images, and the output of other tools.
 
 use super::archive;
 use crate::base::json;
 use crate::doctor::case::report::Urgency;
 use crate::doctor::rings::Verdict;
 
-/// An input that says nothing about a real cluster.
+/// An input from which a real cluster can't be diagnosed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnsupportedInput {
     /// Empty, or only whitespace.
@@ -20,7 +20,7 @@ pub enum UnsupportedInput {
         "this is a list of Kubernetes objects, not a log or a page of Loki: save the pods' logs and ring pages instead"
     )]
     Listed,
-    /// A scenario, or what *Share* saves.
+    /// A scenario, or a file saved with the simulator's *Share* button.
     #[error("this is a simulated cluster: open it in the simulator, or with `ringside run`")]
     Simulation,
     /// A saved What if query or its result.
@@ -32,13 +32,14 @@ pub enum UnsupportedInput {
          `ringside run`"
     )]
     Numbers,
-    /// The report for a ticket.
+    /// A Markdown report that Ringside wrote for a ticket.
     #[error("this is a report that Ringside wrote: give it the logs and pages that the report rests on")]
     Report,
     #[error(
         "this is a diff: “Before you merge” in What if, or `ringside plan`, says what the change does to a cluster"
     )]
     Diff,
+    /// The response to a Prometheus query.
     #[error(
         "this is the answer to a Prometheus query, which only has numbers: save the ring page of a process instead, `curl -s \
          -H 'Accept: application/json' http://LOKI:3100/ring`"
@@ -63,7 +64,7 @@ const MAGIC_NUMBERS: [(&[u8], &str); 12] = [
 ];
 
 /// Only this many bytes at the start of the input are inspected.
-const HEAD_BYTES: usize = 64 << 10;
+const MAX_SNIFF_BYTES: usize = 64 << 10;
 
 /// Control characters are counted in a sample of this size.
 const SAMPLE_BYTES: usize = 4 << 10;
@@ -71,7 +72,7 @@ const SAMPLE_BYTES: usize = 4 << 10;
 /// Identifies an input that is already unpacked and decoded. `None` if it may be a log, a config or a page.
 /// `is_whole` means that `text` is the complete input.
 pub fn detect(text: &[u8], is_whole: bool) -> Option<UnsupportedInput> {
-    let (start, is_whole) = (&text[..text.len().min(HEAD_BYTES)], is_whole && text.len() <= HEAD_BYTES);
+    let (start, is_whole) = (&text[..text.len().min(MAX_SNIFF_BYTES)], is_whole && text.len() <= MAX_SNIFF_BYTES);
     if let Some((_, description)) = MAGIC_NUMBERS.iter().find(|(magic, _)| start.starts_with(magic)) {
         return Some(UnsupportedInput::Binary(description));
     }
@@ -202,8 +203,8 @@ mod tests {
 
     #[test]
     fn accents_colour_codes_and_leading_zeros_are_still_text() {
-        let gap = [&[0; 9_000][..], b"level=info msg=x\n"].concat();
-        for text in [&gap[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "bürgerbüro".as_bytes()] {
+        let zero_padded_log = [&[0; 9_000][..], b"level=info msg=x\n"].concat();
+        for text in [&zero_padded_log[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "bürgerbüro".as_bytes()] {
             assert_eq!(detect_whole(text), None);
         }
         assert_eq!(detect_whole("# Act on this: now\n"), None);

@@ -1,4 +1,5 @@
-//! The entry point: takes the bytes of log files in chunks of any size, and returns a `LogReport`.
+//! `LogAnalyzer`, the entry point of log analysis: takes the bytes of log files in chunks of any size, and
+//! returns a `LogReport`.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use super::report::incidents;
 use super::report::incidents::LogSummary;
 use crate::doctor::finding::Urgency;
 
-/// Reads logs as they arrive. Memory use does not grow with the input.
-pub struct LogDecoder<'o> {
+/// Analyzes logs as a stream. Memory use does not grow with the input.
+pub struct LogAnalyzer<'o> {
     analysis: LogAnalysis<'o>,
     stream: Option<FileStream>,
 }
@@ -20,33 +21,33 @@ pub struct LogDecoder<'o> {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LineVerdicts {
     by_group: BTreeMap<u32, Urgency>,
-    /// The verdict on each entry's latest group. It is used for duplicate lines, and for lines whose group
-    /// was evicted.
-    by_entry: BTreeMap<u32, Urgency>,
+    /// The verdict on the latest group of each catalogue entry. It is used for duplicate lines, and for lines
+    /// whose group was evicted.
+    by_catalogue_entry: BTreeMap<u32, Urgency>,
 }
 
 impl LineVerdicts {
     /// Returns the verdict on a line, considering everything before and after it.
     pub fn for_line(&self, line: ObservedLine) -> Urgency {
         let group_verdict = line.group.and_then(|group| self.by_group.get(&group));
-        group_verdict.or_else(|| self.by_entry.get(&line.entry?)).copied().unwrap_or_default()
+        group_verdict.or_else(|| self.by_catalogue_entry.get(&line.entry?)).copied().unwrap_or_default()
     }
 }
 
-impl Default for LogDecoder<'_> {
+impl Default for LogAnalyzer<'_> {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<'o> LogDecoder<'o> {
-    /// Creates a decoder with the built-in catalogue.
+impl<'o> LogAnalyzer<'o> {
+    /// Creates an analyzer with the built-in catalogue.
     pub fn new() -> Self {
         Self { analysis: LogAnalysis::new(Catalogue::embedded(), None), stream: None }
     }
 
-    /// Creates a decoder that reports to `observer` every line that is recognised or is at warn or above, in
-    /// input order.
+    /// Creates an analyzer that reports to `observer` every line that is recognised or is at level warn or
+    /// above, in input order.
     pub fn with_observer(observer: impl FnMut(ObservedLine) + 'o) -> Self {
         let observer: LineObserver<'o> = Box::new(observer);
         Self { analysis: LogAnalysis::new(Catalogue::embedded(), Some(observer)), stream: None }
@@ -69,14 +70,13 @@ impl<'o> LogDecoder<'o> {
         }
     }
 
-    /// Number of lines read so far.
-    pub fn lines(&self) -> u64 {
-        self.analysis.totals.lines + self.stream.as_ref().map_or(0, FileStream::lines)
+    pub fn line_count(&self) -> u64 {
+        self.analysis.totals.lines + self.stream.as_ref().map_or(0, FileStream::line_count)
     }
 
     fn end_file(&mut self) {
         if let Some(stream) = self.stream.take() {
-            let (lines, bytes) = stream.end(&self.analysis.catalogue.matcher, &mut self.analysis);
+            let (lines, bytes) = stream.finish(&self.analysis.catalogue.matcher, &mut self.analysis);
             self.analysis.end_file();
             self.analysis.totals.lines += lines;
             self.analysis.totals.bytes += bytes;
@@ -91,9 +91,9 @@ impl<'o> LogDecoder<'o> {
     /// Like `finish`, but also returns the verdicts for the observed lines.
     pub fn finish_with_verdicts(mut self) -> (LogReport, LineVerdicts) {
         self.end_file();
-        let LogSummary { report: reading, verdicts } = incidents::summarize(self.analysis);
-        let groups = verdicts.iter().map(|(group, _, verdict)| (*group, *verdict)).collect();
-        let entries = verdicts.iter().map(|(_, entry, verdict)| (*entry, *verdict)).collect();
-        (reading, LineVerdicts { by_group: groups, by_entry: entries })
+        let LogSummary { report: report, verdicts } = incidents::summarize(self.analysis);
+        let by_group = verdicts.iter().map(|(group, _, verdict)| (*group, *verdict)).collect();
+        let by_catalogue_entry = verdicts.iter().map(|(_, entry, verdict)| (*entry, *verdict)).collect();
+        (report, LineVerdicts { by_group: by_group, by_catalogue_entry: by_catalogue_entry })
     }
 }

@@ -1,11 +1,13 @@
-//! Reads Loki's logs and reports which lines are harmless, which need a look or some patience, and which need
-//! action.
+//! Analyzes Loki's logs and reports which lines are harmless, which should be checked or waited out, and
+//! which need action.
 //!
-//! The input is streamed, and memory use does not grow with it. `lines` finds the few lines that may matter
-//! with one automaton (`matcher`). `envelope` and `fields` parse them, `recognise` and `message` classify
-//! them, `record` attributes them to a process, and `groups` counts them. For all other lines, `routine` only
-//! tracks how long each process lives. At the end, `merge` combines logs that came in pieces or twice,
-//! `rating` rates each group by the lines before and after it, and `summary` builds the report.
+//! The input is streamed, and memory use does not grow with it. `parse::lines` finds the few lines that may
+//! matter with one automaton (`catalogue::matcher`). `parse::envelope` and `parse::fields` parse them,
+//! `catalogue::recognise` and `catalogue::message` classify them, `analysis::line` attributes them to a
+//! process, and `analysis::groups` counts them. For all other lines, `analysis::routine` only tracks how long
+//! each process lives. At the end, `analysis::merge` combines logs that came in pieces or twice,
+//! `analysis::rating` rates each group by the lines before and after it, `cause` infers root causes, and
+//! `report::incidents` builds the report.
 
 mod analysis;
 pub mod catalogue;
@@ -18,7 +20,7 @@ mod timestamp;
 
 pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
-pub use decoder::{LineVerdicts, LogDecoder};
+pub use decoder::{LineVerdicts, LogAnalyzer};
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,
     Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine,

@@ -1,4 +1,5 @@
-//! The result of reading logs, as plain data that is used in worker messages, in JSON output and in tests.
+//! The result of log analysis, as plain data that is used in web worker messages, in JSON output and in
+//! tests.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,8 +15,8 @@ pub struct LogReport {
     pub verdict: Urgency,
     /// The result in a sentence.
     pub headline: String,
-    /// The length in bytes of the part of `headline` that says what is wrong. The rest describes the
-    /// consequences.
+    /// The length in bytes of the headline's summary: the start of `headline`, which says what is wrong. The
+    /// rest describes the consequences.
     #[serde(default)]
     pub gist: usize,
     /// A shorter headline, without the pod, the time and any long quote. Empty if the headline can't be
@@ -25,7 +26,7 @@ pub struct LogReport {
     /// The long quote that `brief` leaves out.
     #[serde(default)]
     pub quote: String,
-    /// The reason in a sentence or two.
+    /// The explanation, in a sentence or two.
     pub why: String,
     /// A sentence on what not to do.
     #[serde(default)]
@@ -52,7 +53,7 @@ impl LogReport {
 
     /// Returns what to do after the first step; empty if nothing has to be done.
     pub fn fix(&self) -> &str {
-        self.incidents.first().filter(|_| self.verdict == Urgency::Act).map_or("", |first| &first.fix)
+        self.incidents.first().filter(|_| self.verdict == Urgency::Act).map_or("", |incident| &incident.fix)
     }
 
     /// Joins the reason, what to do after the first step, and what not to do.
@@ -65,8 +66,11 @@ impl LogReport {
 /// A failure, with the times of the first and the last line that report it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecentFailure {
+    /// The kind of failure.
     pub what: LoggedFailure,
+    /// The time of the first line that reports the failure.
     pub first: Option<LogTime>,
+    /// The time of the last line that reports the failure.
     pub last: Option<LogTime>,
 }
 
@@ -104,17 +108,18 @@ pub struct Incident {
     /// Which requests have failed since the incident began, in a few words.
     #[serde(default)]
     pub consequence: String,
-    /// Describes which pods logged the lines, how often, when, and about which peers.
+    /// A summary of which pods logged the lines, how often, when, and about which peers.
     pub happened: String,
+    /// The explanation of the verdict.
     pub why: String,
     /// For `wait`: until when, or what to wait for.
     pub until: Option<String>,
-    /// Whether the rings' state shows when the wait is over.
+    /// Whether the state of the rings shows when the wait is over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub waits_for_rings: bool,
     /// What to check.
     pub check: String,
-    /// Whether the rings' state answers `check`.
+    /// Whether the question in `check` can be answered from the state of the rings.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_rings: bool,
     pub fix: String,
@@ -138,9 +143,9 @@ pub struct Incident {
     pub count: u64,
     /// A sample of the lines.
     pub evidence: Vec<EvidenceLine>,
-    /// Recognised errors in these lines.
+    /// The recognised errors that are nested in these lines.
     pub reasons: Vec<RelatedLines>,
-    /// The lines of other entries that this incident caused.
+    /// The lines of other catalogue entries that this incident caused.
     pub symptoms: Vec<RelatedLines>,
     pub links: Vec<String>,
     /// A built-in scenario that demonstrates the incident.
@@ -282,16 +287,16 @@ pub struct Omissions {
     pub older: u64,
     /// The time of the last evicted line.
     pub until: Option<LogTime>,
-    /// Older events that are not on the timeline.
+    /// The number of older events that are left off the timeline.
     pub moments: u64,
-    /// Whether there were so many pods that some count as one.
+    /// Whether there were so many pods that some were merged into one.
     pub pods: bool,
 }
 
 impl Omissions {
     /// Returns a sentence for each kind of omission.
     pub fn notes(&self) -> Vec<String> {
-        let until = self.until.map_or_else(String::new, |at| format!(", the last from {}", at.to_rfc3339()));
+        let until = self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
         let notes = [
             (self.repeated > 0).then(|| match self.repeated {
                 1 => "1 line was given more than once and counts once.".to_owned(),

@@ -1,4 +1,4 @@
-//! Timestamps in log lines.
+//! `LogTime`, the timestamp of a log line, and its parsing from the formats that logs use.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -11,7 +11,7 @@ pub struct LogTime(pub i64);
 
 pub(super) const NANOS_PER_SEC: i64 = 1_000_000_000;
 
-/// Anything outside this range is a number that only looks like a time.
+/// A number that would be a time outside these years isn't treated as a timestamp.
 const PLAUSIBLE_YEARS: std::ops::Range<i64> = 2000..2200;
 
 impl LogTime {
@@ -120,8 +120,8 @@ fn parse_unix_time(text: &str) -> Option<LogTime> {
         }
         _ => 0,
     };
-    let stamp = LogTime(nanos.checked_add(fraction_nanos)?);
-    (946_684_800..7_258_118_400).contains(&(stamp.0 / NANOS_PER_SEC)).then_some(stamp)
+    let time = LogTime(nanos.checked_add(fraction_nanos)?);
+    (946_684_800..7_258_118_400).contains(&(time.0 / NANOS_PER_SEC)).then_some(time)
 }
 
 /// Returns the number of days from 1970-01-01 to a Gregorian date.
@@ -143,7 +143,7 @@ mod tests {
             ["2026-11-22T10:15:37.438123456Z", "2024-02-29T23:59:59+05:30", "2100-03-01T00:00:00-08:00"]
         {
             let expected = WallTime::parse_rfc3339(text).unwrap().unix_nanos();
-            assert_eq!(LogTime::parse(text).map(|stamp| i128::from(stamp.0)), Some(expected), "{text}");
+            assert_eq!(LogTime::parse(text).map(|time| i128::from(time.0)), Some(expected), "{text}");
         }
         let utc = LogTime::parse("2026-11-22T10:15:37.5Z");
         for equivalent in
@@ -162,9 +162,9 @@ mod tests {
 
     #[test]
     fn json_round_trips_as_rfc_3339() {
-        let stamp = LogTime::parse("2026-11-22T10:15:37.438Z").unwrap();
-        let json = serde_json::to_string(&stamp).unwrap();
+        let time = LogTime::parse("2026-11-22T10:15:37.438Z").unwrap();
+        let json = serde_json::to_string(&time).unwrap();
         assert_eq!(json, "\"2026-11-22T10:15:37.438Z\"");
-        assert_eq!(serde_json::from_str::<LogTime>(&json).unwrap(), stamp);
+        assert_eq!(serde_json::from_str::<LogTime>(&json).unwrap(), time);
     }
 }

@@ -1,5 +1,5 @@
-//! Adds the findings from logs to those from pages. A log describes the past, unless the problem lasted until
-//! a moment ago.
+//! Adds the findings from logs to those from endpoint responses. A log is treated as describing the past,
+//! unless the problem lasted until a moment ago.
 
 use super::facts::instances::InstanceEvidence;
 use super::facts::names::PodNames;
@@ -14,7 +14,8 @@ use crate::doctor::finding::{Headline, Urgency};
 use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
 use crate::doctor::logs::{EARLIER_PREFIX, Incident, LogReport, PeerCount};
 
-/// Incidents that a log infers only from what other processes say about an instance. The ring shows the same.
+/// Incidents that a log infers only from what other processes say about an instance. The rings show the same
+/// facts directly.
 const VISIBLE_IN_RINGS: [&str; 2] = ["lost", "few"];
 
 /// Incidents that rings don't show, and that make running ingesters look dead.
@@ -22,77 +23,77 @@ const HIDDEN_CAUSES: [&str; 2] = ["label", "store"];
 
 /// Whether the log's most urgent incident makes running ingesters look dead.
 pub(super) fn hides_ingesters(report: &LogReport) -> bool {
-    report.incidents.first().is_some_and(|worst| HIDDEN_CAUSES.contains(&worst.id.as_str()))
+    report.incidents.first().is_some_and(|top_incident| HIDDEN_CAUSES.contains(&top_incident.id.as_str()))
 }
 
-/// Adds a finding for the log, unless the findings from pages already cover it.
+/// Adds a finding for the log, unless the findings from the rings already cover it.
 pub(super) fn add_log_finding(
     report: &LogReport,
-    overview: &ClusterEvidence<'_>,
+    evidence: &ClusterEvidence<'_>,
     findings: &mut Vec<Finding>,
 ) {
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
-    if report.verdict <= Urgency::NothingFound && !overview.processes.is_empty() {
+    if report.verdict <= Urgency::NothingFound && !evidence.processes.is_empty() {
         return;
     }
     let verdict = match report.verdict {
         Urgency::NothingFound if is_harmless(report) => Verdict::Harmless,
         urgency => Verdict::from(urgency),
     };
-    let worst = report.incidents.first();
-    if worst.is_some_and(|worst| merge_if_covered(worst, overview, findings)) {
+    let top_incident = report.incidents.first();
+    if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
     }
-    let needs_rings = worst.filter(|worst| worst.asks_rings || worst.waits_for_rings);
+    let needs_rings = top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
     // The fix depends on the rings, so ask for them first.
-    let awaiting_rings = needs_rings.filter(|_| overview.views.is_empty());
+    let awaiting_rings = needs_rings.filter(|_| evidence.views.is_empty());
     if needs_rings.is_some() && awaiting_rings.is_none() && has_urgent_finding {
         return;
     }
-    // Refusals are over once the ingesters that refused have shown a sign of life.
+    // Failed connections are over once the affected ingesters have shown a sign of life.
     let is_reachable = |peer: &PeerCount| {
-        find_instance(overview, peer).is_some_and(|instance| !instance.may_be_unreachable())
+        find_instance(evidence, peer).is_some_and(|instance| !instance.may_be_unreachable())
     };
-    let have_recovered = worst.is_some_and(|incident| {
+    let have_recovered = top_incident.is_some_and(|incident| {
         is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_reachable)
     });
-    let past_verdict = verdict_if_past(worst, verdict, have_recovered, overview, findings);
-    let is_deferrable = has_role(worst, EntryRole::Later) && !overview.log_failures.do_requests_fail();
-    let deferred_verdict = if overview.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
+    let past_verdict = verdict_if_past(top_incident, verdict, have_recovered, evidence, findings);
+    let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
+    let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
     let verdict = match past_verdict {
         Some(past_verdict) => past_verdict,
         None if is_deferrable => verdict.max(deferred_verdict),
         None => verdict,
     };
-    let (explanation, warning, mut repeats) = match (past_verdict, awaiting_rings) {
+    let (explanation, warning, mut included_sections) = match (past_verdict, awaiting_rings) {
         (Some(Verdict::Healthy), _) if have_recovered => {
             ("That’s over: these ingesters are back.", None, Vec::new())
         }
         (Some(Verdict::Healthy), _) => ("That’s over: all ingesters are in one ring now.", None, Vec::new()),
         (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
-        (_, None) => (report.why.as_str(), report.avoid.as_ref(), repeated_parts(report.verdict)),
+        (_, None) => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report.verdict)),
     };
-    let headline = log_headline(report, overview, verdict, past_verdict.is_some());
+    let headline = log_headline(report, evidence, verdict, past_verdict.is_some());
     let next_step = match awaiting_rings {
         Some(_) => fetch_all_rings_step(),
         // A problem that is over needs no next step.
         None if past_verdict.is_some() => NextStep::default(),
-        None => NextStep { what: worst.map(|worst| worst.check.clone()).unwrap_or_default(), command: None },
+        None => NextStep { what: top_incident.map(|top_incident| top_incident.check.clone()).unwrap_or_default(), command: None },
     };
     if awaiting_rings.is_none() && verdict < Verdict::Harmless {
-        repeats.push(IncidentSection::Check);
+        included_sections.push(IncidentSection::Check);
     }
-    let since = worst.and_then(|worst| worst.first);
+    let since = top_incident.and_then(|top_incident| top_incident.first);
     findings.push(Finding {
         avoid: warning.into_iter().cloned().collect(),
-        repeats,
+        repeats: included_sections,
         since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
         fix: if awaiting_rings.is_some() || past_verdict == Some(Verdict::Healthy) {
             String::new()
         } else {
             report.fix().to_owned()
         },
-        scenario: worst.and_then(|worst| worst.scenario.clone()),
+        scenario: top_incident.and_then(|top_incident| top_incident.scenario.clone()),
         ..Finding::new("log", verdict, headline, explanation, next_step)
     });
 }
@@ -103,29 +104,29 @@ fn has_role(incident: Option<&Incident>, role: EntryRole) -> bool {
 
 /// Returns the verdict that replaces `verdict` if the pages show that the log’s worst incident is over.
 fn verdict_if_past(
-    worst: Option<&Incident>,
+    top_incident: Option<&Incident>,
     verdict: Verdict,
     have_recovered: bool,
-    overview: &ClusterEvidence<'_>,
+    evidence: &ClusterEvidence<'_>,
     findings: &[Finding],
 ) -> Option<Verdict> {
     let is_healthy =
         findings.iter().any(|finding| finding.key == "service" && finding.verdict == Verdict::Healthy);
-    let last = worst.and_then(|worst| worst.last).map(unix_secs);
-    let is_over = overview
+    let last = top_incident.and_then(|top_incident| top_incident.last).map(unix_secs);
+    let is_over = evidence
         .log_failures
         .newest_page_at
         .zip(last)
         .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
     // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
     // until then.
-    let is_about_joining = worst.is_some_and(|worst| worst.asks_rings || worst.waits_for_rings)
-        || has_role(worst, EntryRole::UntilJoined);
+    let is_about_joining = top_incident.is_some_and(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings)
+        || has_role(top_incident, EntryRole::UntilJoined);
     let is_past = is_healthy
         && (is_about_joining || have_recovered)
         && matches!(verdict, Verdict::CantTell | Verdict::Wait);
     match (is_past, is_over) {
-        _ if overview.log_failures.do_requests_fail() => None,
+        _ if evidence.log_failures.do_requests_fail() => None,
         (true, _) => Some(Verdict::Healthy),
         (false, true) => Some(Verdict::Harmless),
         (false, false) => None,
@@ -134,14 +135,14 @@ fn verdict_if_past(
 
 fn log_headline(
     report: &LogReport,
-    overview: &ClusterEvidence<'_>,
+    evidence: &ClusterEvidence<'_>,
     verdict: Verdict,
     is_past: bool,
 ) -> Headline {
-    // A log has addresses where a ring has names.
+    // Logs refer to instances by address, and rings by name.
     let peers =
-        report.incidents.first().into_iter().flat_map(|worst| &worst.peers).map(|peer| peer.name.as_str());
-    let address_note = PodNames::new(overview).explain(peers);
+        report.incidents.first().into_iter().flat_map(|top_incident| &top_incident.peers).map(|peer| peer.name.as_str());
+    let address_note = PodNames::new(evidence).explain(peers);
     let (summary, consequence) = match report.headline_parts() {
         // The Harmless verdict already says that no problem persists.
         (_, detail)
@@ -166,11 +167,11 @@ fn log_headline(
 
 /// Whether a log has only known messages, and the most urgent one looks worse than it is.
 fn is_harmless(report: &LogReport) -> bool {
-    report.totals.unknown == 0 && report.incidents.first().is_some_and(|first| !first.routine)
+    report.totals.unknown == 0 && report.incidents.first().is_some_and(|top_incident| !top_incident.routine)
 }
 
 /// The parts of the most urgent incident that the explanation of a log's verdict already includes.
-fn repeated_parts(verdict: Urgency) -> Vec<IncidentSection> {
+fn sections_in_explanation(verdict: Urgency) -> Vec<IncidentSection> {
     match verdict {
         Urgency::Act => vec![IncidentSection::Why, IncidentSection::Fix],
         Urgency::Wait | Urgency::Look => vec![IncidentSection::Why],
@@ -178,35 +179,35 @@ fn repeated_parts(verdict: Urgency) -> Vec<IncidentSection> {
     }
 }
 
-/// Whether the findings from pages already report this incident for the same instances. If so, details that
-/// only the log has are added to that finding.
-fn merge_if_covered(worst: &Incident, overview: &ClusterEvidence<'_>, findings: &mut [Finding]) -> bool {
-    if !is_request_failure(worst) && !VISIBLE_IN_RINGS.contains(&worst.id.as_str()) {
+/// Whether the findings from the rings already report this incident for the same instances. If so, details
+/// that only the log has are added to that finding.
+fn merge_if_covered(top_incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &mut [Finding]) -> bool {
+    if !is_request_failure(top_incident) && !VISIBLE_IN_RINGS.contains(&top_incident.id.as_str()) {
         return false;
     }
-    // A closed gossip port is the cause of what the pages show.
+    // A closed gossip port is the cause of the split that the rings show.
     let is_split = |finding: &Finding| ["split", "unheard"].contains(&finding.key);
-    if is_request_failure(worst) && findings.iter().any(is_split) && overview.blocked_gossip_port().is_some()
+    if is_request_failure(top_incident) && findings.iter().any(is_split) && evidence.blocked_gossip_port().is_some()
     {
         return true;
     }
-    let are_peers_covered = worst
+    let are_peers_covered = top_incident
         .peers
         .iter()
-        .all(|peer| find_instance(overview, peer).is_some_and(InstanceEvidence::may_be_unreachable));
+        .all(|peer| find_instance(evidence, peer).is_some_and(InstanceEvidence::may_be_unreachable));
     let is_loss = |finding: &&mut Finding| {
         let is_about_ingesters = ["service", "unreached", "zones-or-not"].contains(&finding.key);
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
     let Some(loss) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
     // If requests fail although the lost ingesters don't explain it, there is another cause.
-    if is_request_failure(worst) && loss.verdict != Verdict::Act && overview.log_failures.do_requests_fail() {
+    if is_request_failure(top_incident) && loss.verdict != Verdict::Act && evidence.log_failures.do_requests_fail() {
         return false;
     }
     // A log that only has the ingesters' addresses knows no more about them than the ring does.
-    let names = PodNames::new(overview);
-    if worst.id == "lost" && worst.peers.iter().all(|peer| names.pod_at(&peer.name).is_none()) {
-        loss.why = format!("{} {}", worst.why, loss.why);
+    let names = PodNames::new(evidence);
+    if top_incident.id == "lost" && top_incident.peers.iter().all(|peer| names.pod_at(&peer.name).is_none()) {
+        loss.why = format!("{} {}", top_incident.why, loss.why);
         loss.repeats.push(IncidentSection::Why);
     }
     true
@@ -217,14 +218,14 @@ fn is_request_failure(incident: &Incident) -> bool {
     let catalogue = Catalogue::embedded();
     let has_effect = |entry| catalogue.effect(entry).is_some();
     catalogue.has_role(&incident.id, EntryRole::Request)
-        || catalogue.index(&incident.id).is_some_and(has_effect)
+        || catalogue.index_of(&incident.id).is_some_and(has_effect)
 }
 
 /// The instance to which a log refers by name, by address or by both.
-fn find_instance<'c>(overview: &'c ClusterEvidence<'_>, peer: &PeerCount) -> Option<&'c InstanceEvidence> {
+fn find_instance<'c>(evidence: &'c ClusterEvidence<'_>, peer: &PeerCount) -> Option<&'c InstanceEvidence> {
     let matches_peer = |instance: &&InstanceEvidence| {
         let mut names = peer.name.split([' ', '(', ')']).filter(|name| !name.is_empty());
         names.any(|name| *instance.id == *name || instance.addrs.iter().any(|addr| is_same_host(addr, name)))
     };
-    overview.instance.iter().find(matches_peer)
+    evidence.instances.iter().find(matches_peer)
 }

@@ -1,14 +1,15 @@
 //! Diagnoses a real cluster from what its processes return, and from which of them don't respond.
 //!
-//! A ring page is one process's copy of the ring, read with that process's clock: an ingester that died a
-//! moment ago still shows as ACTIVE, and one whose clock is off looks dead. So each source becomes a
-//! `ProcessEvidence`, the evidence is combined for each instance (`instances`), and clocks are compared
-//! (`clock`). Only then does `outcome` work out whether pushes and queries succeed. The `ClusterDiagnosis`
-//! names the cause before its consequences, and never claims more than the evidence shows.
+//! A `/ring` response (a "ring page") is one process's copy of the ring, read with that process's clock: an
+//! ingester that died a moment ago still shows as ACTIVE, and one whose clock is off looks dead. So each
+//! source becomes a `ProcessEvidence`, the evidence is combined for each instance (`facts::instances`), and
+//! clocks are compared (`heartbeats::clock`). Only then does `facts::process_outcome` work out whether pushes
+//! and queries succeed. The `ClusterDiagnosis` names the cause before its consequences, and never claims more
+//! than the evidence shows.
 //!
-//! To follow a verdict, read `gather` (groups saved pages by process), `overview` (the combined evidence),
-//! `ranking` (the findings in order) and `RingDiagnosis::conclude` (picks the headline). Each of the other
-//! files detects one kind of problem.
+//! To see how a verdict is reached, read `facts::gather` (groups saved responses by process),
+//! `facts::overview` (the combined evidence), `priority` (the findings in order) and
+//! `RingDiagnosis::conclude` (picks the headline). Each of the other files detects one kind of problem.
 
 pub mod facts;
 mod from_logs;
@@ -50,16 +51,16 @@ pub struct ProcessEvidence {
     pub name: String,
     /// The host that the request went to, if known: `10.0.0.1:3100`.
     pub host: Option<String>,
-    /// The process's pages or its pod's status in Kubernetes, or the error if a request to it has just
-    /// failed.
+    /// The result of querying the process: its endpoint responses or its pod's status in Kubernetes, or the
+    /// error if a request to it has just failed.
     pub answer: Result<ProcessPages, String>,
     /// The response of `/ready`, if it was queried.
     pub readiness: Option<Readiness>,
-    /// Findings that only the history of the process's pages reveals.
+    /// Findings that only show in the history of the process's responses.
     pub over_time: Vec<Finding>,
 }
 
-/// Settings that the diagnosis needs but no ring page shows.
+/// Settings that the diagnosis needs but that no `/ring` response contains.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RingAssumptions {
     pub ring: RingConfig,
@@ -88,7 +89,9 @@ pub struct ClusterDiagnosis {
     pub verdict: Verdict,
     /// One or two sentences: what is wrong, and whether requests work.
     pub headline: String,
+    /// When the problem began, if known.
     pub since: Option<WallTime>,
+    /// The first step to take.
     pub first: NextStep,
     /// A sentence that says what not to do in the meantime.
     pub avoid: Option<String>,
@@ -130,18 +133,18 @@ fn are_all_benign(findings: &[Finding]) -> bool {
     !findings.is_empty() && findings.iter().all(is_benign)
 }
 
-/// Whether the pages show that a process's clock is off.
+/// Whether the responses show that a process's clock is off.
 pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
     !heartbeats::clock::find_skews(processes, &facts::view::collect_views(processes)).is_empty()
 }
 
-/// Diagnoses a cluster from the pages of its processes alone.
+/// Diagnoses a cluster from the responses of its processes alone.
 pub fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
     diagnose_all(processes, assumptions, None, &[])
 }
 
-/// Diagnoses a cluster from pages, logs and configs. The `case` module also cross-checks these inputs against
-/// each other.
+/// Diagnoses a cluster from endpoint responses, logs and configs. The `case` module also cross-checks these
+/// inputs against each other.
 pub fn diagnose_all(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
@@ -154,9 +157,9 @@ pub fn diagnose_all(
     RingDiagnosis::new(processes, assumptions, log).conclude(configs.len(), config_findings)
 }
 
-/// The findings from pages, before those from logs and configs are added.
+/// The findings from endpoint responses, before those from logs and configs are added.
 pub(super) struct RingDiagnosis<'w> {
-    overview: ClusterEvidence<'w>,
+    evidence: ClusterEvidence<'w>,
     log: Option<&'w LogReport>,
     findings: Vec<Finding>,
 }
@@ -167,13 +170,13 @@ impl<'w> RingDiagnosis<'w> {
         assumptions: &'w RingAssumptions,
         log: Option<&'w LogReport>,
     ) -> Self {
-        let overview = ClusterEvidence::new(processes, assumptions, log);
-        Self { findings: page_findings(&overview), overview, log }
+        let evidence = ClusterEvidence::new(processes, assumptions, log);
+        Self { findings: ring_findings(&evidence), evidence, log }
     }
 
-    /// Whether the pages show nothing wrong, and no recent log shows failing requests.
+    /// Whether the responses show nothing wrong, and no recent log shows failing requests.
     pub(super) fn is_all_clear(&self) -> bool {
-        are_all_benign(&self.findings) && !self.overview.log_failures.do_requests_fail()
+        are_all_benign(&self.findings) && !self.evidence.log_failures.do_requests_fail()
     }
 
     /// Adds the findings from the log and the configs, sorts by urgency, and takes the headline from the most
@@ -183,9 +186,9 @@ impl<'w> RingDiagnosis<'w> {
         config_count: usize,
         config_findings: impl IntoIterator<Item = Finding>,
     ) -> ClusterDiagnosis {
-        let Self { overview, log, mut findings } = self;
+        let Self { evidence, log, mut findings } = self;
         if let Some(log) = log {
-            from_logs::add_log_finding(log, &overview, &mut findings);
+            from_logs::add_log_finding(log, &evidence, &mut findings);
         }
         findings.extend(config_findings);
         // A cause that makes running ingesters look dead ranks above the dead ingesters. Failing requests
@@ -193,7 +196,7 @@ impl<'w> RingDiagnosis<'w> {
         let is_cause =
             |finding: &Finding| finding.key == "log" && log.is_some_and(from_logs::hides_ingesters);
         let is_secondary = |finding: &Finding| {
-            overview.log_failures.do_requests_fail() && other_rings::is_about_auxiliary_ring(finding)
+            evidence.log_failures.do_requests_fail() && other_rings::is_about_auxiliary_ring(finding)
         };
         findings.sort_by_key(|finding| (finding.verdict, !is_cause(finding), is_secondary(finding)));
         // Drop the rings' "healthy" finding if other evidence shows an outage.
@@ -201,8 +204,8 @@ impl<'w> RingDiagnosis<'w> {
         if is_outage {
             findings.retain(|finding| finding.key != "service" || finding.verdict != Verdict::Healthy);
         }
-        let platform = detect_platform(overview.processes, log);
-        let sources_text = describe_sources(&overview, &platform, log, config_count);
+        let platform = detect_platform(evidence.processes, log);
+        let sources_text = describe_sources(&evidence, &platform, log, config_count);
         let findings: Vec<_> = findings
             .into_iter()
             .map(|finding| {
@@ -210,7 +213,7 @@ impl<'w> RingDiagnosis<'w> {
                 Finding { scenario, ..finding.localize_commands(&platform) }
             })
             .collect();
-        let Some(Finding { verdict, what, since, .. }) = findings.first() else {
+        let Some(Finding { verdict, what: headline, since, .. }) = findings.first() else {
             return ClusterDiagnosis {
                 verdict: Verdict::CantTell,
                 headline: "No ring page yet.".into(),
@@ -226,7 +229,7 @@ impl<'w> RingDiagnosis<'w> {
         let next_step = steps.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
         ClusterDiagnosis {
             verdict: *verdict,
-            headline: what.clone(),
+            headline: headline.clone(),
             since: *since,
             first: next_step.cloned().unwrap_or_default(),
             avoid: top_warning(&findings),
@@ -241,28 +244,29 @@ pub(super) fn detect_platform(processes: &[ProcessEvidence], log: Option<&LogRep
     let platforms = processes.iter().filter_map(ProcessEvidence::pod).map(ListedPod::platform);
     // Commands are written for the `loki` namespace, so prefer it: they then work for any pod in it.
     let platform = platforms.min_by_key(|platform| platform.namespace.as_deref() != Some("loki"));
-    let log_platform = log.map(|log_platform| log_platform.totals.place.clone()).unwrap_or_default();
-    platform.unwrap_or_default().or(&log_platform)
+    let from_log = log.map(|log| log.totals.place.clone()).unwrap_or_default();
+    platform.unwrap_or_default().or(&from_log)
 }
 
-/// The warning of the headline's finding, or else that of the service finding, which concerns every ingester.
+/// The warning of the headline's finding, or else that of the finding about request availability (key
+/// `service`), which concerns every ingester.
 fn top_warning(findings: &[Finding]) -> Option<String> {
-    let service = findings.iter().skip(1).filter(|finding| finding.key == "service");
-    findings.iter().take(1).chain(service).find_map(|finding| finding.avoid.first()).cloned()
+    let availability_findings = findings.iter().skip(1).filter(|finding| finding.key == "service");
+    findings.iter().take(1).chain(availability_findings).find_map(|finding| finding.avoid.first()).cloned()
 }
 
-/// The findings from pages: first for the ingester ring, then for the auxiliary rings.
-fn page_findings(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
-    let auxiliary = other_rings::findings_by_ring(overview);
-    if overview.views.is_empty() && !auxiliary.is_empty() {
+/// The findings from endpoint responses: first for the ingester ring, then for the auxiliary rings.
+fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
+    let auxiliary = other_rings::findings_by_ring(evidence);
+    if evidence.views.is_empty() && !auxiliary.is_empty() {
         return auxiliary;
     }
-    if let Some(finding) = membership::structure::empty_or_stale_ring(&overview.views, overview.assumptions) {
+    if let Some(finding) = membership::structure::check_empty_or_stale_ring(&evidence.views, evidence.assumptions) {
         return std::iter::once(finding).chain(auxiliary).collect();
     }
     let mut findings = Vec::<Finding>::new();
-    for finding in overview.processes.iter().flat_map(|process| &process.over_time) {
-        // Duplicate names are evaluated later, together with the current pages.
+    for finding in evidence.processes.iter().flat_map(|process| &process.over_time) {
+        // Duplicate instance IDs are evaluated later, together with the current responses.
         if finding.key != membership::duplicates::DUPLICATE_ID_KEY
             && findings.iter().all(|existing| existing.key != finding.key)
         {
@@ -270,11 +274,11 @@ fn page_findings(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
         }
     }
     let has_stuck_state = findings.iter().any(heartbeats::history::is_stuck_state);
-    findings.extend(membership::structure::find_faults(&overview.views, overview.assumptions));
+    findings.extend(membership::structure::find_faults(&evidence.views, evidence.assumptions));
     let (notes, mut findings) =
         findings.into_iter().partition::<Vec<_>, _>(|finding| finding.verdict == Verdict::Healthy);
     findings.extend(
-        priority::ranked_findings(overview)
+        priority::ranked_findings(evidence)
             .into_iter()
             .filter(|finding| !has_stuck_state || finding.key != "passing"),
     );
@@ -301,23 +305,23 @@ fn page_findings(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
     }
     // Each side of a split cluster lacks the zones of the other side. And while it is unclear whether pushes
     // work at all, their redundancy isn't worth reporting.
-    let is_service_unclear = |finding: &Finding| {
+    let is_availability_unclear = |finding: &Finding| {
         finding.key == "service" && matches!(finding.verdict, Verdict::Wait | Verdict::CantTell)
-            || overview.log_failures.do_requests_fail()
+            || evidence.log_failures.do_requests_fail()
     };
-    if findings.iter().any(|finding| finding.key == "split" || is_service_unclear(finding)) {
+    if findings.iter().any(|finding| finding.key == "split" || is_availability_unclear(finding)) {
         findings.retain(|finding| finding.key != "zones");
     }
     findings
 }
 
 fn describe_sources(
-    overview: &ClusterEvidence<'_>,
+    evidence: &ClusterEvidence<'_>,
     platform: &Platform,
     log: Option<&LogReport>,
     config_count: usize,
 ) -> String {
-    let (processes, pod_names) = (overview.processes, PodNames::new(overview));
+    let (processes, pod_names) = (evidence.processes, PodNames::new(evidence));
     let list_names = |predicate: &dyn Fn(&ProcessEvidence) -> bool| {
         let matching = processes.iter().filter(|process| predicate(process));
         format_short_list(&matching.map(|process| pod_names.resolve(&process.name)).collect::<Vec<_>>(), 5)
@@ -331,16 +335,16 @@ fn describe_sources(
         let all_pages: Vec<_> = processes.iter().filter_map(ProcessEvidence::pages).collect();
         let are_rings = all_pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
         let ring_prefix = if are_rings { "ring " } else { "" };
-        let page = if all_pages.len() == 1 { "page" } else { "pages" };
-        sources.push(format!("the {ring_prefix}{page} of {responding}"));
+        let noun = if all_pages.len() == 1 { "page" } else { "pages" };
+        sources.push(format!("the {ring_prefix}{noun} of {responding}"));
     }
-    // A list of running pods adds little if there is also a page.
+    // A list of running pods adds little if there is also a response from a process.
     let has_only_pod_list = responding.is_empty() && processes.iter().any(ProcessEvidence::is_only_listed);
     if has_only_pod_list || processes.iter().any(ProcessEvidence::is_reported_down) {
         let tool = platform.tool.unwrap_or_default();
-        let pods =
+        let noun =
             if matches!(tool, PlatformCli::Docker | PlatformCli::Podman) { "containers" } else { "pods" };
-        sources.push(format!("the {pods} that {} lists", tool.platform_name()));
+        sources.push(format!("the {noun} that {} lists", tool.platform_name()));
     }
     sources.extend(log.map(|log| match log.totals.files.len() {
         0 | 1 => "1 log".to_owned(),

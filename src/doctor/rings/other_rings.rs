@@ -7,10 +7,10 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use super::facts::overview::ClusterEvidence;
-use super::facts::view::instance_of;
+use super::facts::view::instance_id_of;
 use super::membership::read_only;
 use super::pods::next_step::describe_pod_command;
-use super::wording::{all_of, format_names, staleness_caveat};
+use super::wording::{all_instances_subject, format_names, staleness_caveat};
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, is_or_are, join_sentences, plain_plural};
 use crate::base::time::{DurationStyle, WallTime, format_age};
@@ -28,11 +28,12 @@ const RINGS_JSON: &str = include_str!("rings.json");
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct RingPurpose {
-    /// The names of the rings that this describes. `unknown` stands for a page that doesn't say which ring it
-    /// shows.
+    /// The names of the rings that this entry describes. `unknown` is for a response that doesn't say which
+    /// ring it shows.
     rings: Vec<String>,
-    /// The singular noun for a member. `many` is the plural.
+    /// The singular noun for a member.
     one: String,
+    /// The plural noun for members.
     many: String,
     /// What users lose when the members are down.
     loss: String,
@@ -53,21 +54,21 @@ fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
 }
 
 /// One finding for each auxiliary ring.
-pub(super) fn findings_by_ring(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
+pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     let mut findings = Vec::<(&str, Finding)>::new();
-    for process in overview.processes {
+    for process in evidence.processes {
         let Ok(pages) = &process.answer else { continue };
         // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
-        let skew_secs = overview.skew_secs(process);
+        let skew_secs = evidence.skew_secs(process);
         let rings = pages.others.iter().filter_map(|other| {
             let now = other.page.now.or(pages.at)?.unix_secs() - skew_secs;
             let now = WallTime::from_unix_secs(now);
-            let view = AuxiliaryRingView::new(process, other, now, overview);
+            let view = AuxiliaryRingView::new(process, other, now, evidence);
             let read_only =
-                read_only::find(&other.page, other.kind, now).map(|finding| (finding.key, finding));
-            Some(std::iter::once((view.key(), view.diagnose(overview.processes))).chain(read_only))
+                read_only::check_read_only(&other.page, other.kind, now).map(|finding| (finding.key, finding));
+            Some(std::iter::once((view.key(), view.diagnose(evidence.processes))).chain(read_only))
         });
-        for (ring, finding) in rings.flatten().chain(overview.partition_findings(process)) {
+        for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
             // If several processes show the same ring, keep the most urgent finding.
             match findings.iter_mut().find(|(key, _)| *key == ring) {
                 Some((_, existing)) if finding.verdict < existing.verdict => *existing = finding,
@@ -91,10 +92,10 @@ struct AuxiliaryRingView<'w> {
     page: &'w RingPage,
     purpose: &'static RingPurpose,
     /// Whether logs show failing requests, for any reason.
-    is_failing: bool,
+    do_requests_fail: bool,
     now: WallTime,
     ring: Ring,
-    tally: RingStats,
+    stats: RingStats,
     is_factor_known: bool,
 }
 
@@ -103,9 +104,9 @@ impl<'w> AuxiliaryRingView<'w> {
         process: &'w ProcessEvidence,
         other: &'w OtherRing,
         now: WallTime,
-        overview: &ClusterEvidence<'_>,
+        evidence: &ClusterEvidence<'_>,
     ) -> Self {
-        let assumptions = overview.assumptions;
+        let assumptions = evidence.assumptions;
         let preset = other.kind.unwrap_or(RingKind::Compactor).preset(false);
         let config = RingConfig {
             replication_factor: match other.kind {
@@ -118,17 +119,17 @@ impl<'w> AuxiliaryRingView<'w> {
             ..RingConfig::default()
         };
         let ring = Ring::new(&other.page.desc, config);
-        let tally = RingStats::new(&ring, now);
+        let stats = RingStats::new(&ring, now);
         let is_factor_known = assumptions.is_factor_known;
         Self {
             process_name: &process.name,
             kind: other.kind,
             page: &other.page,
             purpose: purpose_of(other.kind),
-            is_failing: overview.log_failures.do_requests_fail(),
+            do_requests_fail: evidence.log_failures.do_requests_fail(),
             now,
             ring,
-            tally,
+            stats,
             is_factor_known,
         }
     }
@@ -138,10 +139,10 @@ impl<'w> AuxiliaryRingView<'w> {
     }
 
     fn diagnose(&self, processes: &[ProcessEvidence]) -> Finding {
-        let RingPurpose { one, many, loss, spared, empty, .. } = self.purpose;
-        // While requests fail, don't reassure the reader about what keeps working.
-        let loss = join_sentences([loss.as_str(), if self.is_failing { "" } else { spared.as_str() }]);
-        let (healthy, unhealthy) = (self.ids(true), self.ids(false));
+        let RingPurpose { one: singular, many: plural, loss: impact_text, spared: unaffected_text, empty: empty_explanation, .. } = self.purpose;
+        // While requests fail, don't reassure the user about what keeps working.
+        let impact_text = join_sentences([impact_text.as_str(), if self.do_requests_fail { "" } else { unaffected_text.as_str() }]);
+        let (healthy, unhealthy) = (self.member_ids(true), self.member_ids(false));
         let next_step = match unhealthy.first() {
             Some(id) => {
                 NextStep::with_command(format!("See why {id} isn’t coming back"), describe_pod_command(id))
@@ -152,10 +153,10 @@ impl<'w> AuxiliaryRingView<'w> {
             Finding::new(self.key(), verdict, headline, explanation, next_step.clone())
                 .with_instances(&unhealthy)
         };
-        if self.tally.instances.is_empty() {
-            return match empty {
+        if self.stats.instances.is_empty() {
+            return match empty_explanation {
                 Some(explanation) => {
-                    let headline = format!("No {one} is in the ring.");
+                    let headline = format!("No {singular} is in the ring.");
                     Finding::new(
                         "unused",
                         Verdict::Harmless,
@@ -166,12 +167,12 @@ impl<'w> AuxiliaryRingView<'w> {
                 }
                 None => new_finding(
                     Verdict::Act,
-                    format!("No {one} is in the ring, according to {}.", self.process_name).into(),
-                    format!("None has registered, or this process hasn’t heard of any. {loss}"),
+                    format!("No {singular} is in the ring, according to {}.", self.process_name).into(),
+                    format!("None has registered, or this process hasn’t heard of any. {impact_text}"),
                 ),
             };
         }
-        let mut states = self.tally.instances.iter().map(|share| share.shown_state);
+        let mut states = self.stats.instances.iter().map(|stats| stats.shown_state);
         let is_unhealthy =
             states.all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy));
         let state = if is_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
@@ -179,41 +180,41 @@ impl<'w> AuxiliaryRingView<'w> {
         if healthy.is_empty() {
             return new_finding(
                 Verdict::Act,
-                format!("{unhealthy_text}, so there is no healthy {one}.").into(),
-                loss,
+                format!("{unhealthy_text}, so there is no healthy {singular}.").into(),
+                impact_text,
             );
         }
         match self.impact(unhealthy.len()) {
             Some((verdict, headline)) if unhealthy.is_empty() => {
-                return new_finding(verdict, headline.into(), loss);
+                return new_finding(verdict, headline.into(), impact_text);
             }
             Some((verdict, headline)) => {
                 let headline = Headline::from_sentences([format!("{unhealthy_text}."), headline]);
-                return new_finding(verdict, headline, format!("{loss} {}", self.recovery_note()));
+                return new_finding(verdict, headline, format!("{impact_text} {}", self.recovery_note()));
             }
             None if !unhealthy.is_empty() => {
-                let others = if healthy.len() == 1 { format!("{one} is") } else { format!("{many} are") };
+                let others = if healthy.len() == 1 { format!("{singular} is") } else { format!("{plural} are") };
                 let headline = format!("{unhealthy_text}, but the other {others} enough.");
                 return new_finding(
                     Verdict::Harmless,
                     headline.into(),
-                    format!("{loss} {}", self.recovery_note()),
+                    format!("{impact_text} {}", self.recovery_note()),
                 );
             }
             None => {}
         }
-        self.diagnose_all_active(processes, &healthy, loss)
+        self.diagnose_all_active(processes, &healthy, impact_text)
     }
 
     /// A ring that shows no problem is only known to be healthy if each of its instances has responded.
     fn diagnose_all_active(&self, processes: &[ProcessEvidence], healthy: &[&str], loss: String) -> Finding {
         let RingPurpose { one, many, .. } = self.purpose;
-        let total = self.tally.instances.len();
-        let subject = all_of(total, one, many);
+        let total = self.stats.instances.len();
+        let subject = all_instances_subject(total, one, many);
         let responds = |id: &&str| {
             let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
             let is_same_instance = |process: &ProcessEvidence| {
-                instance_of(process, entries.clone()).is_some_and(|own| *own == **id)
+                instance_id_of(process, entries.clone()).is_some_and(|own_id| *own_id == **id)
             };
             processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
         };
@@ -226,36 +227,37 @@ impl<'w> AuxiliaryRingView<'w> {
                 NextStep::default(),
             );
         }
-        let ages = self.tally.instances.iter().filter_map(|share| share.heartbeat_age);
-        let ago = format_age(ages.max().unwrap_or_default());
-        let was = if total == 1 { "was" } else { "were" };
+        let ages = self.stats.instances.iter().filter_map(|stats| stats.heartbeat_age);
+        let age_text = format_age(ages.max().unwrap_or_default());
+        let verb = if total == 1 { "was" } else { "were" };
         Finding::new(
             "unasked",
             Verdict::CantTell,
-            format!("{subject} {was} alive {ago} ago, according to {}.", self.process_name),
+            format!("{subject} {verb} alive {age_text} ago, according to {}.", self.process_name),
             format!("{} {loss}", staleness_caveat(total, one)),
             NextStep::default(),
         )
     }
 
     /// The IDs of the ACTIVE members if `healthy` is true, otherwise of all other members.
-    fn ids(&self, healthy: bool) -> Vec<&str> {
-        let instances = self.tally.instances.iter();
-        let matching = instances.filter(|share| (share.shown_state == DisplayedState::ACTIVE) == healthy);
-        matching.map(|share| &**self.ring.id(share.index)).collect()
+    fn member_ids(&self, healthy: bool) -> Vec<&str> {
+        let instances = self.stats.instances.iter();
+        let matching = instances.filter(|stats| (stats.shown_state == DisplayedState::ACTIVE) == healthy);
+        matching.map(|stats| &**self.ring.id(stats.index)).collect()
     }
 
-    /// What fails, or would fail after one more loss, when some members are healthy and `down_count` aren't.
+    /// Describes what fails, or would fail after one more loss, when some members are healthy and
+    /// `down_count` aren't.
     fn impact(&self, down_count: usize) -> Option<(Verdict, String)> {
         let health = self.ring.health_at(self.now);
         let mut buffer = LookupBuffer::default();
         // The owner of key 0 is the elected instance.
         let elected = self.ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
-        let failing = self.tally.writes.failing_percent();
+        let failing_percent = self.stats.writes.failing_percent();
         match self.kind? {
             RingKind::Compactor => elected.is_err().then(|| {
-                let it = if down_count > 1 { "One of them" } else { "It" };
-                let message = format!("{it} was the active compactor, and no other one has taken over yet.");
+                let subject = if down_count > 1 { "One of them" } else { "It" };
+                let message = format!("{subject} was the active compactor, and no other one has taken over yet.");
                 (Verdict::Wait, message)
             }),
             RingKind::Scheduler => match elected {
@@ -272,7 +274,7 @@ impl<'w> AuxiliaryRingView<'w> {
                 // Each tenant gets a subring with as many gateways as the replication factor, and its queries
                 // go there.
                 let factor = self.ring.config().replication_factor;
-                let subring_size = self.tally.instances.len().min(factor);
+                let subring_size = self.stats.instances.len().min(factor);
                 let (remaining, needed) =
                     (subring_size.saturating_sub(down_count), query_quorum(subring_size, factor));
                 let requirement = format!(
@@ -280,7 +282,7 @@ impl<'w> AuxiliaryRingView<'w> {
                     plain_plural(needed, "index gateway")
                 );
                 // Tenants that don't use the lost gateways aren't affected.
-                let affects_some_tenants = self.tally.instances.len() > subring_size;
+                let affects_some_tenants = self.stats.instances.len() > subring_size;
                 let scope = if affects_some_tenants { " for some tenants" } else { "" };
                 let too_few =
                     || format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
@@ -305,13 +307,13 @@ impl<'w> AuxiliaryRingView<'w> {
                     Some(_) => None,
                 }
             }
-            RingKind::Ruler if failing > 0.0 => {
-                let share = format_short_percent(failing);
-                Some((Verdict::Wait, format!("{share} of the rule groups aren’t evaluated.")))
+            RingKind::Ruler if failing_percent > 0.0 => {
+                let percent_text = format_short_percent(failing_percent);
+                Some((Verdict::Wait, format!("{percent_text} of the rule groups aren’t evaluated.")))
             }
-            RingKind::PatternIngester if failing > 0.0 => Some((
+            RingKind::PatternIngester if failing_percent > 0.0 => Some((
                 Verdict::Act,
-                format!("Patterns are missing for {} of the streams.", format_short_percent(failing)),
+                format!("Patterns are missing for {} of the streams.", format_short_percent(failing_percent)),
             )),
             _ => None,
         }
@@ -321,7 +323,7 @@ impl<'w> AuxiliaryRingView<'w> {
     fn recovery_note(&self) -> String {
         match self.kind.unwrap_or(RingKind::Compactor).preset(false).lifecycler {
             LifecyclerKind::Basic { forget_periods, .. } => {
-                let after: Duration = self.ring.config().heartbeat_timeout * forget_periods;
+                let forget_after: Duration = self.ring.config().heartbeat_timeout * forget_periods;
                 // All distributors are active at once, so none has to take over.
                 let takeover = match self.kind {
                     Some(RingKind::Distributor) => "",
@@ -329,7 +331,7 @@ impl<'w> AuxiliaryRingView<'w> {
                 };
                 format!(
                     "An entry is removed {} after its last heartbeat.{takeover}",
-                    DurationStyle::Exact.format(after)
+                    DurationStyle::Exact.format(forget_after)
                 )
             }
             LifecyclerKind::Ingester => {
@@ -357,9 +359,9 @@ mod tests {
         assert_eq!(unknown, None);
     }
 
-    /// A ring page as `host` serves it at `path`. Each row has an ID, a first token, and the heartbeat's age
-    /// in seconds by the host's clock.
-    fn page(host: &str, path: &str, now: i64, rows: &[(&str, u32, i64)]) -> String {
+    /// A `/ring` response as `host` serves it at `path`. Each row has an ID, a first token, and the
+    /// heartbeat's age in seconds by the host's clock.
+    fn ring_response(host: &str, path: &str, now: i64, rows: &[(&str, u32, i64)]) -> String {
         let shard = |(id, token, age): &(&str, u32, i64)| {
             let state = if *age > 60 { "UNHEALTHY" } else { "ACTIVE" };
             let heartbeat = now - age;
@@ -377,7 +379,7 @@ mod tests {
     /// The verdict on the ring at `path`, and the key of the first finding.
     fn verdict_for(path: &str, rows: &[(&str, u32, i64)]) -> (Verdict, &'static str) {
         let mut processes = Vec::new();
-        assert!(gather::add_pages(&mut processes, "gateway", &page("gateway", path, NOW, rows)));
+        assert!(gather::add_pages(&mut processes, "gateway", &ring_response("gateway", path, NOW, rows)));
         let diagnosis = diagnose(&processes, &RingAssumptions::default());
         (diagnosis.verdict, diagnosis.findings[0].key)
     }
@@ -394,36 +396,36 @@ mod tests {
     #[test]
     fn clock_skew_is_reported_instead_of_unhealthy_members() {
         let (mut merged, mut separate) = (Vec::new(), Vec::new());
-        for (reader, ahead) in [("loki-0", 0), ("loki-1", 0), ("loki-2", 90)] {
+        for (host, ahead) in [("loki-0", 0), ("loki-1", 0), ("loki-2", 90)] {
             let rows = [
                 ("loki-0", 1, 5 + ahead),
                 ("loki-1", 700_000_000, 5 + ahead),
                 ("loki-2", 1_400_000_000, ahead - 85),
             ];
-            let pages = ["/ring", "/pattern/ring"].map(|path| page(reader, path, NOW + ahead, &rows));
-            assert!(gather::add_pages(&mut merged, reader, &pages.concat()));
+            let pages = ["/ring", "/pattern/ring"].map(|path| ring_response(host, path, NOW + ahead, &rows));
+            assert!(gather::add_pages(&mut merged, host, &pages.concat()));
             for page in pages {
                 let mut single = Vec::new();
-                assert!(gather::add_pages(&mut single, reader, &page));
+                assert!(gather::add_pages(&mut single, host, &page));
                 separate.extend(single);
             }
         }
         for processes in [merged, separate] {
             let diagnosis = diagnose(&processes, &RingAssumptions::default());
-            let first = &diagnosis.findings[0];
-            assert_eq!((first.key, &*first.about), ("clock", &["loki-2".to_owned()][..]), "{diagnosis:#?}");
+            let top_finding = &diagnosis.findings[0];
+            assert_eq!((top_finding.key, &*top_finding.about), ("clock", &["loki-2".to_owned()][..]), "{diagnosis:#?}");
             let is_pattern_finding = |finding: &&Finding| finding.key == RingKind::PatternIngester.name();
             assert_eq!(diagnosis.findings.iter().find(is_pattern_finding), None, "{diagnosis:#?}");
         }
     }
 
     #[test]
-    fn page_that_shows_a_problem_wins() {
-        let page =
-            |host: &str, age: i64| page(host, "/compactor/ring", NOW, &[("c-0", 5, age), ("c-1", 9, 4)]);
+    fn most_urgent_finding_wins_if_processes_disagree() {
+        let compactor_ring =
+            |host: &str, age: i64| ring_response(host, "/compactor/ring", NOW, &[("c-0", 5, age), ("c-1", 9, 4)]);
         for ages in [[3, 300], [300, 3]] {
             let mut processes = Vec::new();
-            assert!(gather::add_pages(&mut processes, "pasted", &(page("a", ages[0]) + &page("b", ages[1]))));
+            assert!(gather::add_pages(&mut processes, "pasted", &(compactor_ring("a", ages[0]) + &compactor_ring("b", ages[1]))));
             assert_eq!(diagnose(&processes, &RingAssumptions::default()).verdict, Verdict::Wait);
         }
     }

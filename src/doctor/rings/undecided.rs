@@ -1,5 +1,5 @@
 //! Findings that can't be decided yet, because they depend on processes that weren't queried or on settings
-//! that no page shows.
+//! that no `/ring` response contains.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::membership::transient::LEAVING_EXPLANATION;
 use super::pods::next_step::step_for_lost_instance;
 use super::requests::service::{FORGET_WARNING, are_all_stopping};
 use super::wording::{
-    all_of, describe_requests, fetch_all_rings_step, fetch_page_command, format_names, not_responding_text,
+    all_instances_subject, describe_requests, fetch_all_rings_step, fetch_endpoint_command, format_names, not_responding_text,
     staleness_caveat,
 };
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
@@ -24,8 +24,8 @@ use crate::loki::service::Availability;
 
 impl ClusterEvidence<'_> {
     /// Reports a ring with a single ingester if the replication factor is unknown.
-    pub(super) fn depends_on_factor(&self) -> Option<Finding> {
-        match self.instance.as_slice() {
+    pub(super) fn check_unknown_factor(&self) -> Option<Finding> {
+        match self.instances.as_slice() {
             [instance] if !self.assumptions.is_factor_known => {
                 Some(single_ingester_finding(instance, self.views.first().map(|view| view.process)))
             }
@@ -40,7 +40,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports losses whose effect depends on zone awareness, if that setting is unknown.
-    pub(super) fn depends_on_zones(&self) -> Option<Finding> {
+    pub(super) fn check_unknown_zone_awareness(&self) -> Option<Finding> {
         if !self.zones_may_matter() {
             return None;
         }
@@ -49,7 +49,7 @@ impl ClusterEvidence<'_> {
             let outcome_with = |zone_awareness_enabled: bool| {
                 let config = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
                 let worst = self
-                    .worst_outcome(|view| process_outcome::if_down(view, &config, &self.instance, is_lost));
+                    .worst_outcome(|view| process_outcome::outcome_if_down(view, &config, &self.instances, is_lost));
                 worst.map(|worst| worst.outcome)
             };
             let (aware, unaware) = (outcome_with(true)?, outcome_with(false)?);
@@ -95,7 +95,8 @@ impl ClusterEvidence<'_> {
         Some(finding.with_instances(&down).with_warning(FORGET_WARNING))
     }
 
-    /// Like `depends_on_zones`, for ingesters that are only suspected to be down.
+    /// Reports losses whose effect depends on the unknown zone awareness setting, for ingesters that are only
+    /// suspected to be down.
     fn suspected_loss_with_zones(
         &self,
         down: &[&InstanceEvidence],
@@ -104,7 +105,7 @@ impl ClusterEvidence<'_> {
     ) -> Option<Finding> {
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let fails = aware.worst().min(unaware.worst()) == Availability::Fails;
-        let first = maybe_down
+        let first_suspect = maybe_down
             .first()
             .filter(|_| fails && !maybe_down.iter().all(|instance| instance.is_starting()))?;
         let request_text = match failing_share_range(aware, unaware) {
@@ -126,30 +127,30 @@ impl ClusterEvidence<'_> {
                 "{} To see which applies, check zone_awareness_enabled on /config.",
                 self.explain_losses(&lost)
             ),
-            step_for_lost_instance(first),
+            step_for_lost_instance(first_suspect),
         );
         Some(finding.with_instances(&lost).with_warning(FORGET_WARNING))
     }
 
     /// Reports ingesters that weren't queried, if it would matter that they are down: requests would fail, or
     /// one more loss would break them.
-    pub(super) fn unverified_ingesters(&self, service: Availability) -> Option<Finding> {
+    pub(super) fn check_unverified_ingesters(&self, availability: Availability) -> Option<Finding> {
         let unverified = self.instances_where(InstanceEvidence::is_unverified);
         if unverified.is_empty() {
             return None;
         }
-        let worst_case = self.worst_if_down(|instance| !instance.responds)?.outcome.worst();
-        if worst_case >= service {
+        let worst_case = self.worst_if_down(|instance| !instance.is_responding)?.outcome.worst();
+        if worst_case >= availability {
             return None;
         }
         let (missing, others) = self
-            .instance
+            .instances
             .iter()
             .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
         let alive_text = self.describe_last_seen(&others, missing.is_empty())?;
         let ids = format_names(&unverified);
-        let they_are = if unverified.len() == 1 { "it is" } else { "they are" };
-        let no_page = match ids.rsplit_once(" and ") {
+        let subject_and_verb = if unverified.len() == 1 { "it is" } else { "they are" };
+        let no_response_text = match ids.rsplit_once(" and ") {
             Some((first, last)) if unverified.len() > 1 => {
                 format!("There are no ring pages from {first} or {last}")
             }
@@ -162,22 +163,22 @@ impl ClusterEvidence<'_> {
             None if worst_case != Availability::Fails => {
                 let headline = Headline::new(
                     "Pushes and queries work.",
-                    &format!("{no_page}. If {they_are} down, one more loss breaks pushes and queries."),
+                    &format!("{no_response_text}. If {subject_and_verb} down, one more loss breaks pushes and queries."),
                 );
                 (Verdict::CantTell, headline, fetch_all_rings_step())
             }
             None => {
-                // If most ingesters returned a page, name those that didn't.
-                let are_few_unverified = unverified.len() * 2 < self.instance.len();
-                let missing_pages = are_few_unverified.then(|| format!("{no_page}, which may be down."));
+                // If most ingesters responded, name those that weren't queried.
+                let are_few_unverified = unverified.len() * 2 < self.instances.len();
+                let unqueried_note = are_few_unverified.then(|| format!("{no_response_text}, which may be down."));
                 let rest = [alive_text, staleness_caveat(others.len(), "ingester")];
                 (
                     Verdict::CantTell,
-                    Headline::from_sentences(missing_pages.into_iter().chain(rest)),
+                    Headline::from_sentences(unqueried_note.into_iter().chain(rest)),
                     fetch_all_rings_step(),
                 )
             }
-            Some(first) => {
+            Some(first_lost) => {
                 let loss_text = (!down.is_empty()).then(|| self.describe_lost(&down));
                 let unresponsive_text = (!unresponsive.is_empty())
                     .then(|| self.describe_subset(&unresponsive, not_responding_text(unresponsive.len())));
@@ -187,11 +188,11 @@ impl ClusterEvidence<'_> {
                 (
                     if leaving_note.is_empty() { Verdict::NoSpare } else { Verdict::Wait },
                     headline,
-                    step_for_lost_instance(first),
+                    step_for_lost_instance(first_lost),
                 )
             }
         };
-        // With `CantTell`, the first step already asks for the pages.
+        // With `CantTell`, the first step already asks for the missing `/ring` responses.
         let paste_hint = match verdict {
             Verdict::CantTell => String::new(),
             _ => format!(" To be sure, also paste /ring of {ids}."),
@@ -219,19 +220,20 @@ impl ClusterEvidence<'_> {
             views => format!("according to {} ring pages", views.len()),
         };
         let oldest = alive.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
-        let oldest = format_age(Duration::from_secs(oldest.max(0) as u64));
+        let age_text = format_age(Duration::from_secs(oldest.max(0) as u64));
         let count = alive.len();
         let subject = match (are_all, count) {
-            (true, _) => all_of(count, "ingester", "ingesters"),
+            (true, _) => all_instances_subject(count, "ingester", "ingesters"),
             (false, 1) => "The other".to_owned(),
             (false, _) => "The others".to_owned(),
         };
-        let was = if count == 1 { "was" } else { "were" };
-        Some(format!("{subject} {was} alive {oldest} ago, {attribution}."))
+        let verb = if count == 1 { "was" } else { "were" };
+        Some(format!("{subject} {verb} alive {age_text} ago, {attribution}."))
     }
 }
 
-/// The range of streams for which pushes fail with and without zone awareness, if some fail in both cases.
+/// Formats the range of the share of streams for which pushes fail with and without zone awareness, if some
+/// fail in both cases.
 fn failing_share_range(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
     let shares =
         [aware.failing_share.min(unaware.failing_share), aware.failing_share.max(unaware.failing_share)];
@@ -250,7 +252,7 @@ fn single_ingester_finding(instance: &InstanceEvidence, process: Option<&Process
         "A ring page doesn’t show the replication factor.",
         NextStep::with_command(
             "See the replication factor",
-            format!("{} | grep replication_factor", fetch_page_command(process, "config", "")),
+            format!("{} | grep replication_factor", fetch_endpoint_command(process, "config", "")),
         ),
     )
 }

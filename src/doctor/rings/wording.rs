@@ -4,13 +4,13 @@ use super::facts::process_outcome::RequestOutcome;
 use super::facts::role;
 use super::{NextStep, ProcessEvidence};
 use crate::base::text::{format_short_list, format_short_percent};
-use crate::cluster::platform::{address_or, name_or};
+use crate::cluster::platform::{safe_address_or, safe_name_or};
 use crate::loki::service::Availability;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;
 
-/// `fail`, or `fail for 12 % of the streams`. `None` if pushes work.
+/// Returns text such as `fail` or `fail for 12 % of the streams`. `None` if pushes work.
 pub(super) fn push_failure_text(outcome: &RequestOutcome) -> Option<String> {
     match outcome.failing_share {
         0.0 => None,
@@ -19,26 +19,26 @@ pub(super) fn push_failure_text(outcome: &RequestOutcome) -> Option<String> {
     }
 }
 
-/// `pushes work, but one more loss breaks them`
+/// Returns a clause such as `pushes work, but one more loss breaks them`.
 pub(super) fn describe_pushes(outcome: &RequestOutcome) -> String {
     match push_failure_text(outcome) {
-        Some(fail) => format!("pushes {fail}"),
+        Some(failure_text) => format!("pushes {failure_text}"),
         None if outcome.push == Availability::Works => "pushes work".to_owned(),
         None => "pushes work, but one more loss breaks them".to_owned(),
     }
 }
 
-/// `pushes and queries fail`
+/// Returns a clause such as `pushes and queries fail`.
 pub(super) fn describe_requests(outcome: &RequestOutcome) -> String {
     match (push_failure_text(outcome), outcome.query) {
         (Some(_), Availability::Fails) if outcome.failing_share >= 1.0 => {
             "pushes and queries fail".to_owned()
         }
-        (Some(fail), Availability::Fails) => format!("queries fail, and pushes {fail}"),
-        (Some(fail), Availability::NoSpare) => {
-            format!("pushes {fail}; queries work, but one more loss breaks them")
+        (Some(failure_text), Availability::Fails) => format!("queries fail, and pushes {failure_text}"),
+        (Some(failure_text), Availability::NoSpare) => {
+            format!("pushes {failure_text}; queries work, but one more loss breaks them")
         }
-        (Some(fail), Availability::Works) => format!("pushes {fail}, but queries work"),
+        (Some(failure_text), Availability::Works) => format!("pushes {failure_text}, but queries work"),
         (None, Availability::Fails) if outcome.push == Availability::Works => {
             "queries fail, but pushes work".to_owned()
         }
@@ -50,12 +50,12 @@ pub(super) fn describe_requests(outcome: &RequestOutcome) -> String {
     }
 }
 
-/// Limits a clause to a period: `Until it is ready, pushes fail`. If requests work, only the lack of a spare
-/// is limited.
-pub(super) fn format_until(when: &str, clause: &str) -> String {
+/// Limits a clause to a period, as in `Until it is ready, pushes fail`. If requests work, the limit only
+/// applies to the part about one more loss.
+pub(super) fn format_until(condition: &str, clause: &str) -> String {
     match clause.strip_prefix("pushes and queries work, but ") {
-        Some(loss) => format!("Pushes and queries work, but until {when}, {loss}"),
-        None => format!("Until {when}, {clause}"),
+        Some(loss) => format!("Pushes and queries work, but until {condition}, {loss}"),
+        None => format!("Until {condition}, {clause}"),
     }
 }
 
@@ -68,7 +68,7 @@ pub(super) fn requests_at_risk(outcome: &RequestOutcome, both: &'static str) -> 
     }
 }
 
-/// `aren't responding`
+/// Returns `isn’t responding` or `aren’t responding`, depending on `count`.
 pub(super) const fn not_responding_text(count: usize) -> &'static str {
     if count == 1 { "isn’t responding" } else { "aren’t responding" }
 }
@@ -88,27 +88,27 @@ pub(super) fn format_names(names: impl IntoIterator<Item = impl AsRef<str>>) -> 
 
 /// Returns `id` if it is safe in a shell command, and a placeholder otherwise.
 pub(super) fn shell_safe_name(id: &str) -> &str {
-    name_or(id, "POD")
+    safe_name_or(id, "POD")
 }
 
 /// The command that fetches a process's ring.
 pub(super) fn fetch_ring_command(process: Option<&ProcessEvidence>) -> String {
-    fetch_page_command(process, "ring", "-m 5 -H 'Accept: application/json' ")
+    fetch_endpoint_command(process, "ring", "-m 5 -H 'Accept: application/json' ")
 }
 
-/// The command that fetches a page from a process: by its address, or by its pod's name, or else with a
+/// The command that fetches an endpoint from a process: by its address, or by its pod's name, or else with a
 /// placeholder. `curl_options` only apply to curl.
-pub(super) fn fetch_page_command(
+pub(super) fn fetch_endpoint_command(
     process: Option<&ProcessEvidence>,
-    page: &str,
+    endpoint: &str,
     curl_options: &str,
 ) -> String {
     let host = process.map_or("LOKI:3100", command_host);
     match process.filter(|process| host == "LOKI:3100" && role::is_loki_pod_name(&process.name)) {
         Some(ProcessEvidence { name, .. }) => {
-            format!("kubectl get --raw /api/v1/namespaces/loki/pods/{name}:3100/proxy/{page}")
+            format!("kubectl get --raw /api/v1/namespaces/loki/pods/{name}:3100/proxy/{endpoint}")
         }
-        None => format!("curl -s {curl_options}http://{host}/{page}"),
+        None => format!("curl -s {curl_options}http://{host}/{endpoint}"),
     }
 }
 
@@ -120,18 +120,18 @@ pub fn fetch_all_rings_step() -> NextStep {
     )
 }
 
-/// A shell loop that fetches a page from all pods through the Kubernetes API server. It works from anywhere,
-/// fetches all pages at about the same time, and needs no tools in the images, which have had none since Loki
-/// 3.6. An error appears in place of the page, also in a file or on the clipboard, and a hung pod delays the
-/// others by 5 seconds.
-pub(super) fn all_pods_command(before: &str, page: &str, after: &str) -> String {
-    let pods = "ns=loki; for pod in $(kubectl -n $ns get pods -o name)";
+/// A shell loop that fetches an endpoint from all pods through the Kubernetes API server. It works from
+/// anywhere, queries all pods at about the same time, and needs no tools in the images, which have had none
+/// since Loki 3.6. An error appears in place of the response, also in a file or on the clipboard, and a hung
+/// pod delays the others by 5 seconds.
+pub(super) fn all_pods_command(before: &str, endpoint: &str, after: &str) -> String {
+    let loop_header = "ns=loki; for pod in $(kubectl -n $ns get pods -o name)";
     let proxy = "/api/v1/namespaces/$ns/${pod/pod/pods}:3100/proxy";
-    format!("{pods}; do {before}kubectl get --request-timeout=5s --raw {proxy}/{page} 2>&1{after}; done")
+    format!("{loop_header}; do {before}kubectl get --request-timeout=5s --raw {proxy}/{endpoint} 2>&1{after}; done")
 }
 
 /// A subject such as `The only ingester`, `Both ingesters` or `All 3 ingesters`.
-pub(super) fn all_of(count: usize, singular: &str, plural: &str) -> String {
+pub(super) fn all_instances_subject(count: usize, singular: &str, plural: &str) -> String {
     match count {
         1 => format!("The only {singular}"),
         2 => format!("Both {plural}"),
@@ -147,7 +147,7 @@ fn command_host(process: &ProcessEvidence) -> &str {
 
 /// Returns `host` if it is safe in a shell command, and a placeholder otherwise.
 pub(super) fn shell_safe_host(host: &str) -> &str {
-    address_or(host, "LOKI")
+    safe_address_or(host, "LOKI")
 }
 
 #[cfg(test)]

@@ -12,11 +12,11 @@ use crate::draw::state_style;
 use crate::draw::text_width::CHAR_WIDTH;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
-use crate::sim::state_name;
+use crate::sim::member_state_label;
 
 /// Minimum width and height of a cell that shows state names instead of symbols.
 const MIN_SIZE_FOR_TEXT: (f64, f64) = (88.0, 34.0);
-/// Maximum number of wrong cells with an outline when cells are painted as pixels.
+/// The maximum number of wrong cells that get an outline when the matrix is painted pixel by pixel.
 const MAX_OUTLINED_CELLS: usize = 2_500;
 /// Cells narrower than this get no outline.
 const MIN_OUTLINED_WIDTH: f64 = 6.0;
@@ -41,39 +41,39 @@ impl BeliefMatrix {
         let outline_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(2.0));
         let hatch_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
         scene.layer_at(hatch_layer).with_opacity(0.5);
-        let nodes = self.grid.nodes;
-        let rows = std::iter::once((None, Some(beliefs.truth())))
-            .chain((0..self.grid.rows).map(|node| (Some(node), beliefs.row(node))));
+        let node_count = self.grid.node_count;
+        let rows = std::iter::once((None, Some(beliefs.true_states())))
+            .chain((0..self.grid.row_count).map(|node| (Some(node), beliefs.row(node))));
         for (observer, row) in rows {
             let Some(row) = row else {
                 self.paint_empty_row(snapshot, observer.unwrap_or(0), hatch_layer, scene);
                 continue;
             };
-            for (subject, (&belief, &truth)) in (0..nodes).zip(row.iter().zip(beliefs.truth())) {
+            for (subject, (&belief, &true_state)) in (0..node_count).zip(row.iter().zip(beliefs.true_states())) {
                 let (origin, size) = self.cell_bounds(BeliefCell { observer, subject });
                 let (width, height) = (size.width - 1.5, size.height - 1.5);
                 let rect = CellRect { origin, width, height };
-                let codes = cell_tints(belief, truth);
-                for (code, half) in
-                    codes.into_iter().zip([rect.upper_triangle(0.0), rect.lower_triangle(0.0)])
+                let tints = cell_tints(belief, true_state);
+                for (tint_index, half) in
+                    tints.into_iter().zip([rect.upper_triangle(0.0), rect.lower_triangle(0.0)])
                 {
-                    scene.layer_at(base_layers + usize::from(code)).outline(half);
-                    if tint(code).0[1].1 > 0.0 {
-                        scene.layer_at(overlay_layers + usize::from(code)).outline(half);
+                    scene.layer_at(base_layers + usize::from(tint_index)).outline(half);
+                    if tint(tint_index).0[1].1 > 0.0 {
+                        scene.layer_at(overlay_layers + usize::from(tint_index)).outline(half);
                     }
                 }
                 if observer == Some(subject) {
                     scene.layer_at(diagonal_layer).rect(origin, width, height);
                 }
-                for (code, half) in
-                    codes.into_iter().zip([rect.upper_triangle(2.0), rect.lower_triangle(2.0)])
+                for (tint_index, half) in
+                    tints.into_iter().zip([rect.upper_triangle(2.0), rect.lower_triangle(2.0)])
                 {
-                    if is_highlighted(code) {
+                    if is_highlighted(tint_index) {
                         scene.layer_at(halo_layer).outline(half);
                         scene.layer_at(outline_layer).outline(half);
                     }
                 }
-                self.label_cell(belief, codes, &rect, scene);
+                self.label_cell(belief, tints, &rect, scene);
             }
         }
     }
@@ -85,18 +85,18 @@ impl BeliefMatrix {
         }
         let beliefs = &snapshot.beliefs;
         let layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.25));
-        let mut remaining = MAX_OUTLINED_CELLS;
-        for observer in 0..self.grid.rows {
+        let mut outlines_left = MAX_OUTLINED_CELLS;
+        for observer in 0..self.grid.row_count {
             let Some(row) = beliefs.row(observer) else { continue };
-            for (subject, (&belief, &truth)) in (0..self.grid.nodes).zip(row.iter().zip(beliefs.truth())) {
-                if remaining > 0 && !belief.agrees_with(truth) {
+            for (subject, (&belief, &true_state)) in (0..self.grid.node_count).zip(row.iter().zip(beliefs.true_states())) {
+                if outlines_left > 0 && !belief.agrees_with(true_state) {
                     let (origin, size) = self.cell_bounds(BeliefCell { observer: Some(observer), subject });
                     scene.layer_at(layer).rect(
                         Point::new(origin.x + 0.5, origin.y + 0.5),
                         size.width - 2.0,
                         size.height - 2.0,
                     );
-                    remaining -= 1;
+                    outlines_left -= 1;
                 }
             }
         }
@@ -118,11 +118,11 @@ impl BeliefMatrix {
             let origin = grid.cell_origin(None, node);
             let width = grid.cell_width.max(MIN_MARKER_WIDTH);
             let left = origin.x + (grid.cell_width - width) / 2.0;
-            scene.layer_at(layer).rect(Point::new(left, grid.top() - length - 0.5), width, length);
+            scene.layer_at(layer).rect(Point::new(left, grid.body_top() - length - 0.5), width, length);
         }
     }
 
-    /// Hatches the row of a node that has no view.
+    /// Hatches the row of an observer that has no view of the cluster, such as a stopped node.
     fn paint_empty_row(&self, snapshot: &Snapshot, observer: u32, hatch_layer: usize, scene: &mut Scene) {
         let (grid, origin) = (self.grid, self.grid.cell_origin(Some(observer), 0));
         let end = Point::new(origin.x + grid.total_width() - 1.5, origin.y + grid.cell_height - 1.5);
@@ -141,43 +141,43 @@ impl BeliefMatrix {
         }
     }
 
-    fn label_cell(&self, belief: Belief, codes: [u8; 2], rect: &CellRect, scene: &mut Scene) {
-        let CellRect { origin: at, width, height } = *rect;
+    fn label_cell(&self, belief: Belief, tints: [u8; 2], rect: &CellRect, scene: &mut Scene) {
+        let CellRect { origin: origin, width, height } = *rect;
         let has_room_for_text = width >= MIN_SIZE_FOR_TEXT.0 && height >= MIN_SIZE_FOR_TEXT.1;
-        let role = |code: u8| if is_highlighted(code) { Role::Surface } else { Role::Ink };
+        let text_role = |tint_index: u8| if is_highlighted(tint_index) { Role::Surface } else { Role::Ink };
         if has_room_for_text {
-            let ring = belief.ring.map_or("not there", DisplayedState::name);
-            let member = belief.member.map_or("unknown", state_name);
-            let upper = Point::new(at.x + 6.0, at.y + 11.0);
-            let lower = Point::new(at.x + width - 6.0, at.y + height - 11.0);
-            let label = scene.label(upper, role(codes[0]), Anchor::Start, format_args!("{ring}"));
-            (label.size, label.strong) = (11.0, is_highlighted(codes[0]));
-            let label = scene.label(lower, role(codes[1]), Anchor::End, format_args!("{member}"));
-            (label.size, label.strong) = (11.0, is_highlighted(codes[1]));
+            let ring_text = belief.ring.map_or("not there", DisplayedState::name);
+            let member_text = belief.member.map_or("unknown", member_state_label);
+            let upper = Point::new(origin.x + 6.0, origin.y + 11.0);
+            let lower = Point::new(origin.x + width - 6.0, origin.y + height - 11.0);
+            let label = scene.label(upper, text_role(tints[0]), Anchor::Start, format_args!("{ring_text}"));
+            (label.size, label.strong) = (11.0, is_highlighted(tints[0]));
+            let label = scene.label(lower, text_role(tints[1]), Anchor::End, format_args!("{member_text}"));
+            (label.size, label.strong) = (11.0, is_highlighted(tints[1]));
             return;
         }
-        let size = (width.min(height) * 0.36).clamp(6.0, 12.0);
-        let mut draw_symbol = |at: Point, code: u8, text: &str| {
-            let label = scene.label(at, role(code), Anchor::Middle, format_args!("{text}"));
-            (label.size, label.strong) = (size, is_highlighted(code));
+        let font_size = (width.min(height) * 0.36).clamp(6.0, 12.0);
+        let mut draw_symbol = |position: Point, tint_index: u8, text: &str| {
+            let label = scene.label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
+            (label.size, label.strong) = (font_size, is_highlighted(tint_index));
         };
         if let Some(state) = belief.ring
-            && (state != DisplayedState::ACTIVE || is_highlighted(codes[0]))
+            && (state != DisplayedState::ACTIVE || is_highlighted(tints[0]))
         {
             draw_symbol(
-                Point::new(at.x + width * 0.28, at.y + height * 0.3),
-                codes[0],
+                Point::new(origin.x + width * 0.28, origin.y + height * 0.3),
+                tints[0],
                 state_style::state_symbol(state),
             );
         }
-        let member = match belief.member {
+        let member_symbol = match belief.member {
             Some(MemberState::Suspect) => "?",
             Some(MemberState::Dead) => "✕",
             Some(MemberState::Left) => "‒",
-            Some(MemberState::Alive) if is_highlighted(codes[1]) => "●",
+            Some(MemberState::Alive) if is_highlighted(tints[1]) => "●",
             Some(MemberState::Alive) | None => return,
         };
-        draw_symbol(Point::new(at.x + width * 0.73, at.y + height * 0.72), codes[1], member);
+        draw_symbol(Point::new(origin.x + width * 0.73, origin.y + height * 0.72), tints[1], member_symbol);
     }
 }
 

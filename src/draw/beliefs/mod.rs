@@ -7,7 +7,7 @@ mod pixels;
 mod sentences;
 mod tints;
 
-pub use sentences::{describe, disagreements};
+pub use sentences::{describe_cell, describe_wrong_beliefs};
 
 use super::cluster::NodeLabels;
 use super::geometry::{Point, Size};
@@ -25,36 +25,37 @@ const MIN_SIZE_FOR_SHAPES: f64 = 14.0;
 const MAX_CELL_WIDTH: f64 = 118.0;
 const MAX_CELL_HEIGHT: f64 = 54.0;
 const MARGIN: f64 = 6.0;
-/// Minimum height of the top row, which shows the true state.
-const MIN_TRUTH_HEIGHT: f64 = 9.0;
+/// The top row shows the true state, so it stays visible even when the other rows are tiny.
+const MIN_TOP_ROW_HEIGHT: f64 = 9.0;
 
 /// Paints the belief matrix, and keeps its layout for hit testing.
 #[derive(Debug, Clone, Default)]
 pub struct BeliefMatrix {
-    names: NodeLabels,
+    labels: NodeLabels,
     grid: Grid,
     /// For each pixel column: its subject, and the position within that cell, from 0 to 1.
     pixel_columns: Vec<(u32, f32)>,
     /// For each pixel column, the first subject that it covers.
     first_subjects: Vec<u32>,
-    /// The current row of cells as tint indices: ring, memberlist.
-    codes: Vec<[u8; 2]>,
-    /// For each observer, whether it has wrong beliefs. For each subject, whether any observer is wrong about it.
+    /// The tint indices of the row that is being painted, as `[ring, memberlist]` for each cell.
+    row_tints: Vec<[u8; 2]>,
+    /// `[by_observer, by_subject]`: whether each observer has a wrong belief, and whether any observer is
+    /// wrong about each subject.
     mismatches: [Vec<bool>; 2],
 }
 
 /// The layout of the cells.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 struct Grid {
-    nodes: u32,
-    /// Number of observers.
-    rows: u32,
+    /// The number of subjects, one per column.
+    node_count: u32,
+    /// The number of observers, one per row below the top row.
+    row_count: u32,
     /// The upper left corner of the top row.
     origin: Point,
     cell_width: f64,
     cell_height: f64,
-    /// Height of the top row, which shows the true state.
-    truth_height: f64,
+    top_row_height: f64,
     /// Space between the top row and the observers' rows.
     gap: f64,
 }
@@ -66,16 +67,16 @@ impl BeliefMatrix {
 
     pub fn paint(&mut self, snapshot: &Snapshot, interaction: &Interaction, size: Size, scene: &mut Scene) {
         scene.clear();
-        self.names.refresh(snapshot);
-        let nodes = snapshot.beliefs.node_count().min(snapshot.nodes.len());
-        let rows = snapshot.beliefs.observer_count().min(nodes);
-        let label_lengths = (self.names.max_len(), snapshot.beliefs.truth_name().len());
-        self.grid = Grid::fit((rows as u32, nodes as u32), label_lengths, size, scene.pixel_ratio);
-        if nodes == 0 {
+        self.labels.refresh(snapshot);
+        let node_count = snapshot.beliefs.node_count().min(snapshot.nodes.len());
+        let row_count = snapshot.beliefs.observer_count().min(node_count);
+        let label_lengths = (self.labels.max_len(), snapshot.beliefs.top_row_label().len());
+        self.grid = Grid::fit((row_count as u32, node_count as u32), label_lengths, size, scene.pixel_ratio);
+        if node_count == 0 {
             scene.label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
             return;
         }
-        if self.grid.has_shapes() {
+        if self.grid.is_drawn_as_shapes() {
             self.paint_cells(snapshot, scene);
         } else {
             self.paint_pixels(snapshot, scene);
@@ -94,7 +95,7 @@ impl BeliefMatrix {
     /// The upper left corner and size of a cell.
     pub fn cell_bounds(&self, cell: BeliefCell) -> (Point, Size) {
         let grid = self.grid;
-        let height = if cell.observer.is_none() { grid.truth_height } else { grid.cell_height };
+        let height = if cell.observer.is_none() { grid.top_row_height } else { grid.cell_height };
         (grid.cell_origin(cell.observer, cell.subject), Size { width: grid.cell_width, height })
     }
 
@@ -120,18 +121,18 @@ impl BeliefMatrix {
                 grid.cell_height,
             );
         };
-        if let Some(observer) = snapshot.observer.filter(|&node| node < grid.rows) {
+        if let Some(observer) = snapshot.observer.filter(|&node| node < grid.row_count) {
             outline_row(scene, Role::Ink, 1.25, observer);
         }
-        if let Some(node) = interaction.node.filter(|&node| node < grid.nodes) {
-            if node < grid.rows {
+        if let Some(node) = interaction.node.filter(|&node| node < grid.node_count) {
+            if node < grid.row_count {
                 outline_row(scene, Role::Accent, 2.0, node);
             }
             let top = grid.cell_origin(None, node);
             outline(scene, Role::Accent, 2.0, top, grid.cell_width, grid.bottom() - top.y);
         }
         if let Some(Hover::Cell(cell)) = interaction.hover
-            && cell.subject < grid.nodes
+            && cell.subject < grid.node_count
         {
             let (origin, size) = self.cell_bounds(cell);
             let min_size = 5.0_f64;
@@ -147,47 +148,47 @@ impl BeliefMatrix {
             Some(Hover::Cell(cell)) => (cell.observer, Some(cell.subject)),
             _ => (interaction.hovered_node(), interaction.hovered_node()),
         };
-        let (label_rows, label_columns) =
+        let (has_row_labels, has_column_labels) =
             (grid.cell_height >= MIN_LABELLED_SIZE, grid.cell_width >= MIN_LABELLED_SIZE);
         let label_right = grid.origin.x - 7.0;
-        let truth_label_pos = Point::new(label_right, grid.origin.y + grid.truth_height / 2.0);
+        let top_row_label_pos = Point::new(label_right, grid.origin.y + grid.top_row_height / 2.0);
         scene
-            .label(truth_label_pos, Role::Ink, Anchor::End, format_args!("{}", snapshot.beliefs.truth_name()))
+            .label(top_row_label_pos, Role::Ink, Anchor::End, format_args!("{}", snapshot.beliefs.top_row_label()))
             .strong = true;
-        for node in 0..grid.nodes {
-            let name = self.names.get(node);
+        for node in 0..grid.node_count {
+            let name = self.labels.get(node);
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
             let is_this_node = |other: Option<u32>| other == Some(node);
             let (row_hovered, column_hovered) = (is_this_node(hovered.0), is_this_node(hovered.1));
-            let selected = is_this_node(interaction.node);
-            if node < grid.rows && (label_rows || row_hovered || selected) {
-                let at = grid.cell_origin(Some(node), 0);
-                let y = (at.y + grid.cell_height / 2.0).clamp(MARGIN, (size.height - MARGIN).max(MARGIN));
-                let at = Point::new(label_right, y);
+            let is_selected = is_this_node(interaction.node);
+            if node < grid.row_count && (has_row_labels || row_hovered || is_selected) {
+                let cell_origin = grid.cell_origin(Some(node), 0);
+                let y = (cell_origin.y + grid.cell_height / 2.0).clamp(MARGIN, (size.height - MARGIN).max(MARGIN));
+                let position = Point::new(label_right, y);
                 let has_view = snapshot.beliefs.row(node).is_some();
                 let role = if has_view || row_hovered { Role::Ink } else { Role::InkSoft };
                 // If there is no room to the left, the name is drawn over the cells.
                 let fits = text_width <= label_right;
-                let (at, anchor) =
-                    if fits { (at, Anchor::End) } else { (Point::new(MARGIN, at.y), Anchor::Start) };
-                let label = scene.label(at, role, anchor, format_args!("{name}"));
-                (label.strong, label.halo) = (row_hovered || selected, !fits || !label_rows);
+                let (position, anchor) =
+                    if fits { (position, Anchor::End) } else { (Point::new(MARGIN, position.y), Anchor::Start) };
+                let label = scene.label(position, role, anchor, format_args!("{name}"));
+                (label.strong, label.halo) = (row_hovered || is_selected, !fits || !has_row_labels);
             }
-            if label_columns || column_hovered || selected {
-                let at = grid.cell_origin(None, node);
-                let x = at.x + grid.cell_width / 2.0;
+            if has_column_labels || column_hovered || is_selected {
+                let cell_origin = grid.cell_origin(None, node);
+                let x = cell_origin.x + grid.cell_width / 2.0;
                 let is_too_wide = text_width + 4.0 > grid.cell_width;
-                let is_horizontal = !label_columns || !is_too_wide;
+                let is_horizontal = !has_column_labels || !is_too_wide;
                 let anchor = if is_horizontal { Anchor::Middle } else { Anchor::Start };
                 let half_width = text_width / 2.0 + MARGIN;
-                let x = if label_columns {
+                let x = if has_column_labels {
                     x
                 } else {
                     x.clamp(half_width, (size.width - half_width).max(half_width))
                 };
-                let at = Point::new(x, at.y - if is_horizontal { 11.0 } else { 6.0 });
-                let label = scene.label(at, Role::Ink, anchor, format_args!("{name}"));
-                (label.strong, label.halo) = (column_hovered || selected, !label_columns);
+                let position = Point::new(x, cell_origin.y - if is_horizontal { 11.0 } else { 6.0 });
+                let label = scene.label(position, Role::Ink, anchor, format_args!("{name}"));
+                (label.strong, label.halo) = (column_hovered || is_selected, !has_column_labels);
                 label.upwards = !is_horizontal;
             }
         }
@@ -195,29 +196,29 @@ impl BeliefMatrix {
 }
 
 impl Grid {
-    /// Lays out a grid with room for the labels. `max_name_len` and `truth_name_len` are in characters.
+    /// Lays out a grid with room for the labels. `max_name_len` and `top_label_len` are in characters.
     fn fit(
-        (rows, nodes): (u32, u32),
-        (max_name_len, truth_name_len): (usize, usize),
+        (row_count, node_count): (u32, u32),
+        (max_name_len, top_label_len): (usize, usize),
         size: Size,
         pixel_ratio: f64,
     ) -> Self {
-        if nodes == 0 {
+        if node_count == 0 {
             return Self::default();
         }
         // With few observers of many nodes, rows are as tall as possible, whatever the shape of the cells.
-        let is_flat = rows * 3 < nodes;
-        let (name_width, truth_name_width) =
-            (max_name_len as f64 * CHAR_WIDTH, truth_name_len as f64 * CHAR_WIDTH);
-        let left = (name_width.max(truth_name_width) + 14.0).min(size.width * 0.34);
+        let is_flat = row_count * 3 < node_count;
+        let (name_width, top_label_width) =
+            (max_name_len as f64 * CHAR_WIDTH, top_label_len as f64 * CHAR_WIDTH);
+        let left = (name_width.max(top_label_width) + 14.0).min(size.width * 0.34);
         let cell_width_for =
-            |left: f64| ((size.width - left - MARGIN) / f64::from(nodes)).min(MAX_CELL_WIDTH);
+            |left: f64| ((size.width - left - MARGIN) / f64::from(node_count)).min(MAX_CELL_WIDTH);
         let gap = 7.0;
         let cell_height_for = |top: f64| {
             let available = size.height - top - gap - MARGIN;
-            let equal_height = available / f64::from(rows + 1);
-            let height = if equal_height < MIN_TRUTH_HEIGHT {
-                (available - MIN_TRUTH_HEIGHT) / f64::from(rows.max(1))
+            let equal_height = available / f64::from(row_count + 1);
+            let height = if equal_height < MIN_TOP_ROW_HEIGHT {
+                (available - MIN_TOP_ROW_HEIGHT) / f64::from(row_count.max(1))
             } else {
                 equal_height
             };
@@ -234,93 +235,93 @@ impl Grid {
         let (mut width, mut height) = (cell_width_for(left), cell_height_for(top));
         let has_labels = height >= MIN_LABELLED_SIZE && (width >= MIN_LABELLED_SIZE || is_flat);
         if !has_labels {
-            // Square cells, with just enough room for the names.
-            let left = truth_name_width + 14.0;
+            // Without node labels, cells are square and only the top row's label needs room.
+            let left = top_label_width + 14.0;
             width = cell_width_for(left).min(cell_height_for(24.0));
             height = width;
         }
         if !is_flat {
             (width, height) = (width.min(height * 2.4), height.min(width * 1.4));
         }
-        let (left, top) = if has_labels { (left, top) } else { (truth_name_width + 14.0, 24.0) };
-        let truth_height = height.max(MIN_TRUTH_HEIGHT);
-        let total = (width * f64::from(nodes), truth_height + gap + height * f64::from(rows));
+        let (left, top) = if has_labels { (left, top) } else { (top_label_width + 14.0, 24.0) };
+        let top_row_height = height.max(MIN_TOP_ROW_HEIGHT);
+        let total_size = (width * f64::from(node_count), top_row_height + gap + height * f64::from(row_count));
         let centered_start = |available: f64, used: f64, margin: f64| {
             margin + ((available - margin - MARGIN - used) / 2.0).max(0.0)
         };
         // Aligned to screen pixels, so that images and shapes match.
         let snap_to_pixel = |length: f64| (length * pixel_ratio).round() / pixel_ratio;
-        // Centred with its names, slightly above the middle.
-        let x = left + (centered_start(size.width, total.0, left) - left).min(size.width);
-        let y = top + ((centered_start(size.height, total.1, top) - top) * 0.6).max(0.0);
+        // Centre the grid together with its labels, slightly above the middle of the canvas.
+        let x = left + (centered_start(size.width, total_size.0, left) - left).min(size.width);
+        let y = top + ((centered_start(size.height, total_size.1, top) - top) * 0.6).max(0.0);
         Self {
-            nodes,
-            rows,
+            node_count,
+            row_count,
             origin: Point::new(snap_to_pixel(x), snap_to_pixel(y)),
             cell_width: width,
             cell_height: height,
-            truth_height: snap_to_pixel(truth_height),
+            top_row_height: snap_to_pixel(top_row_height),
             gap,
         }
     }
 
-    fn has_shapes(&self) -> bool {
+    fn is_drawn_as_shapes(&self) -> bool {
         self.cell_width.min(self.cell_height) >= MIN_SIZE_FOR_SHAPES
     }
 
     fn total_width(&self) -> f64 {
-        self.cell_width * f64::from(self.nodes)
+        self.cell_width * f64::from(self.node_count)
     }
 
-    /// Where the observers' rows start.
-    fn top(&self) -> f64 {
-        self.origin.y + self.truth_height + self.gap
+    /// The y coordinate at which the observers' rows start.
+    fn body_top(&self) -> f64 {
+        self.origin.y + self.top_row_height + self.gap
     }
 
     fn bottom(&self) -> f64 {
-        self.top() + self.cell_height * f64::from(self.rows)
+        self.body_top() + self.cell_height * f64::from(self.row_count)
     }
 
     /// A cell's upper left corner.
     fn cell_origin(&self, observer: Option<u32>, subject: u32) -> Point {
-        let y = observer.map_or(self.origin.y, |row| self.top() + self.cell_height * f64::from(row));
+        let y = observer.map_or(self.origin.y, |row| self.body_top() + self.cell_height * f64::from(row));
         Point::new(self.origin.x + self.cell_width * f64::from(subject), y)
     }
 
     fn cell_at(&self, point: Point) -> Option<BeliefCell> {
         let column = ((point.x - self.origin.x) / self.cell_width).floor();
-        if !(0.0..f64::from(self.nodes)).contains(&column) {
+        if !(0.0..f64::from(self.node_count)).contains(&column) {
             return None;
         }
         let subject = column as u32;
-        if (self.origin.y..self.origin.y + self.truth_height).contains(&point.y) {
+        if (self.origin.y..self.origin.y + self.top_row_height).contains(&point.y) {
             return Some(BeliefCell { observer: None, subject });
         }
-        let row = ((point.y - self.top()) / self.cell_height).floor();
-        let observer = (0.0..f64::from(self.rows)).contains(&row).then_some(row as u32)?;
+        let row = ((point.y - self.body_top()) / self.cell_height).floor();
+        let observer = (0.0..f64::from(self.row_count)).contains(&row).then_some(row as u32)?;
         Some(BeliefCell { observer: Some(observer), subject })
     }
 }
 
 /// Describes the matrix in a sentence or two, for screen readers.
 pub fn summary(snapshot: &Snapshot) -> String {
-    let (agreeing, total) = snapshot.beliefs.agreement();
-    let nodes = plural(snapshot.beliefs.node_count() as u64, "node");
-    let running = plural(total as u64, "running node");
+    let (agreeing, total) = snapshot.beliefs.agreement_counts();
+    let nodes_text = plural(snapshot.beliefs.node_count() as u64, "node");
+    let running_text = plural(total as u64, "running node");
     if snapshot.beliefs.only_newest {
-        let nodes = plural(snapshot.beliefs.node_count() as u64, "instance");
-        let copies = if total == 1 { "1 copy".to_owned() } else { format!("{total} copies") };
+        let instances_text = plural(snapshot.beliefs.node_count() as u64, "instance");
+        let copies_text = if total == 1 { "1 copy".to_owned() } else { format!("{total} copies") };
         return match total - agreeing {
-            _ if total == 0 => format!("{nodes}. No copy of the ring yet."),
-            0 => format!("{nodes} in {copies}, which agree."),
-            wrong => format!("{nodes}. {wrong} of {copies} differ from the newest."),
+            _ if total == 0 => format!("{instances_text}. No copy of the ring yet."),
+            0 => format!("{instances_text} in {copies_text}, which agree."),
+            wrong => format!("{instances_text}. {wrong} of {copies_text} differ from the newest."),
         };
     }
     match total - agreeing {
-        _ if total == 0 => format!("{nodes}. None is running."),
-        0 => format!("{nodes}. The view of every running node is correct ({running})."),
-        1 => format!("{nodes}. 1 of {running} has a wrong view."),
-        wrong => format!("{nodes}. {wrong} of {running} have a wrong view."),
+        _ if total == 0 => format!("{nodes_text}. None is running."),
+        0 => format!("{nodes_text}. The view of every running node is correct ({running_text})."),
+        1 => format!("{nodes_text}. 1 of {running_text} has a wrong view."),
+        wrong => format!("{nodes_text}. {wrong} of {running_text} have a wrong view."),
     }
 }
 

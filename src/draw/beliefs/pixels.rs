@@ -16,53 +16,53 @@ const EPSILON: f64 = 1e-6;
 
 impl BeliefMatrix {
     pub(super) fn paint_pixels(&mut self, snapshot: &Snapshot, scene: &mut Scene) {
-        let (grid, ratio) = (self.grid, scene.pixel_ratio);
-        let cell_px = grid.cell_width * ratio;
-        let columns = (grid.total_width() * ratio).round().max(1.0) as usize;
-        let body_top = ((grid.top() - grid.origin.y) * ratio).round() as usize;
-        let truth_height = ((grid.truth_height * ratio).round() as usize).min(body_top);
-        let body_height = ((grid.bottom() - grid.top()) * ratio).round().max(1.0) as usize;
+        let (grid, pixel_ratio) = (self.grid, scene.pixel_ratio);
+        let cell_px = grid.cell_width * pixel_ratio;
+        let width_px = (grid.total_width() * pixel_ratio).round().max(1.0) as usize;
+        let body_top = ((grid.body_top() - grid.origin.y) * pixel_ratio).round() as usize;
+        let top_row_height = ((grid.top_row_height * pixel_ratio).round() as usize).min(body_top);
+        let body_height = ((grid.bottom() - grid.body_top()) * pixel_ratio).round().max(1.0) as usize;
         self.pixel_columns.clear();
-        self.pixel_columns.extend((0..columns).map(|x| {
-            let position = (x as f64 + 0.5) * f64::from(grid.nodes) / columns as f64;
+        self.pixel_columns.extend((0..width_px).map(|x| {
+            let position = (x as f64 + 0.5) * f64::from(grid.node_count) / width_px as f64;
             (position as u32, position.fract() as f32)
         }));
-        let nodes_per_pixel = f64::from(grid.nodes) / columns as f64;
+        let nodes_per_pixel = f64::from(grid.node_count) / width_px as f64;
         self.first_subjects.clear();
-        self.first_subjects.extend((0..=columns).map(|x| (x as f64 * nodes_per_pixel + EPSILON) as u32));
+        self.first_subjects.extend((0..=width_px).map(|x| (x as f64 * nodes_per_pixel + EPSILON) as u32));
         let image =
-            scene.new_image(Point::new(grid.origin.x, grid.origin.y), columns, body_top + body_height);
+            scene.new_image(Point::new(grid.origin.x, grid.origin.y), width_px, body_top + body_height);
         image.tints.extend((0..TINT_COUNT as u8).map(tint));
         let beliefs = &snapshot.beliefs;
-        let truth = beliefs.truth();
-        for (flags, count) in self.mismatches.iter_mut().zip([grid.rows.max(1), grid.nodes]) {
+        let true_states = beliefs.true_states();
+        for (flags, count) in self.mismatches.iter_mut().zip([grid.row_count.max(1), grid.node_count]) {
             flags.clear();
             flags.resize(count as usize, false);
         }
-        self.encode_rows(std::iter::once((0, truth)), truth);
-        for y in 0..truth_height {
+        self.compute_row_tints(std::iter::once((0, true_states)), true_states);
+        for y in 0..top_row_height {
             self.draw_row(
-                &mut image.texels[y * columns..][..columns],
+                &mut image.texels[y * width_px..][..width_px],
                 cell_px,
-                y as f64 / truth_height as f64,
+                y as f64 / top_row_height as f64,
                 1.0,
             );
         }
-        let rows_per_pixel = f64::from(grid.rows) / body_height as f64;
-        let mut encoded_range = None;
+        let rows_per_pixel = f64::from(grid.row_count) / body_height as f64;
+        let mut computed_range = None;
         for y in 0..body_height {
             let row_at = |y: usize| (y as f64 * rows_per_pixel + EPSILON) as u32;
-            let (from, next) = (row_at(y), row_at(y + 1));
-            let to = if rows_per_pixel > 1.0 { next.max(from + 1) } else { from + 1 };
-            let line = &mut image.texels[(body_top + y) * columns..][..columns];
-            if encoded_range != Some((from, to)) {
-                encoded_range = Some((from, to));
-                self.codes.clear();
-                let rows = (from..to).filter_map(|observer| Some((observer, beliefs.row(observer)?)));
-                self.encode_rows(rows, truth);
+            let (first_row, next_row) = (row_at(y), row_at(y + 1));
+            let end_row = if rows_per_pixel > 1.0 { next_row.max(first_row + 1) } else { first_row + 1 };
+            let line = &mut image.texels[(body_top + y) * width_px..][..width_px];
+            if computed_range != Some((first_row, end_row)) {
+                computed_range = Some((first_row, end_row));
+                self.row_tints.clear();
+                let rows = (first_row..end_row).filter_map(|observer| Some((observer, beliefs.row(observer)?)));
+                self.compute_row_tints(rows, true_states);
             }
-            if self.codes.is_empty() {
-                (0..columns).filter(|x| (x + y) % 5 == 0).for_each(|x| line[x] = HATCH);
+            if self.row_tints.is_empty() {
+                (0..width_px).filter(|x| (x + y) % 5 == 0).for_each(|x| line[x] = HATCH);
                 continue;
             }
             let y_fraction = ((y as f64 + 0.5) * rows_per_pixel).fract();
@@ -70,28 +70,29 @@ impl BeliefMatrix {
         }
     }
 
-    /// Fills `codes` with the tints of a row of cells; of several rows, the highest-priority tints win. Also
-    /// records the observers and subjects of wrong beliefs.
-    fn encode_rows<'b>(&mut self, rows: impl Iterator<Item = (u32, &'b [Belief])>, truth: &[Belief]) {
-        self.codes.clear();
-        self.codes.resize(truth.len(), [BACKGROUND; 2]);
+    /// Fills `row_tints` with the tints of a row of cells. If several rows share a line of pixels, the tint
+    /// with the highest priority wins in each column. Also records the observers and subjects of wrong
+    /// beliefs.
+    fn compute_row_tints<'b>(&mut self, rows: impl Iterator<Item = (u32, &'b [Belief])>, true_states: &[Belief]) {
+        self.row_tints.clear();
+        self.row_tints.resize(true_states.len(), [BACKGROUND; 2]);
         let [observers, subjects] = &mut self.mismatches;
         let mut is_empty = true;
         for (observer, row) in rows {
             is_empty = false;
             let mut has_mismatch = false;
-            let cells = row.iter().zip(truth).zip(self.codes.iter_mut().zip(subjects.iter_mut()));
-            for ((&belief, &truth), (code, subject_mismatch)) in cells {
-                let [ring, member] = cell_tints(belief, truth);
+            let cells = row.iter().zip(true_states).zip(self.row_tints.iter_mut().zip(subjects.iter_mut()));
+            for ((&belief, &true_state), (tints, subject_mismatch)) in cells {
+                let [ring, member] = cell_tints(belief, true_state);
                 if is_highlighted(ring) || is_highlighted(member) {
                     (has_mismatch, *subject_mismatch) = (true, true);
                 }
-                *code = [code[0].max(ring), code[1].max(member)];
+                *tints = [tints[0].max(ring), tints[1].max(member)];
             }
             observers[observer as usize] |= has_mismatch;
         }
         if is_empty {
-            self.codes.clear();
+            self.row_tints.clear();
         }
     }
 
@@ -101,17 +102,17 @@ impl BeliefMatrix {
             if is_highlighted(member) && !is_highlighted(ring) { member } else { ring }
         };
         if cell_width < 1.0 {
-            let last = self.codes.len() - 1;
+            let last = self.row_tints.len() - 1;
             for (pixel, span) in line.iter_mut().zip(self.first_subjects.windows(2)) {
-                let from = (span[0] as usize).min(last);
-                let codes = &self.codes[from..(span[1] as usize).clamp(from + 1, last + 1)];
-                *pixel = codes.iter().map(|&code| single_tint(code)).max().unwrap_or(BACKGROUND);
+                let first = (span[0] as usize).min(last);
+                let covered = &self.row_tints[first..(span[1] as usize).clamp(first + 1, last + 1)];
+                *pixel = covered.iter().map(|&tints| single_tint(tints)).max().unwrap_or(BACKGROUND);
             }
             return;
         }
         if cell_width < MIN_SIZE_FOR_HALVES {
             for (pixel, &(subject, _)) in line.iter_mut().zip(&self.pixel_columns) {
-                *pixel = single_tint(self.codes[subject as usize]);
+                *pixel = single_tint(self.row_tints[subject as usize]);
             }
             return;
         }
@@ -123,7 +124,7 @@ impl BeliefMatrix {
             if x_fraction > 1.0 - gap {
                 continue;
             }
-            let [ring, member] = self.codes[subject as usize];
+            let [ring, member] = self.row_tints[subject as usize];
             *pixel = if x_fraction + (y_fraction as f32) < 1.0 - gap { ring } else { member };
         }
     }
@@ -135,16 +136,16 @@ mod tests {
     use crate::draw::geometry::Size;
     use crate::draw::interaction::Interaction;
     use crate::draw::palette::Role;
-    use crate::draw::tests::fixtures::cluster;
+    use crate::draw::tests::fixtures::healthy_cluster;
     use crate::dskit::memberlist::MemberState;
 
     /// Paints a cluster with one wrong belief. Returns the number of highlighted texels and the number of
     /// markers.
-    fn count_highlights(nodes: u32, observer: u32, subject: usize, ratio: f64) -> (usize, usize) {
-        let mut snapshot = cluster(nodes, 1);
+    fn count_highlights(node_count: u32, observer: u32, subject: usize, pixel_ratio: f64) -> (usize, usize) {
+        let mut snapshot = healthy_cluster(node_count, 1);
         snapshot.beliefs.row_mut(observer)[subject].member = Some(MemberState::Suspect);
         let mut scene = Scene::default();
-        scene.pixel_ratio = ratio;
+        scene.pixel_ratio = pixel_ratio;
         let size = Size { width: 380.0, height: 300.0 };
         BeliefMatrix::new().paint(&snapshot, &Interaction::default(), size, &mut scene);
         let highlighted =

@@ -5,9 +5,9 @@ use crate::draw::interaction::BeliefCell;
 use crate::draw::snapshot::{Belief, ProcessState, Snapshot};
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
-use crate::sim::state_name;
+use crate::sim::member_state_label;
 
-/// If there are more observers, they are counted instead of named.
+/// The maximum number of observers that a sentence names. For a larger group it gives only the count.
 const MAX_NAMED_OBSERVERS: usize = 3;
 
 /// A kind of wrong belief about a subject.
@@ -17,60 +17,60 @@ enum WrongBelief {
     Member(Option<MemberState>),
 }
 
-/// Up to `limit` sentences about wrong beliefs, such as `loki-2 sees loki-1 as suspect; it is alive`.
+/// Returns up to `limit` sentences about wrong beliefs, such as `loki-2 sees loki-1 as suspect; it is alive`.
 /// Observers with the same wrong belief share a sentence.
-pub fn disagreements(snapshot: &Snapshot, limit: usize) -> Vec<String> {
+pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> {
     let beliefs = &snapshot.beliefs;
     let mut sentences = Vec::new();
-    for (subject, (node, &truth)) in snapshot.nodes.iter().zip(beliefs.truth()).enumerate() {
+    for (subject, (node, &true_state)) in snapshot.nodes.iter().zip(beliefs.true_states()).enumerate() {
         let mut groups: Vec<(WrongBelief, Vec<u32>)> = Vec::new();
         let mut record =
-            |wrong: WrongBelief, observer: u32| match groups.iter_mut().find(|(other, _)| *other == wrong) {
+            |wrong_belief: WrongBelief, observer: u32| match groups.iter_mut().find(|(other, _)| *other == wrong_belief) {
                 Some((_, observers)) => observers.push(observer),
-                None => groups.push((wrong, vec![observer])),
+                None => groups.push((wrong_belief, vec![observer])),
             };
         for observer in 0..snapshot.nodes.len() as u32 {
             let Some(&belief) = beliefs.row(observer).and_then(|row| row.get(subject)) else { continue };
-            if !belief.ring_agrees_with(truth) {
+            if !belief.ring_agrees_with(true_state) {
                 record(WrongBelief::Ring(belief.ring), observer);
             }
-            if !belief.member_agrees_with(truth) {
+            if !belief.member_agrees_with(true_state) {
                 record(WrongBelief::Member(belief.member), observer);
             }
         }
-        for (wrong, observers) in groups {
+        for (wrong_belief, observers) in groups {
             if sentences.len() == limit {
                 return sentences;
             }
             let observer_names = format_observers(snapshot, &observers);
             let verb_suffix = if observers.len() == 1 { "s" } else { "" };
             let name = &node.name;
-            sentences.push(match wrong {
+            sentences.push(match wrong_belief {
                 WrongBelief::Ring(None | Some(DisplayedState::LEFT)) => {
                     let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
                     format!(
                         "{observer_names} {do_or_does} not show {name}; the true state is {}",
-                        true_ring_state(node.process, truth)
+                        true_ring_state(node.process, true_state)
                     )
                 }
                 WrongBelief::Ring(Some(state)) => {
                     format!(
                         "{observer_names} show{verb_suffix} {name} as {}; the true state is {}",
                         state.name(),
-                        true_ring_state(node.process, truth)
+                        true_ring_state(node.process, true_state)
                     )
                 }
                 WrongBelief::Member(None) => {
                     let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
                     format!(
                         "{observer_names} {do_or_does} not know {name}; it is {}",
-                        true_member_state(node.process, truth)
+                        true_member_state(node.process, true_state)
                     )
                 }
                 WrongBelief::Member(Some(state)) => format!(
                     "{observer_names} see{verb_suffix} {name} as {}; it is {}",
-                    state_name(state),
-                    true_member_state(node.process, truth)
+                    member_state_label(state),
+                    true_member_state(node.process, true_state)
                 ),
             });
         }
@@ -80,11 +80,11 @@ pub fn disagreements(snapshot: &Snapshot, limit: usize) -> Vec<String> {
 
 /// Describes a cell, such as `loki-2 shows loki-1 as ACTIVE in the ring and sees it as suspect in
 /// memberlist`.
-pub fn describe(snapshot: &Snapshot, cell: BeliefCell) -> String {
+pub fn describe_cell(snapshot: &Snapshot, cell: BeliefCell) -> String {
     let (observer_name, row) = match cell.observer {
         Some(observer) => (snapshot.name(observer), snapshot.beliefs.row(observer)),
-        None if snapshot.beliefs.only_newest => ("the newest copy", Some(snapshot.beliefs.truth())),
-        None => ("the truth", Some(snapshot.beliefs.truth())),
+        None if snapshot.beliefs.only_newest => ("the newest copy", Some(snapshot.beliefs.true_states())),
+        None => ("the truth", Some(snapshot.beliefs.true_states())),
     };
     let subject = snapshot.name(cell.subject);
     let Some(&belief) = row.and_then(|row| row.get(cell.subject as usize)) else {
@@ -94,15 +94,15 @@ pub fn describe(snapshot: &Snapshot, cell: BeliefCell) -> String {
             format!("{observer_name} is not running, so it has no view")
         };
     };
-    let ring = match belief.ring {
+    let ring_clause = match belief.ring {
         None | Some(DisplayedState::LEFT) => format!("does not show {subject} in the ring"),
         Some(state) => format!("shows {subject} as {} in the ring", state.name()),
     };
     match belief.member {
-        // No source was asked for its members.
-        None if snapshot.beliefs.only_newest => format!("{observer_name} {ring}"),
-        None => format!("{observer_name} {ring} and does not know it as a member"),
-        Some(state) => format!("{observer_name} {ring} and sees it as {} in memberlist", state_name(state)),
+        // In a real cluster only the ring is known, because no process was asked for its memberlist view.
+        None if snapshot.beliefs.only_newest => format!("{observer_name} {ring_clause}"),
+        None => format!("{observer_name} {ring_clause} and does not know it as a member"),
+        Some(state) => format!("{observer_name} {ring_clause} and sees it as {} in memberlist", member_state_label(state)),
     }
 }
 
@@ -115,9 +115,9 @@ fn format_observers(snapshot: &Snapshot, observers: &[u32]) -> String {
     }
 }
 
-fn true_ring_state(process: ProcessState, truth: Belief) -> &'static str {
+fn true_ring_state(process: ProcessState, true_state: Belief) -> &'static str {
     match process {
-        ProcessState::Up => match truth.ring {
+        ProcessState::Up => match true_state.ring {
             None | Some(DisplayedState::LEFT) => "not in the ring",
             Some(state) => state.name(),
         },
@@ -125,9 +125,9 @@ fn true_ring_state(process: ProcessState, truth: Belief) -> &'static str {
     }
 }
 
-fn true_member_state(process: ProcessState, truth: Belief) -> &'static str {
+fn true_member_state(process: ProcessState, true_state: Belief) -> &'static str {
     match process {
-        ProcessState::Up => truth.member.map_or("no member", state_name),
+        ProcessState::Up => true_state.member.map_or("no member", member_state_label),
         process => process.name(),
     }
 }

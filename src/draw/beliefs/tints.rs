@@ -1,5 +1,5 @@
-//! The colour table for half cells, shared by shape and pixel painting: muted for correct beliefs,
-//! highlighted for wrong ones.
+//! The colour table for the two halves of a cell, used both when cells are drawn as shapes and when they are
+//! painted pixel by pixel. Correct beliefs are muted, and wrong ones are highlighted.
 
 use crate::draw::palette::{Role, Tint};
 use crate::draw::snapshot::Belief;
@@ -7,18 +7,20 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
 
 /// One for each state, plus one for an instance that isn't in the ring.
-const RING_STATES: u8 = DisplayedState::ALL.len() as u8 + 1;
-const AGE_STEPS: u8 = 9;
-const MEMBER_STATES: u8 = 5;
+const RING_STATE_COUNT: u8 = DisplayedState::ALL.len() as u8 + 1;
+/// The number of shades that show the age of a heartbeat.
+const AGE_STEP_COUNT: u8 = 9;
+/// One for each memberlist state, plus one for an unknown member.
+const MEMBER_STATE_COUNT: u8 = 5;
 /// The surface colour, visible between cells.
 pub(super) const BACKGROUND: u8 = 0;
 /// The hatching over rows of nodes without a view.
 pub(super) const HATCH: u8 = 1;
 const MUTED_RING_BASE: u8 = 2;
-const MUTED_MEMBER_BASE: u8 = MUTED_RING_BASE + RING_STATES * AGE_STEPS;
-const HIGHLIGHT_RING_BASE: u8 = MUTED_MEMBER_BASE + MEMBER_STATES;
-const HIGHLIGHT_MEMBER_BASE: u8 = HIGHLIGHT_RING_BASE + RING_STATES;
-pub(super) const TINT_COUNT: usize = (HIGHLIGHT_MEMBER_BASE + MEMBER_STATES) as usize;
+const MUTED_MEMBER_BASE: u8 = MUTED_RING_BASE + RING_STATE_COUNT * AGE_STEP_COUNT;
+const HIGHLIGHT_RING_BASE: u8 = MUTED_MEMBER_BASE + MEMBER_STATE_COUNT;
+const HIGHLIGHT_MEMBER_BASE: u8 = HIGHLIGHT_RING_BASE + RING_STATE_COUNT;
+pub(super) const TINT_COUNT: usize = (HIGHLIGHT_MEMBER_BASE + MEMBER_STATE_COUNT) as usize;
 
 /// Whether a tint marks a wrong belief. If two tints compete for a pixel, the higher index wins.
 pub(super) const fn is_highlighted(tint: u8) -> bool {
@@ -26,9 +28,9 @@ pub(super) const fn is_highlighted(tint: u8) -> bool {
 }
 
 /// The tint indices of a cell's two halves: ring, memberlist.
-pub(super) fn cell_tints(belief: Belief, truth: Belief) -> [u8; 2] {
+pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
     // Ordered from least to most important.
-    let rank = match belief.ring {
+    let ring_rank = match belief.ring {
         None => 0,
         Some(DisplayedState::LEFT) => 1,
         Some(DisplayedState::ACTIVE) => 2,
@@ -37,19 +39,19 @@ pub(super) fn cell_tints(belief: Belief, truth: Belief) -> [u8; 2] {
         Some(DisplayedState::LEAVING) => 5,
         Some(DisplayedState::Unhealthy) => 6,
     };
-    let ring = if belief.ring_agrees_with(truth) {
-        MUTED_RING_BASE + rank * AGE_STEPS + belief.age.min(AGE_STEPS - 1)
+    let ring_tint = if belief.ring_agrees_with(true_state) {
+        MUTED_RING_BASE + ring_rank * AGE_STEP_COUNT + belief.age.min(AGE_STEP_COUNT - 1)
     } else {
-        HIGHLIGHT_RING_BASE + rank
+        HIGHLIGHT_RING_BASE + ring_rank
     };
-    let member = match belief.member {
+    let member_rank = match belief.member {
         None => 0,
         Some(MemberState::Left) => 1,
         Some(MemberState::Alive) => 2,
         Some(MemberState::Suspect) => 3,
         Some(MemberState::Dead) => 4,
     };
-    [ring, member + if belief.member_agrees_with(truth) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE }]
+    [ring_tint, member_rank + if belief.member_agrees_with(true_state) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE }]
 }
 
 /// The colour for a tint index.
@@ -59,8 +61,8 @@ pub(super) fn tint(index: u8) -> Tint {
         BACKGROUND => plain(Role::Surface, 1.0),
         HATCH => plain(Role::LineStrong, 0.55),
         index if index < MUTED_MEMBER_BASE => {
-            let (ring, age) = ((index - MUTED_RING_BASE) / AGE_STEPS, (index - MUTED_RING_BASE) % AGE_STEPS);
-            let (role, opacity) = muted(ring_role(ring));
+            let (ring_rank, age) = ((index - MUTED_RING_BASE) / AGE_STEP_COUNT, (index - MUTED_RING_BASE) % AGE_STEP_COUNT);
+            let (role, opacity) = muted(ring_role(ring_rank));
             Tint([(role, opacity), (Role::LineStrong, f64::from(age) / 8.0 * 0.6)])
         }
         index if index < HIGHLIGHT_RING_BASE => {
@@ -72,8 +74,8 @@ pub(super) fn tint(index: u8) -> Tint {
     }
 }
 
-fn ring_role(ring: u8) -> Role {
-    match ring {
+fn ring_role(rank: u8) -> Role {
+    match rank {
         0 => Role::Line,
         1 => Role::LineStrong,
         2 => Role::Good,
@@ -82,9 +84,9 @@ fn ring_role(ring: u8) -> Role {
     }
 }
 
-fn member_role(member: u8) -> Role {
+fn member_role(rank: u8) -> Role {
     [Role::Line, Role::LineStrong, Role::Good, Role::Warn, Role::Bad]
-        [usize::from(member.min(MEMBER_STATES - 1))]
+        [usize::from(rank.min(MEMBER_STATE_COUNT - 1))]
 }
 
 const fn muted(role: Role) -> (Role, f64) {
@@ -96,7 +98,8 @@ const fn muted(role: Role) -> (Role, f64) {
     }
 }
 
-/// A strong colour, darkened with ink, so that it differs in lightness as well as in hue.
+/// A strong colour, darkened with `Role::Ink` so that it differs from muted tints in lightness as well as in
+/// hue.
 const fn highlighted(role: Role) -> Tint {
     match role {
         Role::Line => Tint([(Role::Surface, 1.0), (Role::Ink, 0.7)]),

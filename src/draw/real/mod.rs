@@ -1,4 +1,4 @@
-//! Pictures and tables of real clusters.
+//! Diagrams of real clusters, as opposed to simulated ones.
 
 pub mod observed;
 pub mod partitions;

@@ -1,5 +1,5 @@
-//! Converts watched sources to a snapshot and a history, so that real clusters use the same diagrams as
-//! simulated ones.
+//! Converts the `/ring` responses polled from a real cluster to a snapshot and a history, so that real
+//! clusters use the same diagrams as simulated ones.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,10 +13,10 @@ use crate::draw::table::natural_cmp;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
 
-/// Older changes beyond this number appear only in the list of changes.
+/// The maximum number of ring changes that the timeline shows. Older ones appear only in the list of changes.
 const MAX_MILESTONES: usize = 2_000;
 
-/// Converts wall-clock time to diagram time, which starts at the first ring page.
+/// Converts wall-clock time to diagram time, which starts at `start`, the time of the first `/ring` response.
 pub fn to_instant(start: WallTime, at: WallTime) -> Instant {
     let nanos = at.since(start).unwrap_or_default().as_nanos();
     Instant::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
@@ -24,7 +24,7 @@ pub fn to_instant(start: WallTime, at: WallTime) -> Instant {
 
 /// Converts diagram time to wall-clock time.
 pub fn to_wall_time(start: WallTime, at: Instant) -> WallTime {
-    start.offset(i64::try_from(at.nanos()).unwrap_or(i64::MAX))
+    start.add_nanos(i64::try_from(at.nanos()).unwrap_or(i64::MAX))
 }
 
 /// Fills `snapshot` with what each source believed about each instance at time `at`. The sources come first,
@@ -34,19 +34,19 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
     snapshot.now = to_instant(start, at);
     snapshot.observer = None;
     let frames = frames_at(sources, at);
-    let newest = compare::newest_entries(frames.iter().copied().flatten());
+    let newest_entries = compare::newest_entries(frames.iter().copied().flatten());
 
-    let source_ids = instance_ids(sources, &frames, &newest);
+    let source_ids = instance_ids(sources, &frames, &newest_entries);
     snapshot.nodes.clear();
     snapshot.zones.clear();
     snapshot.zones.push("".into());
     for (source, id) in sources.iter().zip(&source_ids) {
         snapshot.nodes.push(Node::from_name(id.map_or(&source.name, |id| id)));
     }
-    let others = newest.iter().filter(|newest| !source_ids.contains(&Some(&newest.id)));
-    let mut others: Vec<_> = others.map(|newest| &newest.id).collect();
-    others.sort_by(|a, b| natural_cmp(a, b));
-    snapshot.nodes.extend(others.into_iter().map(Node::from_name));
+    let other_entries = newest_entries.iter().filter(|entry| !source_ids.contains(&Some(&entry.id)));
+    let mut other_ids: Vec<_> = other_entries.map(|entry| &entry.id).collect();
+    other_ids.sort_by(|a, b| natural_cmp(a, b));
+    snapshot.nodes.extend(other_ids.into_iter().map(Node::from_name));
 
     snapshot.beliefs.only_newest = true;
     snapshot.beliefs.resize(sources.len(), snapshot.nodes.len());
@@ -58,21 +58,21 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
     let index_of =
         |id: &str| subjects.binary_search_by(|(name, _)| (*name).cmp(id)).ok().map(|index| subjects[index].1);
 
-    let known_member = |id: &str, addr: &str| {
-        let mut pages = sources.iter().filter_map(|source| source.memberlist.as_ref()).peekable();
-        pages.peek()?;
-        pages.any(|page| page.member_of(id, addr).is_some()).then_some(MemberState::Alive)
+    let member_state = |id: &str, addr: &str| {
+        let mut memberlists = sources.iter().filter_map(|source| source.memberlist.as_ref()).peekable();
+        memberlists.peek()?;
+        memberlists.any(|memberlist| memberlist.member_of(id, addr).is_some()).then_some(MemberState::Alive)
     };
-    let mut truth = vec![Belief::default(); snapshot.nodes.len()];
-    for newest in &newest {
+    let mut true_states = vec![Belief::default(); snapshot.nodes.len()];
+    for newest_entry in &newest_entries {
         let entry = frames
             .iter()
             .flatten()
-            .find_map(|frame| frame.roster.index_of(&newest.id).map(|index| &frame.roster.entries()[index]));
-        let Some(index) = index_of(&newest.id) else { continue };
-        let age = at.since(WallTime::from_unix_secs(newest.heartbeat));
+            .find_map(|frame| frame.roster.index_of(&newest_entry.id).map(|index| &frame.roster.entries()[index]));
+        let Some(index) = index_of(&newest_entry.id) else { continue };
+        let age = at.since(WallTime::from_unix_secs(newest_entry.heartbeat));
         let addr = entry.map_or("", |entry| &*entry.addr);
-        truth[index] = to_belief(newest.state, age, heartbeat_timeout, known_member(&newest.id, addr));
+        true_states[index] = to_belief(newest_entry.state, age, heartbeat_timeout, member_state(&newest_entry.id, addr));
     }
     for (observer, (source, frame)) in sources.iter().zip(&frames).enumerate() {
         let Some(frame) = frame else {
@@ -80,33 +80,34 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
             continue;
         };
         let row = snapshot.beliefs.row_mut(observer as u32);
-        // Sources whose members were not requested cannot differ in them.
-        for (cell, truth) in row.iter_mut().zip(&truth) {
-            let member = truth.member.filter(|_| source.memberlist.is_none());
+        // A source without a `/memberlist` response copies the top row's member state, so that it shows no
+        // mismatch.
+        for (cell, true_state) in row.iter_mut().zip(&true_states) {
+            let member = true_state.member.filter(|_| source.memberlist.is_none());
             *cell = Belief { member, ..Belief::default() };
         }
         for (entry_index, entry) in frame.roster.entries().iter().enumerate() {
             let Some(index) = index_of(&entry.id) else { continue };
             let age = frame.now().since(WallTime::from_unix_secs(frame.heartbeat(entry_index)));
             let member = match &source.memberlist {
-                None => truth[index].member,
-                Some(page) => page.member_of(&entry.id, &entry.addr).map(|_| MemberState::Alive),
+                None => true_states[index].member,
+                Some(memberlist) => memberlist.member_of(&entry.id, &entry.addr).map(|_| MemberState::Alive),
             };
             let (shown_state, heartbeat) = (frame.state(entry_index), frame.heartbeat(entry_index));
-            let newest =
-                newest.binary_search_by(|newest| newest.id.cmp(&entry.id)).map(|index| &newest[index]);
-            let state = match newest {
-                Ok(newest) if newest.agrees_with(shown_state, heartbeat) => newest.state,
+            let newest_entry =
+                newest_entries.binary_search_by(|candidate| candidate.id.cmp(&entry.id)).map(|index| &newest_entries[index]);
+            let state = match newest_entry {
+                Ok(newest_entry) if newest_entry.agrees_with(shown_state, heartbeat) => newest_entry.state,
                 _ => shown_state,
             };
             row[index] = to_belief(state, age, heartbeat_timeout, member);
         }
     }
-    for (node, belief) in snapshot.nodes.iter_mut().zip(&truth) {
-        node.instance = belief.instance();
+    for (node, belief) in snapshot.nodes.iter_mut().zip(&true_states) {
+        node.instance = belief.visible_ring_state();
         node.member = belief.member;
     }
-    snapshot.beliefs.truth_mut().copy_from_slice(&truth);
+    snapshot.beliefs.true_states_mut().copy_from_slice(&true_states);
 }
 
 /// Returns the ID of each source’s own instance, if it has one.
@@ -115,17 +116,17 @@ fn instance_ids<'a>(
     frames: &[Option<&'a RingFrame>],
     newest: &'a [compare::NewestEntry],
 ) -> Vec<Option<&'a Arc<str>>> {
-    let own_id = |source: usize| {
-        let Some(frame) = frames[source] else {
+    let own_instance_id = |source_index: usize| {
+        let Some(frame) = frames[source_index] else {
             // A source that never responded is matched by its name.
-            return newest.iter().map(|newest| &newest.id).find(|id| ***id == *sources[source].name);
+            return newest.iter().map(|entry| &entry.id).find(|id| ***id == *sources[source_index].name);
         };
-        Some(&frame.roster.entries()[sources[source].own_index(frame)?].id)
+        Some(&frame.roster.entries()[sources[source_index].own_index(frame)?].id)
     };
-    // A second source of the same process stays a separate node.
+    // If two sources are the same process, the second one gets a separate node.
     let mut source_ids: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
-    for source in 0..sources.len() {
-        let id = own_id(source).filter(|id| !source_ids.contains(&Some(*id)));
+    for source_index in 0..sources.len() {
+        let id = own_instance_id(source_index).filter(|id| !source_ids.contains(&Some(*id)));
         source_ids.push(id);
     }
     source_ids
@@ -137,8 +138,8 @@ fn to_belief(
     timeout: Duration,
     member: Option<MemberState>,
 ) -> Belief {
-    let age = age.unwrap_or_default().as_millis() * 8 / timeout.as_millis().max(1);
-    Belief { ring: Some(state), age: age.min(8) as u8, member }
+    let age_in_eighths = age.unwrap_or_default().as_millis() * 8 / timeout.as_millis().max(1);
+    Belief { ring: Some(state), age: age_in_eighths.min(8) as u8, member }
 }
 
 fn to_phase(state: DisplayedState) -> Phase {
@@ -152,9 +153,10 @@ fn to_phase(state: DisplayedState) -> Phase {
     }
 }
 
-/// The history of every instance that the source at `source_index` has ever shown, as lanes sorted by name,
-/// with a snapshot of them at `at`. Time starts at the earliest ring page of all `sources`.
-pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snapshot, History) {
+/// Builds the timeline of the source at `source_index`: a snapshot at time `at`, and a history with a lane
+/// for every instance that the source has ever shown, sorted by name. Time starts at the earliest `/ring`
+/// response of all `sources`.
+pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snapshot, History) {
     let mut snapshot = Snapshot::default();
     let mut history = History::default();
     let (Some((start, _)), Some(source)) = (time_range(sources), sources.get(source_index)) else {
@@ -163,12 +165,12 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
     snapshot.now = to_instant(start, at);
     snapshot.zones.push("".into());
     let mut names = std::collections::BTreeSet::<&Arc<str>>::new();
-    let mut last: Option<&RingFrame> = None;
+    let mut previous_frame: Option<&RingFrame> = None;
     for frame in source.history.frames() {
-        if last.is_none_or(|last| !Arc::ptr_eq(&last.roster, &frame.roster)) {
+        if previous_frame.is_none_or(|previous| !Arc::ptr_eq(&previous.roster, &frame.roster)) {
             names.extend(frame.roster.entries().iter().map(|entry| &entry.id));
         }
-        last = Some(frame);
+        previous_frame = Some(frame);
     }
     let names: Vec<_> = names.into_iter().collect();
     history.lanes = vec![Lane::default(); names.len()];
@@ -179,7 +181,7 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
         for (index, name) in names.iter().enumerate() {
             let entry_index = entries.next_if(|(_, entry)| entry.id == **name).map(|(entry, _)| entry);
             match entry_index {
-                Some(entry) => history.lanes[index].enter(at, to_phase(frame.state(entry))),
+                Some(position) => history.lanes[index].enter(at, to_phase(frame.state(position))),
                 None if has_appeared[index] => history.lanes[index].enter(at, Phase::Down),
                 None => {}
             }
@@ -187,10 +189,10 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
         }
         history.explored = at;
     }
-    // The last state continues, so its lane extends a little beyond the last page.
-    let last = history.explored;
-    history.explored = last + (last.since(Instant::START) / 40).max(Duration::from_millis(500));
-    if snapshot.now >= last {
+    // The last state is still current, so the lanes extend a little beyond the last response.
+    let last_response_at = history.explored;
+    history.explored = last_response_at + (last_response_at.since(Instant::START) / 40).max(Duration::from_millis(500));
+    if snapshot.now >= last_response_at {
         snapshot.now = history.explored;
     }
     for name in &names {
@@ -210,11 +212,11 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
         })
         .collect();
     milestones.reverse();
-    milestones.extend(source.history.failures().map(|miss| Milestone {
-        at: to_instant(start, miss.at),
+    milestones.extend(source.history.failures().map(|failure| Milestone {
+        at: to_instant(start, failure.at),
         node: None,
         is_fault: true,
-        text: Arc::clone(&miss.why),
+        text: Arc::clone(&failure.why),
         ..Milestone::default()
     }));
     milestones.sort_by_key(|milestone| milestone.at);
@@ -239,18 +241,18 @@ mod tests {
 
     const TIMEOUT: Duration = Duration::from_secs(60);
 
-    /// A ring page: the server's clock, and the ID, state and heartbeat of each instance.
-    type TestPage<'a> = (i64, &'a [(&'a str, &'a str, i64)]);
+    /// A `/ring` response: the server's clock, and the ID, state and heartbeat of each instance.
+    type TestResponse<'a> = (i64, &'a [(&'a str, &'a str, i64)]);
 
-    fn source(name: &str, pages: &[TestPage<'_>]) -> Source {
+    fn source_with(name: &str, responses: &[TestResponse<'_>]) -> Source {
         let mut source = Source::new(name, "", SourceKind::Given);
-        for (now, entries) in pages {
+        for (now, entries) in responses {
             let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
                 format!(r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":[1]}}"#)
             };
             let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
-            let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap();
-            source.history.record(WallTime::from_unix_secs(*now), &page, Duration::from_secs(30));
+            let response = ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap();
+            source.history.record(WallTime::from_unix_secs(*now), &response, Duration::from_secs(30));
         }
         source
     }
@@ -258,8 +260,8 @@ mod tests {
     #[test]
     fn each_source_is_a_row_and_the_top_row_is_the_newest_copy() {
         let sources = [
-            source("loki-1", &[(100, &[("loki-1", "ACTIVE", 99), ("loki-2", "ACTIVE", 98)])]),
-            source("reader", &[(100, &[("loki-1", "ACTIVE", 99)])]),
+            source_with("loki-1", &[(100, &[("loki-1", "ACTIVE", 99), ("loki-2", "ACTIVE", 98)])]),
+            source_with("reader", &[(100, &[("loki-1", "ACTIVE", 99)])]),
         ];
         let mut snapshot = Snapshot::default();
         fill_beliefs(
@@ -270,18 +272,18 @@ mod tests {
         );
         let names: Vec<&str> = snapshot.nodes.iter().map(|node| &*node.name).collect();
         assert_eq!(names, ["loki-1", "reader", "loki-2"]);
-        let ring = |row: &[Belief]| row.iter().map(|belief| belief.ring).collect::<Vec<_>>();
+        let ring_states = |row: &[Belief]| row.iter().map(|belief| belief.ring).collect::<Vec<_>>();
         let active = Some(DisplayedState::ACTIVE);
-        assert_eq!(ring(snapshot.beliefs.truth()), [active, None, active]);
-        assert_eq!(ring(snapshot.beliefs.row(0).unwrap()), [active, None, active]);
-        assert_eq!(ring(snapshot.beliefs.row(1).unwrap()), [active, None, None]);
-        assert_eq!(snapshot.beliefs.agreement(), (1, 2));
+        assert_eq!(ring_states(snapshot.beliefs.true_states()), [active, None, active]);
+        assert_eq!(ring_states(snapshot.beliefs.row(0).unwrap()), [active, None, active]);
+        assert_eq!(ring_states(snapshot.beliefs.row(1).unwrap()), [active, None, None]);
+        assert_eq!(snapshot.beliefs.agreement_counts(), (1, 2));
     }
 
     #[test]
-    fn an_older_page_does_not_contradict_a_newer_one_on_health() {
+    fn an_older_response_does_not_contradict_a_newer_one_on_health() {
         let sources =
-            [source("a", &[(100, &[("x", "ACTIVE", 50)])]), source("b", &[(115, &[("x", "UNHEALTHY", 50)])])];
+            [source_with("a", &[(100, &[("x", "ACTIVE", 50)])]), source_with("b", &[(115, &[("x", "UNHEALTHY", 50)])])];
         let mut snapshot = Snapshot::default();
         fill_beliefs(
             &sources.iter().collect::<Vec<_>>(),
@@ -294,7 +296,7 @@ mod tests {
 
     #[test]
     fn a_source_has_no_row_before_its_first_response() {
-        let sources = [source("a", &[(100, &[("x", "ACTIVE", 99)])]), source("b", &[(200, &[])])];
+        let sources = [source_with("a", &[(100, &[("x", "ACTIVE", 99)])]), source_with("b", &[(200, &[])])];
         let mut snapshot = Snapshot::default();
         fill_beliefs(
             &sources.iter().collect::<Vec<_>>(),
@@ -307,25 +309,25 @@ mod tests {
 
     #[test]
     fn lanes_follow_the_state_of_each_instance() {
-        let pages: [TestPage<'_>; 3] = [
+        let responses: [TestResponse<'_>; 3] = [
             (100, &[("a", "ACTIVE", 40), ("b", "JOINING", 99)]),
             (105, &[("a", "UNHEALTHY", 40), ("b", "ACTIVE", 104)]),
             (110, &[("b", "ACTIVE", 109), ("c", "PENDING", 109)]),
         ];
-        let sources = [source("pod", &pages)];
+        let sources = [source_with("pod", &responses)];
         let (snapshot, history) =
-            timeline(&sources.iter().collect::<Vec<_>>(), 0, WallTime::from_unix_secs(110));
+            build_timeline(&sources.iter().collect::<Vec<_>>(), 0, WallTime::from_unix_secs(110));
         assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["a", "b", "c"]);
-        let at = |lane: usize, second: u64| {
+        let phase = |lane: usize, second: u64| {
             history.lanes[lane].phase_at(Instant::from_nanos(second * 1_000_000_000))
         };
-        assert_eq!([at(0, 0), at(0, 5), at(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
-        assert_eq!([at(1, 0), at(1, 10)], [Phase::Joining, Phase::Active]);
-        assert_eq!([at(2, 5), at(2, 10)], [Phase::Waiting, Phase::Pending]);
+        assert_eq!([phase(0, 0), phase(0, 5), phase(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
+        assert_eq!([phase(1, 0), phase(1, 10)], [Phase::Joining, Phase::Active]);
+        assert_eq!([phase(2, 5), phase(2, 10)], [Phase::Waiting, Phase::Pending]);
         let texts: Vec<&str> = history.milestones.iter().map(|milestone| &*milestone.text).collect();
         assert_eq!(texts, ["a UNHEALTHY", "b ACTIVE", "a left", "c joined"]);
         assert_eq!(
-            timeline(&sources.iter().collect::<Vec<_>>(), 7, WallTime::from_unix_secs(1)).1.lanes.len(),
+            build_timeline(&sources.iter().collect::<Vec<_>>(), 7, WallTime::from_unix_secs(1)).1.lanes.len(),
             0
         );
     }

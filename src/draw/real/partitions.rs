@@ -1,5 +1,5 @@
-//! Diagram of the partition ring of a Loki with Kafka. The band has a segment for each partition, and the
-//! ingesters that read a partition are next to its segment, inside the ring.
+//! Diagram of the partition ring that Loki uses with Kafka. The band has a segment for each partition, and
+//! the ingesters that read a partition are next to its segment, inside the ring.
 //!
 //! A partition has 512 tokens, so its real ranges would be too thin to see. All segments have the same size
 //! instead, as partitions own nearly the same share of the keys.
@@ -13,7 +13,7 @@ use crate::draw::ring::{MAX_COLOURED, draw_arc, polar};
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::text_width::{MIN_FONT_SIZE, font_size_in_disc, text_width};
 use crate::dskit::ring::{Partition, PartitionState};
-use crate::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, readers};
+use crate::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, partition_readers};
 
 /// Pixels between two segments of the band.
 const SEGMENT_GAP: f64 = 3.0;
@@ -35,7 +35,7 @@ struct Segment {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct PartitionsView {
     segments: Vec<Segment>,
-    /// The labels of a stream, and its partition.
+    /// The labels of the traced stream, and the ID of its partition.
     stream: Option<(String, i32)>,
 }
 
@@ -44,7 +44,7 @@ impl PartitionsView {
     /// owners is unknown.
     pub fn new(partitions: &[Partition], ingesters: Option<IngesterRingAt<'_>>) -> Self {
         let to_segment = |partition: &Partition| {
-            let readers = readers(partition, ingesters);
+            let readers = partition_readers(partition, ingesters);
             let is_needed = ingesters.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
             let is_unreadable = is_needed && !readers.iter().any(PartitionReader::may_respond);
             Segment { id: partition.id, state: partition.state, readers, is_unreadable }
@@ -53,7 +53,7 @@ impl PartitionsView {
     }
 
     /// Marks a stream and the partition that it is written to.
-    pub fn trace(&mut self, labels: &str, partition: i32) {
+    pub fn set_traced_stream(&mut self, labels: &str, partition: i32) {
         self.stream = Some((labels.to_owned(), partition));
     }
 
@@ -65,17 +65,17 @@ impl PartitionsView {
             .filter(|segment| segment.is_unreadable)
             .map(|segment| segment.id.to_string());
         let unreadable: Vec<_> = unreadable.into_iter().collect();
-        let count = plural(self.segments.len() as u64, "partition");
+        let count_text = plural(self.segments.len() as u64, "partition");
         let mut readers = self.segments.iter().flat_map(|segment| &segment.readers);
         match unreadable.len() {
             0 if self.segments.is_empty() => "There are no partitions.".to_owned(),
             0 if readers.any(|reader| reader.health.is_none()) => {
-                format!("{count}. Each Active one has an owner.")
+                format!("{count_text}. Each Active one has an owner.")
             }
-            0 => format!("{count}. Each one that queries ask for has a healthy owner."),
-            1 => format!("{count}. Queries fail: no healthy ingester reads partition {}.", unreadable[0]),
+            0 => format!("{count_text}. Each one that queries ask for has a healthy owner."),
+            1 => format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable[0]),
             _ => format!(
-                "{count}. Queries fail: no healthy ingester reads partitions {}.",
+                "{count_text}. Queries fail: no healthy ingester reads partitions {}.",
                 format_short_list(&unreadable, 5)
             ),
         }
@@ -85,16 +85,16 @@ impl PartitionsView {
     pub fn descriptions(&self) -> Vec<String> {
         let describe = |segment: &Segment| {
             let names: Vec<_> = segment.readers.iter().map(PartitionReader::to_string).collect();
-            let owners = match names.len() {
+            let owners_text = match names.len() {
                 0 => "it has no owner".to_owned(),
                 1 => format!("its owner is {}", names[0]),
                 _ => format!("its owners are {}", format_list(&names)),
             };
-            format!("Partition {} is {}; {owners}.", segment.id, segment.state)
+            format!("Partition {} is {}; {owners_text}.", segment.id, segment.state)
         };
         let stream = self.stream.as_ref();
-        let stream = stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
-        self.segments.iter().map(describe).chain(stream).collect()
+        let stream_sentence = stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
+        self.segments.iter().map(describe).chain(stream_sentence).collect()
     }
 
     /// Clears the scene and draws the diagram.
@@ -110,14 +110,14 @@ impl PartitionsView {
     }
 
     /// A partition's colour. If there are more partitions than colours, all are grey.
-    fn role(&self, index: usize) -> Role {
+    fn partition_colour(&self, index: usize) -> Role {
         if self.segments.len() <= MAX_COLOURED { Role::owner(index as u32) } else { Role::Mute }
     }
 
     fn paint_segment(&self, index: usize, segment: &Segment, layout: &Layout, scene: &mut Scene) {
         let (from, to) = layout.segment_angles(index);
         let band_radius = layout.radius - layout.band_width / 2.0;
-        let role = self.role(index);
+        let role = self.partition_colour(index);
         let (role, style, opacity) = match segment.state {
             PartitionState::Active => (role, Style::Stroke(layout.band_width), 1.0),
             PartitionState::Pending => (role, Style::Dashed(layout.band_width), 0.6),
@@ -133,18 +133,18 @@ impl PartitionsView {
             }
         }
         if self.stream.as_ref().is_some_and(|(_, partition)| *partition == segment.id) {
-            let at = |distance| polar(layout.center, layout.mid_angle(index), distance);
+            let point_at = |distance| polar(layout.center, layout.mid_angle(index), distance);
             scene
                 .layer(Role::Ink, Style::Stroke(2.6))
-                .line(at(layout.radius + STREAM_MARKER_LENGTH), at(layout.radius));
-            scene.layer(Role::Ink, Style::Fill).disc(at(layout.radius + STREAM_MARKER_LENGTH), 5.0);
+                .line(point_at(layout.radius + STREAM_MARKER_LENGTH), point_at(layout.radius));
+            scene.layer(Role::Ink, Style::Fill).disc(point_at(layout.radius + STREAM_MARKER_LENGTH), 5.0);
         }
-        let (text, size) = (segment.id.to_string(), (layout.band_width * 0.6).min(16.0).round());
-        if size >= MIN_FONT_SIZE && text_width(&text, size, true) < (to - from) * band_radius {
+        let (text, font_size) = (segment.id.to_string(), (layout.band_width * 0.6).min(16.0).round());
+        if font_size >= MIN_FONT_SIZE && text_width(&text, font_size, true) < (to - from) * band_radius {
             let role = if segment.state == PartitionState::Active { role.text_role() } else { Role::Ink };
             let at = polar(layout.center, layout.mid_angle(index), band_radius);
             let label = scene.label(at, role, Anchor::Middle, format_args!("{text}"));
-            (label.size, label.strong) = (size, true);
+            (label.size, label.strong) = (font_size, true);
         }
     }
 
@@ -154,7 +154,7 @@ impl PartitionsView {
             self.segments.iter().flat_map(|segment| &segment.readers).map(|reader| &*reader.id).collect();
         let mut names = short_names(&names).into_iter();
         for (index, segment) in self.segments.iter().enumerate() {
-            let role = self.role(index);
+            let role = self.partition_colour(index);
             for (owner_index, reader) in segment.readers.iter().enumerate() {
                 let at = layout.owner_position(index, owner_index, segment.readers.len());
                 let stroke = Style::Stroke((layout.disc_radius * 0.12).clamp(1.0, 2.5));
@@ -173,37 +173,37 @@ impl PartitionsView {
                     }
                 };
                 let name = names.next().unwrap_or_default();
-                if let Some(size) = font_size_in_disc(name, layout.disc_radius) {
+                if let Some(font_size) = font_size_in_disc(name, layout.disc_radius) {
                     let label = scene.label(at, text_role, Anchor::Middle, format_args!("{name}"));
-                    (label.size, label.strong) = (size, true);
+                    (label.size, label.strong) = (font_size, true);
                 }
             }
         }
     }
 
     fn paint_center_text(&self, layout: &Layout, scene: &mut Scene) {
-        const LEADING: f64 = 1.5;
+        const LINE_HEIGHT: f64 = 1.5;
 
-        let unreadable = self.segments.iter().filter(|segment| segment.is_unreadable).count();
+        let unreadable_count = self.segments.iter().filter(|segment| segment.is_unreadable).count();
         let mut lines = vec![(plural(self.segments.len() as u64, "partition"), Role::Ink, false)];
-        if unreadable > 0 {
-            lines.push((format!("{unreadable} without a healthy reader"), Role::Bad, false));
+        if unreadable_count > 0 {
+            lines.push((format!("{unreadable_count} without a healthy reader"), Role::Bad, false));
         }
         if let Some((labels, partition)) = &self.stream {
             lines.push((labels.clone(), Role::Ink, true));
             lines.push((format!("goes to partition {partition}"), Role::InkSoft, false));
         }
-        let widest = lines.iter().map(|(text, ..)| text_width(text, 1.0, false)).fold(1.0, f64::max);
+        let max_width = lines.iter().map(|(text, ..)| text_width(text, 1.0, false)).fold(1.0, f64::max);
         let max_owners = self.segments.iter().map(|segment| segment.readers.len()).max().unwrap_or(0);
-        let size = (layout.free_radius(max_owners) * 1.8 / widest).min(15.0).floor();
-        if size < MIN_FONT_SIZE {
+        let font_size = (layout.free_radius(max_owners) * 1.8 / max_width).min(15.0).floor();
+        if font_size < MIN_FONT_SIZE {
             return;
         }
-        let top = layout.center.y - (lines.len() - 1) as f64 * size * LEADING / 2.0;
+        let top = layout.center.y - (lines.len() - 1) as f64 * font_size * LINE_HEIGHT / 2.0;
         for (index, (text, role, is_mono)) in lines.iter().enumerate() {
-            let at = Point::new(layout.center.x, top + index as f64 * size * LEADING);
+            let at = Point::new(layout.center.x, top + index as f64 * font_size * LINE_HEIGHT);
             let label = scene.label(at, *role, Anchor::Middle, format_args!("{text}"));
-            (label.size, label.mono, label.strong) = (size, *is_mono, index == 0);
+            (label.size, label.mono, label.strong) = (font_size, *is_mono, index == 0);
         }
     }
 }
@@ -221,9 +221,9 @@ struct Layout {
 }
 
 impl Layout {
-    fn new(partitions: usize, size: Size) -> Self {
+    fn new(partition_count: usize, size: Size) -> Self {
         let radius = (size.width.min(size.height) / 2.0 - STREAM_MARKER_LENGTH - 8.0).max(20.0);
-        let (band_width, slot_angle) = (radius * 0.13, TAU / partitions.max(1) as f64);
+        let (band_width, slot_angle) = (radius * 0.13, TAU / partition_count.max(1) as f64);
         let disc_radius = (radius * 0.11).min(slot_angle * radius * 0.27).max(1.5);
         Self { center: size.center(), radius, band_width, slot_angle, disc_radius }
     }
@@ -239,7 +239,7 @@ impl Layout {
     }
 
     /// The distance of the outermost row of ingesters from the centre, and the spacing between two ingesters.
-    fn orbit_and_pitch(&self) -> (f64, f64) {
+    fn owner_radius_and_spacing(&self) -> (f64, f64) {
         (
             self.radius - self.band_width - self.disc_radius - RIM_WIDTH * 2.0,
             2.0 * (self.disc_radius + RIM_WIDTH),
@@ -249,24 +249,24 @@ impl Layout {
     /// The position of an owner's disc. A partition's owners are side by side if they fit, and stacked
     /// towards the centre otherwise.
     fn owner_position(&self, index: usize, owner_index: usize, owner_count: usize) -> Point {
-        let (orbit, pitch) = self.orbit_and_pitch();
+        let (owner_radius, spacing) = self.owner_radius_and_spacing();
         if self.fits_side_by_side(owner_count) {
-            let angle_offset = (owner_index as f64 - (owner_count - 1) as f64 / 2.0) * pitch / orbit;
-            return polar(self.center, self.mid_angle(index) + angle_offset, orbit);
+            let angle_offset = (owner_index as f64 - (owner_count - 1) as f64 / 2.0) * spacing / owner_radius;
+            return polar(self.center, self.mid_angle(index) + angle_offset, owner_radius);
         }
-        polar(self.center, self.mid_angle(index), (orbit - owner_index as f64 * pitch).max(0.0))
+        polar(self.center, self.mid_angle(index), (owner_radius - owner_index as f64 * spacing).max(0.0))
     }
 
-    fn fits_side_by_side(&self, owners: usize) -> bool {
-        let (orbit, pitch) = self.orbit_and_pitch();
-        owners as f64 * pitch <= self.slot_angle * orbit
+    fn fits_side_by_side(&self, owner_count: usize) -> bool {
+        let (owner_radius, spacing) = self.owner_radius_and_spacing();
+        owner_count as f64 * spacing <= self.slot_angle * owner_radius
     }
 
     /// The radius of the free space in the centre, if no partition has more than `max_owners` owners.
     fn free_radius(&self, max_owners: usize) -> f64 {
-        let (orbit, pitch) = self.orbit_and_pitch();
+        let (owner_radius, spacing) = self.owner_radius_and_spacing();
         let rows = if self.fits_side_by_side(max_owners) { 1 } else { max_owners.max(1) };
-        orbit - (rows - 1) as f64 * pitch - self.disc_radius - RIM_WIDTH
+        owner_radius - (rows - 1) as f64 * spacing - self.disc_radius - RIM_WIDTH
     }
 }
 
@@ -279,9 +279,10 @@ mod tests {
 
     const SIZE: Size = Size { width: 560.0, height: 520.0 };
 
-    /// `count` partitions with an owner in each of two zones. Both owners of partition 1 and one of partition
-    /// 2 are dead. With more than six partitions, the last two are Inactive and Pending.
-    fn view(count: i32) -> PartitionsView {
+    /// Builds a view of `count` partitions with an owner in each of two zones. Both owners of partition 1 and
+    /// one owner of partition 2 are dead. With more than six partitions, the last two are Inactive and
+    /// Pending.
+    fn test_view(count: i32) -> PartitionsView {
         let now = WallTime::from_unix_secs(1_000_000);
         let names = |id: i32| ["a", "b"].map(|zone| format!("ingester-zone-{zone}-{id}"));
         let partition = |id: i32| Partition {
@@ -310,27 +311,27 @@ mod tests {
     }
 
     #[test]
-    fn scenes_for_three_and_thirty_partitions() {
-        let mut three = view(3);
-        three.trace("{app=\"api\"}", 2);
+    fn scenes_match_the_snapshots_for_three_and_thirty_partitions() {
+        let mut three = test_view(3);
+        three.set_traced_stream("{app=\"api\"}", 2);
         assert_scene(&render(&three), "partitions-3");
-        assert_scene(&render(&view(30)), "partitions-30");
+        assert_scene(&render(&test_view(30)), "partitions-30");
     }
 
     #[test]
-    fn screen_readers_say_which_ingesters_read_a_partition() {
-        let view = view(3);
+    fn the_text_alternative_names_the_owners_of_each_partition() {
+        let view = test_view(3);
         assert_eq!(view.summary(), "3 partitions. Queries fail: no healthy ingester reads partition 1.");
-        let facts = view.descriptions();
+        let descriptions = view.descriptions();
         assert_eq!(
-            facts[0],
+            descriptions[0],
             "Partition 0 is Active; its owners are ingester-zone-a-0 and ingester-zone-b-0."
         );
-        assert!(facts[2].contains("ingester-zone-a-2 (last heartbeat 1m30s ago, limit 1m0s)"), "{facts:?}");
+        assert!(descriptions[2].contains("ingester-zone-a-2 (last heartbeat 1m30s ago, limit 1m0s)"), "{descriptions:?}");
     }
 
     #[test]
-    fn everything_stays_on_the_canvas_however_many_there_are() {
+    fn owner_discs_stay_on_the_canvas_for_any_partition_count() {
         for count in [0, 1, 7, 100, 1_000] {
             for (width, height) in [(560.0, 520.0), (300.0, 900.0), (80.0, 80.0)] {
                 let size = Size { width, height };

@@ -39,10 +39,9 @@ pub enum RealRingTarget {
     Token(usize),
 }
 
-/// The selection and what is under the pointer.
+/// The user's selection, and the element under the pointer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct RealRingFocus {
-    /// What is under the pointer.
     pub hover: Option<RealRingTarget>,
     /// The selected instance's index.
     pub instance: Option<u32>,
@@ -109,10 +108,10 @@ impl RealRingDiagram {
         let mut new_ids: Vec<_> = instances.iter().map(|(id, _)| id).collect();
         new_ids.retain(|id| !self.colours.contains_key(*id));
         new_ids.sort_by(|a, b| natural_cmp(a, b));
-        let free = (0..).filter(|index| !used.contains(index));
-        self.colours.extend(new_ids.into_iter().cloned().zip(free));
-        let colour = |instance: &u32| self.colours.get(&instances[*instance as usize].0).copied();
-        self.view.colours = self.display_order.iter().filter_map(colour).collect();
+        let free_indices = (0..).filter(|index| !used.contains(index));
+        self.colours.extend(new_ids.into_iter().cloned().zip(free_indices));
+        let colour_of = |instance: &u32| self.colours.get(&instances[*instance as usize].0).copied();
+        self.view.colours = self.display_order.iter().filter_map(colour_of).collect();
     }
 
     /// Overrides the process state of each instance that is listed in `processes`.
@@ -131,33 +130,33 @@ impl RealRingDiagram {
 
     fn update_ingesters(&mut self, now: WallTime) {
         let ring = &self.ring;
-        let ingester = |&instance: &u32| {
+        let to_ingester_view = |&instance: &u32| {
             let entry = RingEntry::new(ring, instance, now);
             IngesterView {
                 name: Arc::clone(ring.id(instance)),
                 zone: ring.topology().zone_of(instance) as u16,
-                // A ring page reveals the state of a process only through its heartbeats.
+                // A `/ring` response reveals the state of a process only through its heartbeats.
                 process: if entry.is_unhealthy() { ProcessState::Unknown } else { ProcessState::Up },
                 entry: Some(entry),
             }
         };
-        self.view.ingesters = self.display_order.iter().map(ingester).collect();
+        self.view.ingesters = self.display_order.iter().map(to_ingester_view).collect();
     }
 
     /// Marks a stream's key and its replicas. Each replica is an instance index and whether that instance can
     /// serve the stream.
-    pub fn trace(&mut self, labels: &str, key: u32, replicas: impl Iterator<Item = (u32, bool)>) {
+    pub fn set_traced_stream(&mut self, labels: &str, key: u32, replicas: impl Iterator<Item = (u32, bool)>) {
         let display_index = |instance: u32| self.view.places[instance as usize].unwrap_or_default();
-        let copies =
+        let stream_replicas =
             replicas.map(|(instance, is_available)| (display_index(instance), is_available)).collect();
-        self.view.stream = Some(TracedStream { labels: labels.into(), key, copies });
+        self.view.stream = Some(TracedStream { labels: labels.into(), key, copies: stream_replicas });
     }
 
-    pub fn clear_trace(&mut self) {
+    pub fn clear_traced_stream(&mut self) {
         self.view.stream = None;
     }
 
-    /// The key of the stream that is shown.
+    /// The ring key of the traced stream.
     pub fn traced_key(&self) -> Option<u32> {
         self.view.stream.as_ref().map(|stream| stream.key)
     }
@@ -187,9 +186,9 @@ impl RealRingDiagram {
     pub fn position_of(&self, instance: u32, token: u32) -> Option<usize> {
         let topology = self.ring.topology();
         let position = topology.search(token.wrapping_sub(1));
-        let found =
+        let is_owner =
             topology.tokens().get(position) == Some(&token) && topology.owners()[position] == instance;
-        found.then_some(position)
+        is_owner.then_some(position)
     }
 
     /// The element under `point`. `tolerance` enlarges the targets for touch input.
@@ -210,10 +209,10 @@ impl RealRingDiagram {
     /// tokens count.
     pub fn step_token(&self, position: Option<usize>, instance: Option<u32>, delta: isize) -> Option<usize> {
         let topology = self.ring.topology();
-        let total = topology.tokens().len();
+        let token_count = topology.tokens().len();
         let Some(instance) = instance else {
             let from = position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
-            return (total > 0).then(|| (from + delta).rem_euclid(total as isize) as usize);
+            return (token_count > 0).then(|| (from + delta).rem_euclid(token_count as isize) as usize);
         };
         let own_tokens = self.ring.instance(instance).tokens.as_slice();
         let current_token = position.map(|position| topology.tokens()[position]);
@@ -225,10 +224,10 @@ impl RealRingDiagram {
         // If the current token isn't the instance's, `from` already points at its next one.
         let is_between =
             current_token.is_some_and(|token| own_tokens.get(from as usize) != Some(&token)) && delta > 0;
-        let next = from + delta - isize::from(is_between);
-        let next = (!own_tokens.is_empty())
-            .then(|| own_tokens[next.rem_euclid(own_tokens.len() as isize) as usize])?;
-        self.position_of(instance, next)
+        let next_index = from + delta - isize::from(is_between);
+        let next_token = (!own_tokens.is_empty())
+            .then(|| own_tokens[next_index.rem_euclid(own_tokens.len() as isize) as usize])?;
+        self.position_of(instance, next_token)
     }
 
     /// Position of an instance's token nearest to a key, in either direction.
@@ -243,23 +242,23 @@ impl RealRingDiagram {
     pub fn paint(&self, camera: &Camera, focus: RealRingFocus, scene: &mut Scene) {
         let display_index = |instance: u32| self.view.ingester_index(instance);
         // Any key of a token's arc identifies the arc, and its last key always exists.
-        let key = |position: usize| Some(self.arc(position)?.token.wrapping_sub(1));
+        let key_of = |position: usize| Some(self.arc(position)?.token.wrapping_sub(1));
         let hovered = match focus.hover {
             Some(RealRingTarget::Instance(instance)) => {
                 display_index(instance).map(ring::RingTarget::Ingester)
             }
-            Some(RealRingTarget::Token(position)) => key(position).map(ring::RingTarget::Key),
+            Some(RealRingTarget::Token(position)) => key_of(position).map(ring::RingTarget::Key),
             None => None,
         };
         let interaction = RingInteraction {
             pointed: hovered,
             selected: focus.instance.and_then(display_index),
-            key: focus.token.and_then(key),
+            key: focus.token.and_then(key_of),
             ..RingInteraction::default()
         };
         scene.clear();
-        let frame = full_area(camera.size());
-        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, frame, Some(camera), scene);
+        let area = full_area(camera.size());
+        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, area, Some(camera), scene);
     }
 }
 
@@ -288,13 +287,14 @@ mod tests {
 
     const SIZE: Size = Size { width: 800.0, height: 700.0 };
 
-    /// A ring of `count` instances in `zones` zones, with tokens spread by a multiplicative hash. All are healthy.
-    fn test_diagram(count: u32, tokens: u32, zones: u32) -> RealRingDiagram {
+    /// Builds a diagram of `count` healthy instances in `zone_count` zones, with tokens spread by a
+    /// multiplicative hash.
+    fn test_diagram(count: u32, tokens_per_instance: u32, zone_count: u32) -> RealRingDiagram {
         let instance = |index: u32| {
-            let tokens = (0..tokens).map(|i| (index * tokens + i).wrapping_mul(2_654_435_761));
+            let tokens = (0..tokens_per_instance).map(|i| (index * tokens_per_instance + i).wrapping_mul(2_654_435_761));
             let desc = InstanceDesc {
                 addr: Arc::from(format!("10.0.0.{index}:9095")),
-                zone: Arc::from(if zones > 1 { format!("zone-{}", index % zones) } else { String::new() }),
+                zone: Arc::from(if zone_count > 1 { format!("zone-{}", index % zone_count) } else { String::new() }),
                 state: InstanceState::Active,
                 timestamp: 1_000,
                 tokens: tokens.into_iter().collect::<Vec<_>>().into(),
@@ -306,14 +306,14 @@ mod tests {
         RealRingDiagram::new(Ring::new(&desc, RingConfig::default()), WallTime::from_unix_secs(1_002))
     }
 
-    fn labels(diagram: &RealRingDiagram, camera: &Camera, focus: RealRingFocus) -> Vec<String> {
+    fn painted_labels(diagram: &RealRingDiagram, camera: &Camera, focus: RealRingFocus) -> Vec<String> {
         let mut scene = Scene::default();
         diagram.paint(camera, focus, &mut scene);
         scene.labels().map(|(_, text)| text.to_owned()).collect()
     }
 
     #[test]
-    fn a_point_on_the_band_is_the_first_token_above_its_key() {
+    fn a_point_on_the_band_hits_the_first_token_above_its_key() {
         let diagram = test_diagram(3, 128, 1);
         let camera = diagram.home_camera(SIZE);
         for position in [0, 1, 200, 383] {
@@ -333,20 +333,20 @@ mod tests {
             let diagram = test_diagram(12, 8, zones);
             let camera = diagram.home_camera(SIZE);
             let layout = RingLayout::new(&diagram.view, full_area(SIZE));
-            let mut found = Vec::new();
+            let mut hit_ids = Vec::new();
             for disc in &layout.discs {
                 let Some(RealRingTarget::Instance(instance)) = diagram.hit_test(&camera, *disc, 0.0) else {
                     panic!("no instance is hit")
                 };
-                found.push(diagram.ring().id(instance).to_string());
+                hit_ids.push(diagram.ring().id(instance).to_string());
             }
-            let first = found[..4].join(" ");
+            let first_four = hit_ids[..4].join(" ");
             let expected = if zones == 1 {
                 "ingester-0 ingester-1 ingester-2 ingester-3"
             } else {
                 "ingester-0 ingester-3 ingester-6 ingester-9"
             };
-            assert_eq!(first, expected);
+            assert_eq!(first_four, expected);
         }
     }
 
@@ -404,12 +404,12 @@ mod tests {
     fn the_nearest_token_is_found_across_key_zero() {
         let diagram = test_diagram(3, 4, 1);
         let token = |position: Option<usize>| diagram.arc(position.unwrap()).unwrap().token;
-        let own: Vec<u32> = diagram.ring().instance(1).tokens.as_slice().to_vec();
-        for &wanted in &own {
-            assert_eq!(token(diagram.nearest_token(1, wanted.wrapping_add(3))), wanted);
+        let own_tokens: Vec<u32> = diagram.ring().instance(1).tokens.as_slice().to_vec();
+        for &expected in &own_tokens {
+            assert_eq!(token(diagram.nearest_token(1, expected.wrapping_add(3))), expected);
         }
         let distance_to_zero = |token: u32| token.min(token.wrapping_neg());
-        let nearest = own.iter().copied().min_by_key(|&token| distance_to_zero(token)).unwrap();
+        let nearest = own_tokens.iter().copied().min_by_key(|&token| distance_to_zero(token)).unwrap();
         assert_eq!(token(diagram.nearest_token(1, 0)), nearest);
         assert_eq!(diagram.nearest_token(9, 0), None);
     }
@@ -417,11 +417,11 @@ mod tests {
     #[test]
     fn zoomed_in_slices_are_labelled_with_owner_and_token() {
         let mut diagram = test_diagram(1000, 512, 1);
-        diagram.trace("{app=\"api\"}", 1_000_000_000, [(3, true), (4, false)].into_iter());
+        diagram.set_traced_stream("{app=\"api\"}", 1_000_000_000, [(3, true), (4, false)].into_iter());
         let mut camera = diagram.home_camera(SIZE);
         camera.look_at(1e9, 50_000.0);
         let arc = diagram.arc(diagram.ring().topology().search(1_000_000_000)).unwrap();
-        let texts = labels(&diagram, &camera, RealRingFocus::default());
+        let texts = painted_labels(&diagram, &camera, RealRingFocus::default());
         assert!(texts.contains(&diagram.ring().id(arc.owner).to_string()), "{texts:?}");
         assert!(texts.contains(&arc.token.to_string()), "{texts:?}");
     }
@@ -429,13 +429,13 @@ mod tests {
     #[test]
     fn a_traced_stream_shows_its_labels_until_cleared() {
         let mut diagram = test_diagram(3, 16, 1);
-        diagram.trace("{app=\"api\"}", 7, [(0, true), (1, true), (2, false)].into_iter());
+        diagram.set_traced_stream("{app=\"api\"}", 7, [(0, true), (1, true), (2, false)].into_iter());
         assert_eq!(diagram.traced_key(), Some(7));
         assert!(
-            labels(&diagram, &diagram.home_camera(SIZE), RealRingFocus::default())
+            painted_labels(&diagram, &diagram.home_camera(SIZE), RealRingFocus::default())
                 .contains(&"{app=\"api\"}".into())
         );
-        diagram.clear_trace();
+        diagram.clear_traced_stream();
         assert_eq!(diagram.traced_key(), None);
     }
 
@@ -443,7 +443,7 @@ mod tests {
     fn an_empty_ring_can_be_drawn_and_hit_tested() {
         let diagram = test_diagram(0, 0, 1);
         let camera = diagram.home_camera(SIZE);
-        assert!(labels(&diagram, &camera, RealRingFocus::default()).is_empty());
+        assert!(painted_labels(&diagram, &camera, RealRingFocus::default()).is_empty());
         assert_eq!(diagram.hit_test(&camera, camera.point_at(5.0, -8.0), 4.0), None);
     }
 }

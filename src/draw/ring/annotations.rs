@@ -1,6 +1,6 @@
 //! Places all text in the ring diagram except the ingesters' labels. Each text has a few candidate positions
 //! and takes the first free one. A text without a free position is omitted, since every diagram also has a
-//! text list with the same facts.
+//! text alternative with the same information.
 
 use super::area::Area;
 use super::band;
@@ -46,10 +46,10 @@ fn try_draw_lines(
     lines: &[TextLine<'_>],
     at: Point,
     anchor: Anchor,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> bool {
-    let has_room = try_reserve(lines, at, anchor, space);
+    let has_room = try_reserve(lines, at, anchor, occupancy);
     if has_room {
         draw_lines(lines, at, anchor, scene);
     }
@@ -57,13 +57,13 @@ fn try_draw_lines(
 }
 
 /// Reserves the space for `lines`, stacked around `at`, if all of it is free.
-fn try_reserve(lines: &[TextLine<'_>], at: Point, anchor: Anchor, space: &mut Occupancy) -> bool {
+fn try_reserve(lines: &[TextLine<'_>], at: Point, anchor: Anchor, occupancy: &mut Occupancy) -> bool {
     let areas = stack_lines(lines, at);
     let areas = areas.map(|(line, middle)| Area::from_text(middle, anchor, line.width(), line.size));
     let areas: Vec<_> = areas.into_iter().collect();
-    let is_free = areas.iter().all(|area| space.is_free(area));
+    let is_free = areas.iter().all(|area| occupancy.is_free(area));
     if is_free {
-        space.texts.extend(areas);
+        occupancy.texts.extend(areas);
     }
     is_free
 }
@@ -87,15 +87,16 @@ fn stack_lines<'l, 't>(
 }
 
 /// Labels each slice that is wide enough with its owner and its token.
-pub(super) fn label_slices(view: &RingView, layout: &RingLayout, space: &mut Occupancy, scene: &mut Scene) {
-    /// In pixels. The visible slices must also be this wide on average.
+pub(super) fn label_slices(view: &RingView, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+    /// The minimum width of a labelled slice, in pixels. The visible slices must also be this wide on
+    /// average.
     const MIN_SLICE_WIDTH: f64 = 24.0;
     /// From this zoom on, the discs are far enough apart to leave room around the band.
     const MIN_ZOOM: f64 = 1.8;
 
-    let (_, count) = band::visible_tokens(view, layout);
+    let (_, visible_count) = band::visible_tokens(view, layout);
     let pixels_per_key = layout.pixels_per_key();
-    if layout.zoom < MIN_ZOOM || count as f64 * MIN_SLICE_WIDTH > layout.seen.len * pixels_per_key {
+    if layout.zoom < MIN_ZOOM || visible_count as f64 * MIN_SLICE_WIDTH > layout.seen.len * pixels_per_key {
         return;
     }
     for slice in band::visible_slices(view, layout) {
@@ -119,37 +120,38 @@ pub(super) fn label_slices(view: &RingView, layout: &RingLayout, space: &mut Occ
                 &lines,
                 polar(layout.center, angle, layout.radius + offset),
                 Anchor::Middle,
-                space,
+                occupancy,
                 scene,
             )
         });
     }
 }
 
-/// Draws the stream's labels beside its marker at `end`, which is outside the ring around `center`.
+/// Draws the stream's labels beside the tip of its marker, `marker_end`, which is outside the ring around
+/// `center`.
 pub(super) fn label_stream(
-    label_stream: &TracedStream,
-    end: Point,
+    stream: &TracedStream,
+    marker_end: Point,
     center: Point,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     let line =
-        [TextLine { text: &label_stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
+        [TextLine { text: &stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
     let width = line[0].width();
-    let (top, bottom) = (space.frame.from.y + 11.0, space.frame.to.y - 11.0);
-    let y = end.y.clamp(top.min(bottom), bottom);
-    let beside = [(Point::new(end.x + 11.0, y), Anchor::Start), (Point::new(end.x - 11.0, y), Anchor::End)];
+    let (top, bottom) = (occupancy.frame.from.y + 11.0, occupancy.frame.to.y - 11.0);
+    let y = marker_end.y.clamp(top.min(bottom), bottom);
+    let beside = [(Point::new(marker_end.x + 11.0, y), Anchor::Start), (Point::new(marker_end.x - 11.0, y), Anchor::End)];
     // If the ring leaves no room beside the marker, try above and below it, nearest first.
-    let (min_x, max_x) = (space.frame.from.x + 4.0 + width / 2.0, space.frame.to.x - 4.0 - width / 2.0);
-    let x = end.x.clamp(min_x.min(max_x), max_x);
+    let (min_x, max_x) = (occupancy.frame.from.x + 4.0 + width / 2.0, occupancy.frame.to.x - 4.0 - width / 2.0);
+    let x = marker_end.x.clamp(min_x.min(max_x), max_x);
     let offset = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|offset| [offset, -offset]);
     // There is more room near the side of the diagram, because the ring curves away from it.
-    let edge_x = if end.x < center.x { min_x } else { max_x };
-    let offset =
-        offset.flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, end.y + offset), Anchor::Middle)));
-    let candidates: Vec<_> = beside.into_iter().chain(offset).collect();
-    let _ = candidates.into_iter().any(|(at, anchor)| try_draw_lines(&line, at, anchor, space, scene));
+    let edge_x = if marker_end.x < center.x { min_x } else { max_x };
+    let above_and_below =
+        offset.flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, marker_end.y + offset), Anchor::Middle)));
+    let candidates: Vec<_> = beside.into_iter().chain(above_and_below).collect();
+    let _ = candidates.into_iter().any(|(at, anchor)| try_draw_lines(&line, at, anchor, occupancy, scene));
 }
 
 /// Draws each zone's name between its ingesters and the centre. Returns the bounding boxes with their zone
@@ -157,13 +159,13 @@ pub(super) fn label_stream(
 pub(super) fn label_zones(
     view: &RingView,
     layout: &RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> Vec<(Area, u16)> {
     /// Nearer to the centre, a name could belong to any zone.
     const MIN_CENTER_DISTANCE: f64 = 14.0;
 
-    let mut placed = Vec::new();
+    let mut zone_areas = Vec::new();
     for sector in &layout.sectors {
         let name = view.zones.get(sector.zone as usize).map_or("", |name| &**name);
         let text = if name.is_empty() { "no zone" } else { name };
@@ -185,17 +187,17 @@ pub(super) fn label_zones(
             .into_iter()
             .collect::<Vec<_>>()
             .into_iter()
-            .any(|at| try_draw_lines(&line, at, Anchor::Middle, space, scene));
-        placed.extend(space.texts.last().filter(|_| is_drawn).map(|area| (*area, sector.zone)));
+            .any(|at| try_draw_lines(&line, at, Anchor::Middle, occupancy, scene));
+        zone_areas.extend(occupancy.texts.last().filter(|_| is_drawn).map(|area| (*area, sector.zone)));
     }
-    placed
+    zone_areas
 }
 
 /// Lists the counts of non-ingester processes in the centre, one line for each kind.
 pub(super) fn label_process_counts(
     view: &RingView,
     layout: &RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     let texts = view.others.iter().map(|(kind, count)| match count {
@@ -209,10 +211,10 @@ pub(super) fn label_process_counts(
     let candidates =
         [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.6, 0.0), (0.6, 0.0), (0.0, -1.0), (0.0, 1.0), (-1.0, 0.4)];
     if !lines.is_empty() {
-        let at = |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
+        let to_point = |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
         let _ = candidates
             .into_iter()
-            .any(|candidate| try_draw_lines(&lines, at(candidate), Anchor::Middle, space, scene));
+            .any(|candidate| try_draw_lines(&lines, to_point(candidate), Anchor::Middle, occupancy, scene));
     }
 }
 
@@ -221,7 +223,7 @@ pub(super) fn label_heartbeat_progress(
     view: &RingView,
     followed: &FollowedHeartbeat,
     layout: &RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     let name = &view.ingesters[followed.of as usize].name;
@@ -251,7 +253,7 @@ pub(super) fn label_heartbeat_progress(
     for caption in &captions {
         let mut lines = vec![line(&widest_text, size, true, Role::Ink)];
         lines.extend(caption.iter().map(|text| line(text, 14.0, false, Role::InkSoft)));
-        if !try_reserve(&lines, layout.center, Anchor::Middle, space) {
+        if !try_reserve(&lines, layout.center, Anchor::Middle, occupancy) {
             continue;
         }
         let mut lines = stack_lines(&lines, layout.center);
@@ -272,13 +274,13 @@ pub(super) fn label_heartbeat_progress(
 
 /// Draws the name of each non-ingester process beside its marker.
 pub(super) fn label_other_processes(
-    placed: &[(&OtherProcess, Point)],
-    space: &mut Occupancy,
+    processes: &[(&OtherProcess, Point)],
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     const OFFSET: f64 = 16.0;
 
-    for (process, at) in placed {
+    for (process, at) in processes {
         let line = [TextLine { text: &process.name, size: 13.0, strong: true, mono: false, role: Role::Ink }];
         let side_offset = OFFSET * 0.7;
         let candidates = [
@@ -294,7 +296,7 @@ pub(super) fn label_other_processes(
             (0.0, -OFFSET * 2.0, Anchor::Middle),
         ];
         let _ = candidates.into_iter().any(|(x, y, anchor)| {
-            try_draw_lines(&line, Point::new(at.x + x, at.y + y), anchor, space, scene)
+            try_draw_lines(&line, Point::new(at.x + x, at.y + y), anchor, occupancy, scene)
         });
     }
 }

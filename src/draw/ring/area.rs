@@ -1,3 +1,5 @@
+//! Rectangles, for laying out the ring diagram and detecting overlaps.
+
 use crate::draw::geometry::Point;
 use crate::draw::scene::Anchor;
 
@@ -30,12 +32,12 @@ impl Area {
 
     /// The bounding box of a line of text with this width and font size.
     pub fn from_text(at: Point, anchor: Anchor, width: f64, font_size: f64) -> Self {
-        let left = match anchor {
+        let left_offset = match anchor {
             Anchor::Start => 0.0,
             Anchor::Middle => width / 2.0,
             Anchor::End => width,
         };
-        let from = Point::new(at.x - left, at.y - font_size * 0.62);
+        let from = Point::new(at.x - left_offset, at.y - font_size * 0.62);
         Self { from, to: Point::new(from.x + width, at.y + font_size * 0.62) }
     }
 

@@ -1,4 +1,4 @@
-//! Draws the ring's band, which shows the owner of each part of the hash space.
+//! Draws the ring's band: the thick circle whose colours show the owner of each part of the hash space.
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use super::RingInteraction;
 use super::layout::{DetailLevel, RingLayout, polar};
 use super::traffic::FlightTiming;
 use super::view::RingView;
-use crate::draw::geometry::{KEYS, Point, angle_of};
+use crate::draw::geometry::{KEY_COUNT, Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Layer, Scene, Style};
 
@@ -26,9 +26,9 @@ pub(super) struct Slice {
     pub token_index: usize,
 }
 
-/// Draws the band. If an ingester is selected, only its slices are coloured; in a large cluster, only those
-/// of the traced stream's replicas are. A hovered or selected token is outlined, and slices that just changed
-/// owner are raised.
+/// Draws the band. If an ingester is selected, only its slices are coloured. In a large cluster, only the
+/// slices of the traced stream's replicas are coloured. A hovered or selected token is outlined, and slices
+/// that just changed owner are raised above the band.
 pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
@@ -75,8 +75,8 @@ fn paint_all_coloured(view: &RingView, layout: &RingLayout, band_radius: f64, sc
     }
 }
 
-/// Raises the slices of newly joined ingesters above the band. They pulse while time passes, except with
-/// reduced motion.
+/// Raises the slices of newly joined ingesters above the band. The slices pulse while the simulation runs,
+/// except with reduced motion.
 fn paint_newcomer_slices(
     view: &RingView,
     layout: &RingLayout,
@@ -88,11 +88,11 @@ fn paint_newcomer_slices(
     const MIN_STRENGTH: f64 = 0.4;
 
     let strength = MIN_STRENGTH + (1.0 - MIN_STRENGTH) * pulse(flight);
-    let coloured: Vec<_> = view.highlighted(selected).collect();
+    let highlighted: Vec<_> = view.highlighted(selected).collect();
     let min_keys = 1.0 / layout.pixels_per_key();
     for newcomer in &view.newcomers {
         let width = layout.rise * strength * newcomer.stands_out;
-        let role = match coloured.iter().find(|(index, _)| *index == newcomer.place) {
+        let role = match highlighted.iter().find(|(index, _)| *index == newcomer.place) {
             Some((_, role)) => *role,
             None if layout.scale == DetailLevel::Few && selected.is_none() => view.colour(newcomer.place),
             None => Role::InkSoft,
@@ -100,24 +100,25 @@ fn paint_newcomer_slices(
         // Overlap the edge of the band slightly to hide the seam.
         let layer = scene.layer(role, Style::Stroke(width + 0.5));
         for slice in visible_slices(view, layout).filter(|slice| slice.owner == newcomer.place) {
-            let keys = slice.key_count.max(min_keys);
+            let key_count = slice.key_count.max(min_keys);
             draw_key_range(
                 layer,
                 layout,
                 layout.radius + width / 2.0 - 0.25,
-                slice.from + slice.key_count - keys,
-                keys,
+                slice.from + slice.key_count - key_count,
+                key_count,
             );
         }
     }
 }
 
-/// Goes from 0 to 1 and back in about a second of real time, at any simulation speed; 1 if motion is off.
-fn pulse(FlightTiming { now, least }: FlightTiming) -> f64 {
+/// Goes from 0 to 1 and back in about a second of real time, at any simulation speed. Always 1 if motion is
+/// off.
+fn pulse(FlightTiming { now, least: min_flight_time }: FlightTiming) -> f64 {
     /// The period of the pulse, in message flight times.
     const PERIOD_IN_FLIGHTS: u32 = 4;
 
-    match least * PERIOD_IN_FLIGHTS {
+    match min_flight_time * PERIOD_IN_FLIGHTS {
         Duration::ZERO => 1.0,
         period => {
             let phase = (now.nanos() as u128 % period.as_nanos()) as f64 / period.as_nanos() as f64;
@@ -137,14 +138,14 @@ fn paint_grey_with_highlights(
 ) {
     let (pixels_per_key, min_keys) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
     let opacity = if view.highlighted(selected).next().is_some() { 0.18 } else { 0.45 };
-    let shade = scene.layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
+    let shade_layer = scene.layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
     let (start, count) = visible_tokens(view, layout);
     // With more than 8 tokens per pixel, hardly any slice would be wide enough.
     if (count as f64) < layout.seen.len * pixels_per_key * 8.0 {
         for slice in visible_slices(view, layout)
             .filter(|slice| slice.token_index % 2 == 0 && slice.key_count > min_keys)
         {
-            draw_key_range(shade, layout, band_radius, slice.from, slice.key_count);
+            draw_key_range(shade_layer, layout, band_radius, slice.from, slice.key_count);
         }
     }
     for (owner, role) in view.highlighted(selected) {
@@ -155,51 +156,51 @@ fn paint_grey_with_highlights(
             let own_slice = if tokens[index].1 == owner { slice_at(view, index) } else { None };
             index = if index + 1 < tokens.len() { index + 1 } else { 0 };
             let Some(slice) = own_slice else { continue };
-            let keys = slice.key_count.max(min_keys);
-            draw_key_range(layer, layout, band_radius, slice.from + slice.key_count - keys, keys);
+            let key_count = slice.key_count.max(min_keys);
+            draw_key_range(layer, layout, band_radius, slice.from + slice.key_count - key_count, key_count);
         }
     }
 }
 
 /// Outlines a slice, widening it if it would be too thin to see.
 fn outline_slice(layer: &mut Layer, layout: &RingLayout, slice: Slice) {
-    let keys = slice.key_count.max(2.0 / layout.pixels_per_key());
-    let from = slice.from + slice.key_count - keys;
+    let key_count = slice.key_count.max(2.0 / layout.pixels_per_key());
+    let from = slice.from + slice.key_count - key_count;
     for radius in [layout.inner_radius() - 1.5, layout.radius + 1.5] {
-        draw_key_range(layer, layout, radius, from, keys);
+        draw_key_range(layer, layout, radius, from, key_count);
     }
-    for end in [from, from + keys] {
-        let at = |radius| polar(layout.center, angle_of(end), radius);
-        layer.line(at(layout.inner_radius() - 2.5), at(layout.radius + 2.5));
+    for end in [from, from + key_count] {
+        let point_at = |radius| polar(layout.center, angle_of(end), radius);
+        layer.line(point_at(layout.inner_radius() - 2.5), point_at(layout.radius + 2.5));
     }
 }
 
 /// The slice of the token at `index`, which wraps around after the last token.
 fn slice_at(view: &RingView, index: usize) -> Option<Slice> {
-    let total = view.tokens.len();
-    let index = index.checked_rem(total)?;
-    let (previous_token, _) = view.tokens[(index + total - 1) % total];
+    let token_count = view.tokens.len();
+    let index = index.checked_rem(token_count)?;
+    let (previous_token, _) = view.tokens[(index + token_count - 1) % token_count];
     let (token, owner) = view.tokens[index];
-    let keys = if total == 1 { KEYS } else { f64::from(token.wrapping_sub(previous_token)) };
-    Some(Slice { from: f64::from(previous_token), key_count: keys, owner, token_index: index })
+    let key_count = if token_count == 1 { KEY_COUNT } else { f64::from(token.wrapping_sub(previous_token)) };
+    Some(Slice { from: f64::from(previous_token), key_count: key_count, owner, token_index: index })
 }
 
 fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
     slice_at(view, view.tokens.partition_point(|(token, _)| *token <= key))
 }
 
-/// The first index and the number of the tokens whose slices are visible.
+/// Returns the index of the first token whose slice is visible, and the number of such tokens.
 pub(super) fn visible_tokens(view: &RingView, layout: &RingLayout) -> (usize, usize) {
-    let total = view.tokens.len();
-    if total == 0 || layout.seen.is_all() {
-        return (0, total);
+    let token_count = view.tokens.len();
+    if token_count == 0 || layout.seen.is_all() {
+        return (0, token_count);
     }
     let index_at =
-        |key: f64| slice_containing(view, key.rem_euclid(KEYS) as u32).map_or(0, |slice| slice.token_index);
+        |key: f64| slice_containing(view, key.rem_euclid(KEY_COUNT) as u32).map_or(0, |slice| slice.token_index);
     let (first, last) = (index_at(layout.seen.from), index_at(layout.seen.end()));
-    match (last + total - first) % total + 1 {
+    match (last + token_count - first) % token_count + 1 {
         // The visible span starts and ends in the same slice, and covers the rest of the ring.
-        1 if layout.seen.len > KEYS / 2.0 => (first, total),
+        1 if layout.seen.len > KEY_COUNT / 2.0 => (first, token_count),
         count => (first, count),
     }
 }
@@ -229,19 +230,19 @@ fn merged_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
     merged
 }
 
-/// Draws the visible part of the range of `keys` keys that starts at `from`.
-fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64, from: f64, keys: f64) {
-    for (from, to) in layout.seen.clip(from, keys) {
+/// Draws the visible part of the range of `key_count` keys that starts at `from`.
+fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64, from: f64, key_count: f64) {
+    for (from, to) in layout.seen.clip(from, key_count) {
         draw_arc(layer, layout.center, radius, angle_of(from), angle_of(to));
     }
 }
 
 /// Draws a part of a circle between two angles.
 pub(in crate::draw) fn draw_arc(layer: &mut Layer, center: Point, radius: f64, from: f64, to: f64) {
-    let step = 2.0 * (2.0 * ARC_TOLERANCE / radius).sqrt();
-    let steps = ((to - from).min(TAU) / step).ceil().max(1.0) as usize;
+    let max_step_angle = 2.0 * (2.0 * ARC_TOLERANCE / radius).sqrt();
+    let step_count = ((to - from).min(TAU) / max_step_angle).ceil().max(1.0) as usize;
     layer.move_to(polar(center, from, radius));
-    for index in 1..=steps {
-        layer.line_to(polar(center, from + (to - from) * index as f64 / steps as f64, radius));
+    for index in 1..=step_count {
+        layer.line_to(polar(center, from + (to - from) * index as f64 / step_count as f64, radius));
     }
 }

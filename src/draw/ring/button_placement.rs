@@ -10,13 +10,14 @@ use crate::draw::text_width::text_width;
 /// Finds positions that avoid discs, bands and text. A button may cover thin lines.
 #[derive(Debug)]
 pub struct ButtonPlacer {
-    spaces: Vec<Occupancy>,
+    occupancies: Vec<Occupancy>,
     canvas: Area,
 }
 
-/// A button's font size, horizontal padding and height. The height makes it large enough for touch input.
+/// A button's font size. This and the padding and height below are in pixels.
 const BUTTON_FONT_SIZE: f64 = 13.0;
 const BUTTON_PADDING: f64 = 26.0;
+/// Large enough for touch input.
 const BUTTON_HEIGHT: f64 = 40.0;
 /// How far from a disc to search, in pixels.
 const MAX_SEARCH_DISTANCE: u32 = 120;
@@ -26,21 +27,21 @@ impl ButtonPlacer {
     /// Collects the occupied areas of a canvas that shows these rings.
     pub fn new<'l>(layouts: impl Iterator<Item = &'l RingLayout>, size: Size, scene: &Scene) -> Self {
         let canvas = Area::new(Point::default(), size.width, size.height);
-        let texts = scene.labels().map(|(label, text)| {
+        let text_areas = scene.labels().map(|(label, text)| {
             Area::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
-        let texts: Vec<_> = texts.into_iter().collect();
-        let space = |layout| {
-            let mut space = Occupancy::new(layout, canvas);
-            space.texts.clone_from(&texts);
-            space
+        let text_areas: Vec<_> = text_areas.into_iter().collect();
+        let to_occupancy = |layout| {
+            let mut occupancy = Occupancy::new(layout, canvas);
+            occupancy.texts.clone_from(&text_areas);
+            occupancy
         };
-        Self { spaces: layouts.map(space).collect(), canvas }
+        Self { occupancies: layouts.map(to_occupancy).collect(), canvas }
     }
 
     /// The centre for a button with this text, as near to an ingester's disc as possible, preferably below
     /// it.
-    pub fn beside(&self, layout: &RingLayout, index: u32, text: &str) -> Option<Point> {
+    pub fn place_beside(&self, layout: &RingLayout, index: u32, text: &str) -> Option<Point> {
         const DIRECTIONS: [(f64, f64); 8] = [
             (0.0, 1.0),
             (0.7, 0.7),
@@ -53,10 +54,10 @@ impl ButtonPlacer {
         ];
 
         let disc = *layout.discs.get(index as usize)?;
-        let edge = layout.disc + layout.rim_margin() + 4.0;
+        let min_distance = layout.disc + layout.rim_margin() + 4.0;
         let half_width = button_bounds(disc, text).width() / 2.0;
         (0..MAX_SEARCH_DISTANCE).step_by(SEARCH_STEP as usize).find_map(|distance| {
-            let distance = edge + f64::from(distance);
+            let distance = min_distance + f64::from(distance);
             let mut candidates = DIRECTIONS.iter().map(|(dx, dy)| {
                 Point::new(
                     disc.x + dx * (distance + half_width),
@@ -69,7 +70,7 @@ impl ButtonPlacer {
 
     /// The centre for a button with this text between the rings centred at `a` and `b`: at their midpoint, or
     /// as near to it as there is room.
-    pub fn between(&self, a: Point, b: Point, text: &str) -> Option<Point> {
+    pub fn place_between(&self, a: Point, b: Point, text: &str) -> Option<Point> {
         let middle = Point::new((a.x + b.x) / 2.0, (a.y + b.y) / 2.0);
         let (width, height) = (self.canvas.width(), self.canvas.height());
         // If the rings are stacked vertically, the free space is to the side.
@@ -84,7 +85,7 @@ impl ButtonPlacer {
 
     fn is_free(&self, at: Point, text: &str) -> bool {
         let bounds = button_bounds(at, text);
-        self.spaces.iter().all(|space| space.is_free(&bounds))
+        self.occupancies.iter().all(|occupancy| occupancy.is_free(&bounds))
     }
 }
 

@@ -1,4 +1,5 @@
-//! Turns a line dragged across the ring into a network cut: which ingesters are on which side.
+//! Turns a line dragged across the ring diagram into a network cut, by splitting the ingesters into the
+//! line's two sides.
 
 use super::layout::RingLayout;
 use crate::draw::geometry::Point;
@@ -15,7 +16,7 @@ pub struct RingCut {
     pub beyond: Vec<u32>,
 }
 
-/// In ring radii. A shorter line is probably an unfinished drag.
+/// The minimum length of a cut line, in ring radii. A shorter line is probably an unfinished drag.
 const MIN_LINE_LENGTH: f64 = 0.5;
 
 impl RingLayout {
@@ -32,8 +33,8 @@ impl RingLayout {
         let center_distance = signed_distance(self.center);
         let is_near =
             |index: &u32| (signed_distance(self.discs[*index as usize]) >= 0.0) == (center_distance >= 0.0);
-        let (near, beyond): (Vec<u32>, Vec<u32>) = (0..self.discs.len() as u32).partition(is_near);
-        if near.is_empty() || beyond.is_empty() {
+        let (near, far): (Vec<u32>, Vec<u32>) = (0..self.discs.len() as u32).partition(is_near);
+        if near.is_empty() || far.is_empty() {
             return None;
         }
         let half_chord = (self.radius * self.radius - center_distance * center_distance).max(0.0).sqrt();
@@ -42,8 +43,8 @@ impl RingLayout {
             self.center.x + direction.y * center_distance,
             self.center.y - direction.x * center_distance,
         );
-        let end =
+        let point_along =
             |distance: f64| Point::new(foot.x + direction.x * distance, foot.y + direction.y * distance);
-        Some(RingCut { ends: (end(-half_chord), end(half_chord)), near, beyond })
+        Some(RingCut { ends: (point_along(-half_chord), point_along(half_chord)), near, beyond: far })
     }
 }

@@ -38,16 +38,16 @@ pub(super) fn paint(
     // layer, as do those that have received the followed heartbeat.
     let received_role = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
     let first_shared_layer = (view.ingesters.len() > SHARED_LAYER_THRESHOLD).then(|| {
-        let first = scene.add_layers([Role::Mute, received_role].into_iter(), Style::Fill);
+        let first_layer = scene.add_layers([Role::Mute, received_role].into_iter(), Style::Fill);
         scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH));
-        first
+        first_layer
     });
     for (index, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
         let (index, center) = (index as u32, layout.discs[index]);
         match ingester.process {
             ProcessState::Up | ProcessState::Paused => match first_shared_layer {
-                Some(first) if role == Role::Mute => scene.layer_at(first).disc(center, radius),
-                Some(first) if role == received_role => scene.layer_at(first + 1).disc(center, radius),
+                Some(mute_layer) if role == Role::Mute => scene.layer_at(mute_layer).disc(center, radius),
+                Some(mute_layer) if role == received_role => scene.layer_at(mute_layer + 1).disc(center, radius),
                 _ => scene.layer(role, Style::Fill).disc(center, radius),
             },
             ProcessState::Waiting => {
@@ -62,7 +62,7 @@ pub(super) fn paint(
         // A grey fill alone has too little contrast with the background.
         if role == Role::Mute && matches!(ingester.process, ProcessState::Up | ProcessState::Paused) {
             let outlines = match first_shared_layer {
-                Some(first) => scene.layer_at(first + 2),
+                Some(mute_layer) => scene.layer_at(mute_layer + 2),
                 None => scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH)),
             };
             outlines.disc(center, radius - OUTLINE_WIDTH / 2.0);
@@ -73,10 +73,10 @@ pub(super) fn paint(
             None => {}
         }
         if selected == Some(index) || hovered == Some(index) {
-            let ring = scene.layer(Role::Ink, Style::Stroke(2.0));
-            ring.disc(center, radius + layout.rim_margin() + 2.0);
+            let focus_outline = scene.layer(Role::Ink, Style::Stroke(2.0));
+            focus_outline.disc(center, radius + layout.rim_margin() + 2.0);
             if selected != Some(index) {
-                ring.with_opacity(0.4);
+                focus_outline.with_opacity(0.4);
             }
         }
         paint_badge(ingester, center, radius, scene);
@@ -84,17 +84,17 @@ pub(super) fn paint(
     paint_disc_labels(view, layout, &roles, scene);
 }
 
-/// The colour of each disc. An owner keeps its colour whether it is dead or alive; in a large cluster, only
-/// highlighted ingesters have one.
+/// The colour of each disc. An ingester keeps its colour whether it is dead or alive. In a large cluster,
+/// only highlighted ingesters are coloured, and the rest are grey.
 fn disc_roles(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<Role> {
-    let coloured: Vec<_> = view.highlighted(selected).collect();
-    let role = |index: u32| match &view.followed {
+    let highlighted: Vec<_> = view.highlighted(selected).collect();
+    let role_of = |index: u32| match &view.followed {
         Some(followed) if followed.heard.get(index as usize) == Some(&true) => view.colour(followed.of),
         Some(_) => Role::Mute,
         None if layout.scale == DetailLevel::Few => view.colour(index),
-        None => coloured.iter().find(|(other, _)| *other == index).map_or(Role::Mute, |(_, role)| *role),
+        None => highlighted.iter().find(|(other, _)| *other == index).map_or(Role::Mute, |(_, role)| *role),
     };
-    (0..view.ingesters.len() as u32).map(role).collect()
+    (0..view.ingesters.len() as u32).map(role_of).collect()
 }
 
 /// Draws a dial that shows how much of the heartbeat timeout remains.
@@ -139,18 +139,18 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
     if radius < 8.0 {
         return;
     }
-    let size = (radius * 0.36).max(6.0);
+    let badge_radius = (radius * 0.36).max(6.0);
     let badge_center = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
-    scene.layer(Role::Ground, Style::Fill).disc(badge_center, size + 2.0);
-    scene.layer(role, Style::Fill).disc(badge_center, size);
-    let arm = size * 0.42;
-    let point = |x: f64, y: f64| Point::new(badge_center.x + x * arm, badge_center.y + y * arm);
-    let symbol = scene.layer(Role::Ground, Style::Stroke((size * 0.28).max(1.6)));
+    scene.layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
+    scene.layer(role, Style::Fill).disc(badge_center, badge_radius);
+    let symbol_radius = badge_radius * 0.42;
+    let symbol_point = |x: f64, y: f64| Point::new(badge_center.x + x * symbol_radius, badge_center.y + y * symbol_radius);
+    let symbol_layer = scene.layer(Role::Ground, Style::Stroke((badge_radius * 0.28).max(1.6)));
     match ingester.process {
-        ProcessState::Down => symbol.cross(badge_center, arm),
+        ProcessState::Down => symbol_layer.cross(badge_center, symbol_radius),
         ProcessState::Paused => {
-            symbol.line(point(-0.7, -1.1), point(-0.7, 1.1));
-            symbol.line(point(0.7, -1.1), point(0.7, 1.1));
+            symbol_layer.line(symbol_point(-0.7, -1.1), symbol_point(-0.7, 1.1));
+            symbol_layer.line(symbol_point(0.7, -1.1), symbol_point(0.7, 1.1));
         }
         _ => {
             let label = scene.label(
@@ -159,7 +159,7 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
                 Anchor::Middle,
                 format_args!("?"),
             );
-            (label.size, label.strong) = (size * 1.5, true);
+            (label.size, label.strong) = (badge_radius * 1.5, true);
         }
     }
 }
@@ -169,12 +169,12 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene
     let prefix_len = view.common_name_prefix().len();
     for (index, ingester) in view.ingesters.iter().enumerate() {
         let name = &ingester.name[prefix_len..];
-        let Some(size) = font_size_in_disc(name, layout.disc) else { continue };
+        let Some(font_size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = if is_filled { roles[index].text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
         let label =
             scene.label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
-        (label.size, label.strong) = (size, true);
+        (label.size, label.strong) = (font_size, true);
     }
 }

@@ -1,6 +1,6 @@
 //! Places the name labels of ingesters. A label is either close enough to its disc to be unambiguous, or has
-//! a leader line. If neither is possible, the label is omitted; every diagram also has a text list with the
-//! same facts.
+//! a leader line. If neither is possible, the label is omitted; every diagram also has a text alternative
+//! with the same information.
 
 use std::f64::consts::{PI, TAU};
 
@@ -31,22 +31,22 @@ pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
     selected: Option<u32>,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     for index in labelled_ingesters(view, layout, selected) {
         let ingester = &view.ingesters[index];
-        let (status, is_bad) = (ingester.status_text(), ingester.has_problem());
-        let role = if is_bad { Role::Bad } else { Role::InkSoft };
+        let (status, has_problem) = (ingester.status_text(), ingester.has_problem());
+        let role = if has_problem { Role::Bad } else { Role::InkSoft };
         let lines = [
             TextLine { text: &ingester.name, size: 13.0, strong: true, mono: false, role: Role::Ink },
             TextLine { text: &status, size: 12.0, strong: false, mono: false, role },
         ];
-        let near = |lines| Some((lines, place_adjacent(lines, layout, space, index)?));
-        let far = || Some((&lines[..], place_with_leader(&lines, layout, space, index)?));
+        let try_adjacent = |lines| Some((lines, place_adjacent(lines, layout, occupancy, index)?));
+        let try_with_leader = || Some((&lines[..], place_with_leader(&lines, layout, occupancy, index)?));
         // If space is tight, drop the status and keep the name: a status alone could belong to any ingester.
-        let found = near(&lines[..]).or_else(far).or_else(|| near(&lines[..1]));
-        let Some((lines, callout)) = found else { continue };
+        let placement = try_adjacent(&lines[..]).or_else(try_with_leader).or_else(|| try_adjacent(&lines[..1]));
+        let Some((lines, callout)) = placement else { continue };
         if let [from, .., to] = callout.line[..] {
             scene.layer(Role::LineStrong, Style::Stroke(1.0)).line(from, to);
         }
@@ -60,17 +60,17 @@ pub(super) fn paint(
             (area.center().x, Anchor::Middle)
         };
         draw_lines(lines, Point::new(x, area.center().y), anchor, scene);
-        space.texts.push(area);
-        space.lines.push(callout.line.clone());
-        space.callouts.push(callout);
+        occupancy.texts.push(area);
+        occupancy.lines.push(callout.line.clone());
+        occupancy.callouts.push(callout);
     }
 }
 
 /// The indices of the ingesters that get a label.
 fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<usize> {
-    /// With more labels than this, a count is more useful.
+    /// If more ingesters need a label than this, only the selected one gets it.
     const MAX_LABELS: usize = 8;
-    /// The limit when ingesters are drawn as dots.
+    /// The maximum number of labels when ingesters are drawn as dots.
     const MAX_DOT_LABELS: usize = 3;
     /// A smaller ring has no room to label dots.
     const MIN_RADIUS_FOR_LABELS: f64 = 200.0;
@@ -80,10 +80,10 @@ fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32
         return selected.map(|index| index as usize).into_iter().collect();
     }
     let is_dots = layout.scale == DetailLevel::Dots;
-    let troubled = view.ingesters.iter().enumerate().filter(|(_, ingester)| ingester.has_problem());
-    let troubled = troubled.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
+    let with_problem = view.ingesters.iter().enumerate().filter(|(_, ingester)| ingester.has_problem());
+    let with_problem = with_problem.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
     let selected = selected.map(|index| index as usize);
-    let mut indices: Vec<_> = selected.into_iter().chain(troubled).take(MAX_LABELS + 1).collect();
+    let mut indices: Vec<_> = selected.into_iter().chain(with_problem).take(MAX_LABELS + 1).collect();
     if indices.len() > if is_dots { MAX_DOT_LABELS } else { MAX_LABELS } {
         indices.truncate(usize::from(selected.is_some()));
     }
@@ -99,7 +99,7 @@ fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32
 fn place_adjacent(
     lines: &[TextLine<'_>],
     layout: &RingLayout,
-    space: &Occupancy,
+    occupancy: &Occupancy,
     index: usize,
 ) -> Option<Callout> {
     let (disc, outer_radius) = (layout.discs[index], layout.disc + layout.rim_margin());
@@ -112,7 +112,7 @@ fn place_adjacent(
             && other_discs(layout, index)
                 .all(|other| area.distance(other) - outer_radius >= gap + MIN_CLEARANCE)
     });
-    let area = areas.find(|area| space.is_free(area))?;
+    let area = areas.find(|area| occupancy.is_free(area))?;
     Some(Callout { index, area, line: Vec::new() })
 }
 
@@ -121,7 +121,7 @@ fn place_adjacent(
 fn place_with_leader(
     lines: &[TextLine<'_>],
     layout: &RingLayout,
-    space: &Occupancy,
+    occupancy: &Occupancy,
     index: usize,
 ) -> Option<Callout> {
     let (disc, outer_radius) = (layout.discs[index], layout.disc + layout.rim_margin());
@@ -132,9 +132,9 @@ fn place_with_leader(
         .iter()
         .flat_map(|distance| angles.map(|angle| text_bounds(lines, disc, angle, outer_radius + distance)));
     areas.into_iter().find_map(|area| {
-        let is_apart = other_discs(layout, index)
+        let is_unambiguous = other_discs(layout, index)
             .all(|other| area.distance(other) - outer_radius > MAX_ADJACENT_DISTANCE);
-        if !is_apart || !space.is_free(&area) {
+        if !is_unambiguous || !occupancy.is_free(&area) {
             return None;
         }
         let from = Point::new(disc.x.clamp(area.from.x, area.to.x), disc.y.clamp(area.from.y, area.to.y));
@@ -149,8 +149,8 @@ fn place_with_leader(
         // Dots are too close together for a line to pass between them, so the line goes straight towards the
         // centre.
         let is_clear =
-            layout.scale == DetailLevel::Dots || space.clear_prefix_len(&line, index) == line.len();
-        let is_clear = is_clear && line.iter().all(|point| space.is_empty_at(*point));
+            layout.scale == DetailLevel::Dots || occupancy.clear_prefix_len(&line, index) == line.len();
+        let is_clear = is_clear && line.iter().all(|point| occupancy.is_point_clear(*point));
         is_clear.then_some(Callout { index, area, line })
     })
 }
@@ -163,8 +163,8 @@ fn other_discs(layout: &RingLayout, index: usize) -> impl Iterator<Item = Point>
 /// The width to reserve for a line. A one-digit count of seconds gets room for a second digit, so that the
 /// label doesn't move.
 fn reserved_width(line: &TextLine<'_>) -> f64 {
-    let is_growing = !line.strong && line.text.chars().filter(char::is_ascii_digit).count() == 1;
-    line.width() + if is_growing { text_width("0", line.size, false) } else { 0.0 }
+    let may_gain_digit = !line.strong && line.text.chars().filter(char::is_ascii_digit).count() == 1;
+    line.width() + if may_gain_digit { text_width("0", line.size, false) } else { 0.0 }
 }
 
 /// The bounding box of `lines`, placed in direction `angle` at `distance` from the disc's centre.

@@ -6,24 +6,24 @@ use super::MIN_STREAM_LABEL_WIDTH;
 use super::area::Area;
 use super::view::RingView;
 use crate::draw::camera::Camera;
-use crate::draw::geometry::{KEYS, KeySpan, Point, angle_of};
+use crate::draw::geometry::{KEY_COUNT, KeySpan, Point, angle_of};
 use crate::draw::palette;
 
-/// How much detail is shown for each ingester, which depends on their number.
+/// How much detail is shown for each ingester, which depends on the number of ingesters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DetailLevel {
-    /// Up to 8: a colour, a number and a dial each.
+    /// Up to 8 ingesters: each has a colour, a number and a dial that shows its remaining heartbeat timeout.
     Few,
-    /// Up to 30: a number each; only the selection is coloured.
+    /// Up to 30 ingesters: each has a number, and only the selection is coloured.
     Numbered,
-    /// More than 30: plain dots.
+    /// More than 30 ingesters: plain dots.
     Dots,
 }
 
 /// The positions of everything in one animation frame.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RingLayout {
-    /// How much detail is shown for each ingester.
+    /// The level of detail for each ingester.
     pub scale: DetailLevel,
     pub center: Point,
     /// The outer edge of the band.
@@ -38,13 +38,13 @@ pub struct RingLayout {
     pub disc: f64,
     /// One sector for each zone; empty if there is only one zone.
     pub sectors: Vec<Sector>,
-    /// How far the marker of a traced stream extends beyond the band.
+    /// The length of a traced stream's marker, measured outwards from the band.
     pub stub: f64,
     /// The positions of the messages in flight, with their IDs.
     pub heads: Vec<(Point, u64)>,
     /// The bounding boxes of the zone labels, with their zone indices.
     pub zones: Vec<(Area, u16)>,
-    /// The part of the hash space that may be visible on the canvas.
+    /// The visible range of the hash space: the keys that may be on the canvas.
     pub seen: KeySpan,
     /// The zoom factor; 1 when the whole ring is shown.
     pub zoom: f64,
@@ -59,7 +59,7 @@ pub struct Sector {
     pub from: f64,
     /// The end angle.
     pub to: f64,
-    /// The distance from the centre to the edge of the zone's innermost discs.
+    /// The sector's inner radius: the distance from the centre to the edge of the zone's innermost discs.
     pub inner: f64,
 }
 
@@ -74,12 +74,12 @@ const MAX_STREAM_SHIFT: f64 = 56.0;
 /// A disc of this radius has room for its number.
 const MIN_NUMBERED_RADIUS: f64 = 10.0;
 /// The preferred centre-to-centre distance of dots that are arranged in several rows.
-const DOT_PITCH: f64 = 7.5;
-/// In a single row, dots may be a little closer: a few leftover dots in a second row would look like
-/// something else.
-const MIN_SINGLE_ROW_PITCH: f64 = 6.0;
+const DOT_SPACING: f64 = 7.5;
+/// The minimum spacing of dots in a single row. It is a little tighter than `DOT_SPACING`, because a few
+/// leftover dots in a second row would look like a separate group.
+const MIN_SINGLE_ROW_SPACING: f64 = 6.0;
 
-/// The point at an angle and a distance.
+/// Converts polar coordinates around `center` to a point. `angle` is in radians, clockwise from 12 o'clock.
 pub(in crate::draw) fn polar(center: Point, angle: f64, distance: f64) -> Point {
     let (sine, cosine) = angle.sin_cos();
     Point::new(center.x + sine * distance, center.y - cosine * distance)
@@ -93,32 +93,32 @@ pub(super) fn angle_at(center: Point, point: Point) -> f64 {
 impl RingLayout {
     /// Lays out the diagram within `frame`.
     pub fn new(view: &RingView, frame: Area) -> Self {
-        let half = frame.width().min(frame.height()) / 2.0;
-        let stub = (half * 0.085).clamp(10.0, 22.0);
-        let radius = (half - stub - 8.0).max(20.0);
+        let half_size = frame.width().min(frame.height()) / 2.0;
+        let marker_length = (half_size * 0.085).clamp(10.0, 22.0);
+        let radius = (half_size - marker_length - 8.0).max(20.0);
         let count = view.ingesters.len();
-        let scale = match count {
+        let detail_level = match count {
             few if few <= MAX_COLOURED => DetailLevel::Few,
             ..=30 => DetailLevel::Numbered,
             _ => DetailLevel::Dots,
         };
-        let band = radius * if scale == DetailLevel::Dots { 0.06 } else { 0.09 };
+        let band_width = radius * if detail_level == DetailLevel::Dots { 0.06 } else { 0.09 };
         let mut center = frame.center();
         if let Some(stream) = view.stream.as_ref().filter(|_| frame.width() >= MIN_STREAM_LABEL_WIDTH) {
             // Shift away from the side where the stream arrives, to make room for its labels.
-            let shift = ((frame.width() - 2.0 * half) / 2.0).min(MAX_STREAM_SHIFT);
+            let shift = ((frame.width() - 2.0 * half_size) / 2.0).min(MAX_STREAM_SHIFT);
             center.x += if stream.key < 1 << 31 { -shift } else { shift };
         }
         let mut layout = Self {
-            scale,
+            scale: detail_level,
             center,
             radius,
-            band,
-            rise: if view.newcomers.is_empty() { 0.0 } else { band * 0.5 },
+            band: band_width,
+            rise: if view.newcomers.is_empty() { 0.0 } else { band_width * 0.5 },
             discs: vec![center; count],
             disc: 0.0,
             sectors: Vec::new(),
-            stub,
+            stub: marker_length,
             heads: Vec::new(),
             zones: Vec::new(),
             seen: KeySpan::ALL,
@@ -135,8 +135,8 @@ impl RingLayout {
 
         let (center, radius) = (camera.center(), camera.radius());
         for disc in &mut self.discs {
-            let depth = self.radius - disc.distance(self.center);
-            *disc = polar(center, angle_at(self.center, *disc), radius - depth);
+            let inset = self.radius - disc.distance(self.center);
+            *disc = polar(center, angle_at(self.center, *disc), radius - inset);
         }
         for sector in &mut self.sectors {
             sector.inner += radius - self.radius;
@@ -146,22 +146,22 @@ impl RingLayout {
         self
     }
 
-    /// The length of one key on the outer edge.
+    /// The length of one key along the band's outer edge, in pixels.
     pub fn pixels_per_key(&self) -> f64 {
-        self.radius * TAU / KEYS
+        self.radius * TAU / KEY_COUNT
     }
 
     fn place_discs(&mut self, view: &RingView) {
         let groups = group_by_zone(view);
-        let gap = if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
-        let slots = view.ingesters.len() as f64 + gap * groups.len() as f64;
-        let mut orbit = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
+        let gap_slots = if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
+        let slot_count = view.ingesters.len() as f64 + gap_slots * groups.len() as f64;
+        let mut row_radius = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
         if self.scale == DetailLevel::Few {
             // In a small diagram, keep the discs clear of the band.
             let outer_radius = (self.radius * 0.115).max(MIN_NUMBERED_RADIUS) + DIAL_MARGIN + 1.0;
-            orbit = orbit.min(self.inner_radius() - outer_radius).max(self.radius * 0.3);
+            row_radius = row_radius.min(self.inner_radius() - outer_radius).max(self.radius * 0.3);
         }
-        let spacing = orbit * TAU / slots.max(1.0);
+        let spacing = row_radius * TAU / slot_count.max(1.0);
         self.disc = match self.scale {
             // In a small diagram, keep the dials from touching.
             DetailLevel::Few => {
@@ -170,51 +170,51 @@ impl RingLayout {
             DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
             DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
-        let mut slot = gap / 2.0;
+        let mut slot = gap_slots / 2.0;
         for (zone, indices) in &groups {
-            let (from, to) = (slot / slots * TAU, (slot + indices.len() as f64) / slots * TAU);
-            let inner = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_PITCH {
-                self.place_rows(indices, from, to, orbit)
+            let (from, to) = (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
+            let innermost_radius = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_SPACING {
+                self.place_rows(indices, from, to, row_radius)
             } else {
                 for (position, &index) in indices.iter().enumerate() {
-                    let angle = (slot + position as f64 + 0.5) / slots * TAU;
-                    self.discs[index] = polar(self.center, angle, orbit);
+                    let angle = (slot + position as f64 + 0.5) / slot_count * TAU;
+                    self.discs[index] = polar(self.center, angle, row_radius);
                 }
-                orbit
+                row_radius
             };
             if groups.len() > 1 {
-                let inner = inner - self.disc - self.rim_margin();
-                self.sectors.push(Sector { zone: *zone, from, to, inner });
+                let sector_radius = innermost_radius - self.disc - self.rim_margin();
+                self.sectors.push(Sector { zone: *zone, from, to, inner: sector_radius });
             }
-            slot += indices.len() as f64 + gap;
+            slot += indices.len() as f64 + gap_slots;
         }
     }
 
     /// Fills a sector row by row from the outside. Returns the distance of the last row from the centre.
-    fn place_rows(&mut self, indices: &[usize], from: f64, to: f64, orbit: f64) -> f64 {
-        let mut pitch = DOT_PITCH;
+    fn place_rows(&mut self, indices: &[usize], start_angle: f64, end_angle: f64, row_radius: f64) -> f64 {
+        let mut spacing = DOT_SPACING;
         let row_capacity =
-            |pitch: f64, row: usize| (((to - from) * (orbit - row as f64 * pitch) / pitch) as usize).max(1);
+            |spacing: f64, row: usize| (((end_angle - start_angle) * (row_radius - row as f64 * spacing) / spacing) as usize).max(1);
         // Keep the centre free for text.
-        while pitch > 2.0 && {
-            let rows = (orbit * 0.55 / pitch) as usize;
-            (0..rows).map(|row| row_capacity(pitch, row)).sum::<usize>() < indices.len()
+        while spacing > 2.0 && {
+            let row_count = (row_radius * 0.55 / spacing) as usize;
+            (0..row_count).map(|row| row_capacity(spacing, row)).sum::<usize>() < indices.len()
         } {
-            pitch -= 0.5;
+            spacing -= 0.5;
         }
-        self.disc = (pitch * 0.42).min(self.disc.max(3.0));
+        self.disc = (spacing * 0.42).min(self.disc.max(3.0));
         let mut remaining = indices;
         let mut row = 0;
         while !remaining.is_empty() {
-            let (in_row, rest) = remaining.split_at(row_capacity(pitch, row).min(remaining.len()));
-            let distance = orbit - row as f64 * pitch;
+            let (in_row, rest) = remaining.split_at(row_capacity(spacing, row).min(remaining.len()));
+            let distance = row_radius - row as f64 * spacing;
             for (position, &index) in in_row.iter().enumerate() {
-                let angle = from + (position as f64 + 0.5) / in_row.len() as f64 * (to - from);
+                let angle = start_angle + (position as f64 + 0.5) / in_row.len() as f64 * (end_angle - start_angle);
                 self.discs[index] = polar(self.center, angle, distance);
             }
             (remaining, row) = (rest, row + 1);
         }
-        orbit - (row.max(1) - 1) as f64 * pitch
+        row_radius - (row.max(1) - 1) as f64 * spacing
     }
 
     /// The space that a disc's dial or rim takes around it.
@@ -228,7 +228,7 @@ impl RingLayout {
     }
 
     /// The point in the direction of `key`, at `distance` from the centre.
-    pub fn at_key(&self, key: u32, distance: f64) -> Point {
+    pub fn point_at_key(&self, key: u32, distance: f64) -> Point {
         polar(self.center, angle_of(f64::from(key)), distance)
     }
 }

@@ -11,49 +11,49 @@ use crate::draw::scene::{Scene, Style};
 
 /// The radius of the marker for a process that isn't an ingester.
 const MARKER_RADIUS: f64 = 6.0;
-/// Showing more of these processes would add no information.
+/// The maximum number of non-ingester processes that are drawn. More would add no information.
 const MAX_OTHER_PROCESSES: usize = 3;
 
 /// Draws each faulty link between ingesters as a dotted line; a cut link is red and has a cross.
-pub(super) fn paint(view: &RingView, layout: &RingLayout, space: &mut Occupancy, scene: &mut Scene) {
+pub(super) fn paint(view: &RingView, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
     let outer_radius = layout.disc + layout.rim_margin() + 2.0;
     for link in &view.links {
         let ends = [link.from, link.to].map(|index| (layout.discs[index as usize], outer_radius));
-        paint_link(ends, link.trouble, space, scene);
+        paint_link(ends, link.trouble, occupancy, scene);
     }
 }
 
-/// Draws the non-ingester processes that have faulty links in the centre of the ring. Returns their
-/// positions.
+/// Draws markers in the centre of the ring for the non-ingester processes that have faulty links, along with
+/// those links. Returns the markers' positions.
 pub(super) fn paint_other_processes<'v>(
     view: &'v RingView,
     layout: &RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> Vec<(&'v OtherProcess, Point)> {
     let count = view.outsiders.len().min(MAX_OTHER_PROCESSES);
-    let orbit = if count > 1 { layout.radius * 0.2 } else { 0.0 };
-    let position_of = |index: usize| polar(layout.center, TAU * index as f64 / count as f64, orbit);
-    let placed: Vec<_> = view
+    let center_distance = if count > 1 { layout.radius * 0.2 } else { 0.0 };
+    let position_of = |index: usize| polar(layout.center, TAU * index as f64 / count as f64, center_distance);
+    let markers: Vec<_> = view
         .outsiders
         .iter()
         .take(count)
         .enumerate()
         .map(|(index, process)| (process, position_of(index)))
         .collect();
-    for (process, at) in &placed {
+    for (process, position) in &markers {
         for (index, fault) in &process.links {
             let disc = (layout.discs[*index as usize], layout.disc + layout.rim_margin() + 2.0);
-            paint_link([(*at, MARKER_RADIUS + 2.0), disc], *fault, space, scene);
+            paint_link([(*position, MARKER_RADIUS + 2.0), disc], *fault, occupancy, scene);
         }
-        scene.layer(Role::InkSoft, Style::Fill).disc(*at, MARKER_RADIUS);
-        space.discs.push((*at, MARKER_RADIUS));
+        scene.layer(Role::InkSoft, Style::Fill).disc(*position, MARKER_RADIUS);
+        occupancy.discs.push((*position, MARKER_RADIUS));
     }
-    placed
+    markers
 }
 
 /// Draws a line between two discs, each given as centre and radius.
-fn paint_link([from, to]: [(Point, f64); 2], fault: LinkFaultKind, space: &mut Occupancy, scene: &mut Scene) {
+fn paint_link([from, to]: [(Point, f64); 2], fault: LinkFaultKind, occupancy: &mut Occupancy, scene: &mut Scene) {
     let mut line = bent_curve(from.0, to.0, 0.0);
     line.retain(|point| [from, to].iter().all(|(end, radius)| point.distance(*end) > *radius));
     let Some(middle) = line.get(line.len() / 2).copied() else { return };
@@ -64,5 +64,5 @@ fn paint_link([from, to]: [(Point, f64); 2], fault: LinkFaultKind, space: &mut O
         scene.layer(Role::Ground, Style::Fill).disc(middle, 8.0);
         scene.layer(role, Style::Stroke(2.2)).cross(middle, 4.5);
     }
-    space.lines.push(line);
+    occupancy.lines.push(line);
 }

@@ -1,8 +1,8 @@
 //! The ring diagram: the hash space as a band, the ingesters inside it with their remaining heartbeat
 //! timeout, the gossip between them, and a log stream with its replicas.
 //!
-//! A [`RingView`] holds everything that is shown. This module doesn't know whether it comes from a simulation
-//! or from a real cluster's ring pages.
+//! A [`RingView`] holds everything that is shown. This module doesn't know whether the view comes from a
+//! simulation or from a real cluster's `/ring` responses.
 
 mod annotations;
 mod area;
@@ -56,7 +56,7 @@ pub enum RingTarget {
     Key(u32),
 }
 
-/// What the user hovers, has selected and drags in the ring diagram.
+/// The user's hover, selection and drag state in the ring diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct RingInteraction {
     /// The element that is hovered or has the keyboard focus.
@@ -100,52 +100,52 @@ pub fn paint(
     if let Some(camera) = camera.filter(|camera| !camera.is_home()) {
         layout = layout.with_camera(camera);
     }
-    let mut space = Occupancy::new(&layout, frame);
-    paint_layers(view, messages, interaction, &mut layout, &mut space, scene);
+    let mut occupancy = Occupancy::new(&layout, frame);
+    paint_layers(view, messages, interaction, &mut layout, &mut occupancy, scene);
     layout
 }
 
 fn paint_layers(
     view: &RingView,
-    (messages, flight): (&[Message], FlightTiming),
+    (messages, timing): (&[Message], FlightTiming),
     interaction: RingInteraction,
     layout: &mut RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    let RingInteraction { pointed, selected, message, drag, .. } = interaction;
-    let (hovered, message) = match pointed {
-        Some(RingTarget::Ingester(index)) => (Some(index), message),
+    let RingInteraction { pointed: hover_target, selected, message: selected_message, drag, .. } = interaction;
+    let (hovered, highlighted_message) = match hover_target {
+        Some(RingTarget::Ingester(index)) => (Some(index), selected_message),
         Some(RingTarget::Message(id)) => (None, Some(id)),
-        _ => (None, message),
+        _ => (None, selected_message),
     };
-    band::paint(view, layout, &interaction, flight, scene);
+    band::paint(view, layout, &interaction, timing, scene);
     let traffic_focus = traffic::TrafficFocus {
         ingester: selected,
-        message,
-        is_wide: space.frame.width() >= MIN_WIDTH_FOR_PINGS,
+        message: highlighted_message,
+        is_wide: occupancy.frame.width() >= MIN_WIDTH_FOR_PINGS,
     };
-    layout.heads = traffic::paint(view, layout, messages, flight, traffic_focus, scene);
+    layout.heads = traffic::paint(view, layout, messages, timing, traffic_focus, scene);
     if let Some((from, to)) = drag {
         scene.layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
     }
     let stream = view.stream.as_ref().filter(|_| view.followed.is_none());
-    let end = stream.map(|stream| stream::paint(stream, layout, space, scene));
-    links::paint(view, layout, space, scene);
-    let other_processes = links::paint_other_processes(view, layout, space, scene);
+    let marker_end = stream.map(|stream| stream::paint(stream, layout, occupancy, scene));
+    links::paint(view, layout, occupancy, scene);
+    let other_processes = links::paint_other_processes(view, layout, occupancy, scene);
     discs::paint(view, layout, selected, hovered, scene);
     if let Some(followed) = &view.followed {
-        annotations::label_heartbeat_progress(view, followed, layout, space, scene);
+        annotations::label_heartbeat_progress(view, followed, layout, occupancy, scene);
     }
-    if let Some((stream, end)) = stream.zip(end).filter(|_| space.frame.width() >= MIN_STREAM_LABEL_WIDTH) {
-        annotations::label_stream(stream, end, layout.center, space, scene);
+    if let Some((stream, marker_end)) = stream.zip(marker_end).filter(|_| occupancy.frame.width() >= MIN_STREAM_LABEL_WIDTH) {
+        annotations::label_stream(stream, marker_end, layout.center, occupancy, scene);
     }
-    annotations::label_other_processes(&other_processes, space, scene);
-    labels::paint(view, layout, selected.or(hovered), space, scene);
-    annotations::label_slices(view, layout, space, scene);
-    layout.zones = annotations::label_zones(view, layout, space, scene);
+    annotations::label_other_processes(&other_processes, occupancy, scene);
+    labels::paint(view, layout, selected.or(hovered), occupancy, scene);
+    annotations::label_slices(view, layout, occupancy, scene);
+    layout.zones = annotations::label_zones(view, layout, occupancy, scene);
     if view.followed.is_none() {
-        annotations::label_process_counts(view, layout, space, scene);
+        annotations::label_process_counts(view, layout, occupancy, scene);
     }
 }
 
@@ -160,11 +160,11 @@ impl RingLayout {
             return Some(RingTarget::Ingester(index as u32));
         }
         if let Some(stream) = &view.stream
-            && self.at_key(stream.key, self.radius + self.stub).distance(point) <= 6.0 + tolerance
+            && self.point_at_key(stream.key, self.radius + self.stub).distance(point) <= 6.0 + tolerance
         {
             return Some(RingTarget::Stream);
         }
-        let message_distances = self.heads.iter().map(|(head, id)| (head.distance(point), *id));
+        let message_distances = self.heads.iter().map(|(position, id)| (position.distance(point), *id));
         if let Some((_, id)) = message_distances
             .filter(|(distance, _)| *distance <= 5.0 + tolerance)
             .min_by(|a, b| a.0.total_cmp(&b.0))
@@ -175,9 +175,9 @@ impl RingLayout {
             return Some(RingTarget::Zone(*zone));
         }
         let distance = point.distance(self.center);
-        let is_band =
+        let is_on_band =
             (self.inner_radius() - 2.0 - tolerance..=self.radius + 2.0 + tolerance).contains(&distance);
-        is_band.then(|| RingTarget::Key(key_at(layout::angle_at(self.center, point)) as u32))
+        is_on_band.then(|| RingTarget::Key(key_at(layout::angle_at(self.center, point)) as u32))
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) struct Occupancy {
     pub frame: Area,
     /// The centre and radius of each disc, including its rim.
     pub discs: Vec<(Point, f64)>,
+    /// The bounding boxes of the texts.
     pub texts: Vec<Area>,
     /// Lines, as points no farther apart than `SAMPLE_STEP`.
     pub lines: Vec<Vec<Point>>,
@@ -58,9 +59,9 @@ impl Occupancy {
             && area.to.y <= self.frame.to.y - TEXT_MARGIN;
         let corners =
             [area.from, Point::new(area.to.x, area.from.y), area.to, Point::new(area.from.x, area.to.y)];
-        let (center, inner, outer) = self.band;
+        let (center, inner_radius, outer_radius) = self.band;
         let farthest = corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
-        let is_off_band = farthest + TEXT_MARGIN < inner || area.distance(center) > outer + TEXT_MARGIN;
+        let is_off_band = farthest + TEXT_MARGIN < inner_radius || area.distance(center) > outer_radius + TEXT_MARGIN;
         is_inside
             && is_off_band
             && self.discs.iter().all(|(disc, radius)| area.distance(*disc) > radius + TEXT_MARGIN)
@@ -68,8 +69,8 @@ impl Occupancy {
             && self.lines.iter().flatten().all(|point| area.distance(*point) > TEXT_MARGIN)
     }
 
-    /// Whether a point keeps clear of all texts and lines.
-    pub(super) fn is_empty_at(&self, point: Point) -> bool {
+    /// Whether a point is clear of all texts and lines.
+    pub(super) fn is_point_clear(&self, point: Point) -> bool {
         self.texts.iter().all(|text| text.distance(point) > TEXT_MARGIN)
             && self.lines.iter().flatten().all(|other| other.distance(point) > TEXT_MARGIN)
     }
@@ -82,10 +83,10 @@ impl Occupancy {
 
         let (mut total, mut nearby) = (0, Vec::new());
         for chunk in line.chunks(CHUNK_LEN) {
-            let reach = chunk.iter().map(|point| point.distance(chunk[0])).fold(0.0, f64::max) + 3.0;
+            let chunk_radius = chunk.iter().map(|point| point.distance(chunk[0])).fold(0.0, f64::max) + 3.0;
             nearby.clear();
             for (index, &(disc, radius)) in self.discs.as_slice().iter().enumerate() {
-                let max_distance = radius + reach;
+                let max_distance = radius + chunk_radius;
                 if (disc.x - chunk[0].x).abs() <= max_distance
                     && (disc.y - chunk[0].y).abs() <= max_distance
                     && index != own_index
@@ -128,14 +129,14 @@ pub(super) fn cubic_curve(from: Point, controls: [Point; 2], to: Point) -> Vec<P
         / SAMPLE_STEP)
         .ceil()
         .max(2.0);
-    let at = |t: f64| {
-        let (first, last) = (
+    let point_at = |t: f64| {
+        let (a, b) = (
             quadratic_point(from, controls[0], controls[1], t),
             quadratic_point(controls[0], controls[1], to, t),
         );
-        Point::new(first.x + (last.x - first.x) * t, first.y + (last.y - first.y) * t)
+        Point::new(a.x + (b.x - a.x) * t, a.y + (b.y - a.y) * t)
     };
-    (0..=steps as usize).map(|step| at(step as f64 / steps)).collect()
+    (0..=steps as usize).map(|step| point_at(step as f64 / steps)).collect()
 }
 
 /// The point at `t`, from 0 to 1, on a quadratic Bézier curve.

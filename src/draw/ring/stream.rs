@@ -9,7 +9,7 @@ use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Scene, Style};
 
-/// The bends that are tried for a line, in order.
+/// The curvatures that are tried for a line to a replica, in order; see `bent_curve`.
 const BENDS: [f64; 17] =
     [0.0, 0.1, -0.1, 0.18, -0.18, 0.25, -0.25, 0.32, -0.32, 0.4, -0.4, 0.5, -0.5, 0.6, -0.6, 0.7, -0.7];
 
@@ -24,48 +24,50 @@ const MAX_ZOOM_FOR_LINES: f64 = 1.5;
 pub(super) fn paint(
     stream: &TracedStream,
     layout: &RingLayout,
-    space: &mut Occupancy,
+    occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> Point {
-    let outside = layout.at_key(stream.key, layout.radius + layout.stub);
-    let inside = layout.at_key(stream.key, layout.inner_radius() - 2.0);
+    let outside = layout.point_at_key(stream.key, layout.radius + layout.stub);
+    let inside = layout.point_at_key(stream.key, layout.inner_radius() - 2.0);
     // When zoomed in, the ingesters are far outside the canvas.
     let replicas = if layout.zoom < MAX_ZOOM_FOR_LINES { &stream.copies[..] } else { &[] };
-    let turn_to = |index: u32| sweep(layout, stream.key, layout.discs[index as usize]).1;
-    for &(index, accepts) in replicas {
+    let sweep_to = |index: u32| start_and_sweep_angle(layout, stream.key, layout.discs[index as usize]).1;
+    for &(index, is_accepting) in replicas {
         // If two lines go around in the same direction, the one to the farther ingester passes outside.
-        let turn = turn_to(index);
+        let sweep_angle = sweep_to(index);
         let count_beyond = |min_angle: f64| {
-            replicas.iter().filter(|(other, _)| turn_to(*other) * turn.signum() > min_angle).count() as f64
+            replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count() as f64
         };
-        let lane = 1.0 - (count_beyond(turn.abs()) + 1.0) / (count_beyond(0.0) + 1.0);
-        let line = route(layout, space, stream.key, index as usize, lane);
-        let layer = if accepts {
+        let lane = 1.0 - (count_beyond(sweep_angle.abs()) + 1.0) / (count_beyond(0.0) + 1.0);
+        let line = route_to_replica(layout, occupancy, stream.key, index as usize, lane);
+        let layer = if is_accepting {
             scene.layer(Role::Ink, Style::Stroke(1.6))
         } else {
             scene.layer(Role::Bad, Style::Dashed(1.6))
         };
-        polyline(layer, &line);
-        space.lines.push(line);
+        draw_polyline(layer, &line);
+        occupancy.lines.push(line);
         // With small discs, a line alone doesn't show which ingester it ends at.
         if layout.scale != DetailLevel::Few {
-            let role = if accepts { Role::Ink } else { Role::Bad };
+            let role = if is_accepting { Role::Ink } else { Role::Bad };
             let disc = layout.discs[index as usize];
             scene.layer(role, Style::Stroke(1.8)).disc(disc, layout.disc + 2.0);
         }
     }
     scene.layer(Role::Ink, Style::Stroke(2.6)).line(outside, inside);
     scene.layer(Role::Ink, Style::Fill).disc(outside, 5.0);
-    space.discs.push((outside, 6.0));
+    occupancy.discs.push((outside, 6.0));
     outside
 }
 
-/// Routes a line to an ingester without crossing another one. In order of preference, the line is straight or
-/// bent, detours around the nearest ingester, passes between two ingesters and through the centre, or follows
-/// the band in its `lane` between the ingesters (0) and the band (1). No line ever runs through an ingester,
-/// since ingesters don't forward pushes.
-fn route(layout: &RingLayout, space: &Occupancy, key: u32, index: usize, lane: f64) -> Vec<Point> {
-    let from = layout.at_key(key, layout.inner_radius() - 2.0);
+/// Routes a line to an ingester without crossing another ingester, which would wrongly suggest that ingesters
+/// forward pushes.
+///
+/// In order of preference, the line is straight or bent, detours around the nearest ingester, passes between
+/// two ingesters and through the centre, or follows the band. In the last case, `lane` places it between the
+/// ingesters (0) and the band (1).
+fn route_to_replica(layout: &RingLayout, occupancy: &Occupancy, key: u32, index: usize, lane: f64) -> Vec<Point> {
+    let from = layout.point_at_key(key, layout.inner_radius() - 2.0);
     let to = layout.discs[index];
     let outer_radius = layout.disc + layout.rim_margin() + 1.0;
     let trim_at_rim = |line: Vec<Point>| {
@@ -73,13 +75,13 @@ fn route(layout: &RingLayout, space: &Occupancy, key: u32, index: usize, lane: f
         line[..end.max(1)].to_vec()
     };
     let bent = BENDS.iter().map(|bend| bent_curve(from, to, *bend));
-    let detours = DETOUR_ANGLES.iter().map(|turn| {
-        let start = polar(layout.center, angle_of(f64::from(key)) + turn, layout.inner_radius() - 2.0);
+    let detours = DETOUR_ANGLES.iter().map(|detour_angle| {
+        let start = polar(layout.center, angle_of(f64::from(key)) + detour_angle, layout.inner_radius() - 2.0);
         cubic_curve(from, [start, Point::new((start.x + to.x) / 2.0, (start.y + to.y) / 2.0)], to)
     });
     for line in bent.chain(detours).map(trim_at_rim) {
         let is_inside = line.iter().all(|point| point.distance(layout.center) < layout.inner_radius());
-        if is_inside && space.clear_prefix_len(&line, index) == line.len() {
+        if is_inside && occupancy.clear_prefix_len(&line, index) == line.len() {
             return line;
         }
     }
@@ -89,24 +91,24 @@ fn route(layout: &RingLayout, space: &Occupancy, key: u32, index: usize, lane: f
     let outermost =
         layout.discs.iter().map(|disc| disc.distance(layout.center)).fold(0.0, f64::max) + outer_radius;
     let corridor_width = (layout.inner_radius() - outermost).max(0.0);
-    let corridor = outermost + corridor_width * lane;
-    let (start, turn) = sweep(layout, key, to);
+    let lane_radius = outermost + corridor_width * lane;
+    let (start, sweep_angle) = start_and_sweep_angle(layout, key, to);
     // Round the corners where the line leaves the band and where it turns to its ingester.
-    let corner = |depth: f64| turn.signum() * (2.0 * depth / corridor).min(turn.abs() / 2.0);
-    let at = |angle: f64| polar(layout.center, start + angle, corridor);
-    let arc_start = corner(layout.inner_radius() - corridor);
-    let arc_end = turn - corner(corridor - to.distance(layout.center));
-    let mut line = quadratic_curve(from, at(0.0), at(arc_start));
-    let steps = ((arc_end - arc_start).abs() * corridor / SAMPLE_STEP).ceil().max(1.0) as usize;
-    line.extend((1..=steps).map(|step| at(arc_start + (arc_end - arc_start) * step as f64 / steps as f64)));
-    line.extend(quadratic_curve(at(arc_end), at(turn), to).into_iter().skip(1));
+    let corner_angle = |depth: f64| sweep_angle.signum() * (2.0 * depth / lane_radius).min(sweep_angle.abs() / 2.0);
+    let point_at = |angle: f64| polar(layout.center, start + angle, lane_radius);
+    let arc_start = corner_angle(layout.inner_radius() - lane_radius);
+    let arc_end = sweep_angle - corner_angle(lane_radius - to.distance(layout.center));
+    let mut line = quadratic_curve(from, point_at(0.0), point_at(arc_start));
+    let steps = ((arc_end - arc_start).abs() * lane_radius / SAMPLE_STEP).ceil().max(1.0) as usize;
+    line.extend((1..=steps).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / steps as f64)));
+    line.extend(quadratic_curve(point_at(arc_end), point_at(sweep_angle), to).into_iter().skip(1));
     let mut line = trim_at_rim(line);
-    line.truncate(space.clear_prefix_len(&line, index).max(1));
+    line.truncate(occupancy.clear_prefix_len(&line, index).max(1));
     line
 }
 
 /// The angle of `key`, and the signed angle of the shorter way from there around the ring to `to`.
-fn sweep(layout: &RingLayout, key: u32, to: Point) -> (f64, f64) {
+fn start_and_sweep_angle(layout: &RingLayout, key: u32, to: Point) -> (f64, f64) {
     let (start, end) = (angle_of(f64::from(key)), angle_at(layout.center, to));
     (start, (end - start + PI).rem_euclid(TAU) - PI)
 }
@@ -117,33 +119,34 @@ fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<
     /// The gap that a line needs between two discs.
     const MIN_GAP: f64 = 3.6;
 
-    let orbit = to.distance(layout.center);
-    let (start, turn) = sweep(layout, key, to);
+    let row_radius = to.distance(layout.center);
+    let (start, sweep_angle) = start_and_sweep_angle(layout, key, to);
     let angles = layout.discs.iter().map(|disc| {
-        let is_same_row = (disc.distance(layout.center) - orbit).abs() < 0.5;
+        let is_same_row = (disc.distance(layout.center) - row_radius).abs() < 0.5;
         is_same_row.then(|| (angle_at(layout.center, *disc) - start).rem_euclid(TAU))
     });
     let angles = angles.collect::<Option<Vec<_>>>()?;
-    let after = angles.iter().copied().fold(TAU, f64::min);
-    let before = angles.iter().copied().fold(0.0, f64::max) - TAU;
-    if (after - before) * orbit < 2.0 * layout.disc + MIN_GAP {
+    let next_disc_angle = angles.iter().copied().fold(TAU, f64::min);
+    let previous_disc_angle = angles.iter().copied().fold(0.0, f64::max) - TAU;
+    if (next_disc_angle - previous_disc_angle) * row_radius < 2.0 * layout.disc + MIN_GAP {
         return None;
     }
-    let gap_angle = start + (after + before) / 2.0;
-    let at = |angle: f64, distance: f64| polar(layout.center, angle, distance);
+    let gap_angle = start + (next_disc_angle + previous_disc_angle) / 2.0;
+    let point_at = |angle: f64, distance: f64| polar(layout.center, angle, distance);
     let outer_radius = layout.disc + layout.rim_margin();
-    let (band, outside, inside) = (layout.inner_radius() - 2.0, orbit + outer_radius, orbit - outer_radius);
-    let half = (band + outside) / 2.0;
-    // The line is nearly straight to the opposite side, and a tight arc to a neighbour.
-    let depth = orbit * (0.7 - 0.55 * turn.abs() / PI);
+    let (band_radius, outside_radius, inside_radius) = (layout.inner_radius() - 2.0, row_radius + outer_radius, row_radius - outer_radius);
+    let mid_radius = (band_radius + outside_radius) / 2.0;
+    // The line is nearly straight if the target is on the opposite side, and a tight arc if it is a
+    // neighbour.
+    let control_radius = row_radius * (0.7 - 0.55 * sweep_angle.abs() / PI);
     let mut line =
-        cubic_curve(at(start, band), [at(start, half), at(gap_angle, half)], at(gap_angle, outside));
-    line.extend(bent_curve(at(gap_angle, outside), at(gap_angle, inside), 0.0));
-    line.extend(cubic_curve(at(gap_angle, inside), [at(gap_angle, depth), at(start + turn, depth)], to));
+        cubic_curve(point_at(start, band_radius), [point_at(start, mid_radius), point_at(gap_angle, mid_radius)], point_at(gap_angle, outside_radius));
+    line.extend(bent_curve(point_at(gap_angle, outside_radius), point_at(gap_angle, inside_radius), 0.0));
+    line.extend(cubic_curve(point_at(gap_angle, inside_radius), [point_at(gap_angle, control_radius), point_at(start + sweep_angle, control_radius)], to));
     Some(line)
 }
 
-fn polyline(layer: &mut crate::draw::scene::Layer, line: &[Point]) {
+fn draw_polyline(layer: &mut crate::draw::scene::Layer, line: &[Point]) {
     if let [first, rest @ ..] = line {
         layer.move_to(*first);
         rest.iter().for_each(|point| layer.line_to(*point));

@@ -1,3 +1,5 @@
+//! Tests of the ring diagram: layout, overlaps, colours, hit testing and cuts.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,21 +11,21 @@ use crate::draw::scene::Layer;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
 
-const FLIGHT: FlightTiming = FlightTiming { now: Instant::START, least: Duration::from_millis(320) };
+const TIMING: FlightTiming = FlightTiming { now: Instant::START, least: Duration::from_millis(320) };
 
-/// A cluster of `count` ingesters in `zones` zones, with a traced stream. The first `dead` ingesters are
-/// down.
-fn cluster(count: usize, zones: usize, dead: usize, seed: u64) -> RingView {
+/// Builds a view of `count` ingesters in `zone_count` zones, with a traced stream. The first `dead_count`
+/// ingesters are down.
+fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> RingView {
     let mut prng = Prng::stream(seed, "pictures", count as u64);
     let ingester = |index: usize| {
-        let is_dead = index < dead;
-        let silent = Duration::from_secs(if is_dead { 70 * (index as u64 % 2) + 20 } else { 3 });
-        let left = (1.0 - silent.as_secs_f64() / 60.0).max(0.0);
+        let is_dead = index < dead_count;
+        let heartbeat_age = Duration::from_secs(if is_dead { 70 * (index as u64 % 2) + 20 } else { 3 });
+        let remaining_fraction = (1.0 - heartbeat_age.as_secs_f64() / 60.0).max(0.0);
         IngesterView {
             name: format!("ingester-{index}").into(),
-            zone: (index * zones / count) as u16 + 1,
+            zone: (index * zone_count / count) as u16 + 1,
             process: if is_dead { ProcessState::Down } else { ProcessState::Up },
-            entry: Some(RingEntry { state: InstanceState::Active, silent, left }),
+            entry: Some(RingEntry { state: InstanceState::Active, silent: heartbeat_age, left: remaining_fraction }),
         }
     };
     let mut tokens: Vec<_> =
@@ -34,7 +36,7 @@ fn cluster(count: usize, zones: usize, dead: usize, seed: u64) -> RingView {
     let from = tokens.partition_point(|(token, _)| *token <= key);
     for (_, owner) in tokens.iter().cycle().skip(from).take(tokens.len()) {
         if replicas.len() < 3.min(count) && !replicas.iter().any(|(replica, _)| replica == owner) {
-            replicas.push((*owner, *owner as usize >= dead));
+            replicas.push((*owner, *owner as usize >= dead_count));
         }
     }
     RingView {
@@ -51,10 +53,10 @@ fn cluster(count: usize, zones: usize, dead: usize, seed: u64) -> RingView {
 fn render(view: &RingView, width: f64, height: f64, selected: Option<u32>) -> (RingLayout, Occupancy) {
     let frame = Area::new(Point::new(0.0, 0.0), width, height);
     let mut layout = RingLayout::new(view, frame);
-    let mut space = Occupancy::new(&layout, frame);
+    let mut occupancy = Occupancy::new(&layout, frame);
     let interaction = RingInteraction { selected, ..RingInteraction::default() };
-    paint_layers(view, (&[], FLIGHT), interaction, &mut layout, &mut space, &mut Scene::default());
-    (layout, space)
+    paint_layers(view, (&[], TIMING), interaction, &mut layout, &mut occupancy, &mut Scene::default());
+    (layout, occupancy)
 }
 
 const SIZES: [(f64, f64); 4] = [(1040.0, 600.0), (560.0, 520.0), (350.0, 330.0), (280.0, 240.0)];
@@ -65,25 +67,25 @@ fn no_text_overlaps_anything_and_no_line_crosses_an_ingester() {
         for (size_index, (width, height)) in SIZES.into_iter().enumerate() {
             for (zones, dead, selected) in [(1, 0, None), (3, 1, Some(2)), (3, 2, None)] {
                 let seed = (size_index + dead) as u64;
-                let view = cluster(count, zones, dead, seed);
-                let (layout, space) = render(&view, width, height, selected);
+                let view = test_view(count, zones, dead, seed);
+                let (layout, occupancy) = render(&view, width, height, selected);
                 let case = format!(
                     "{count} ingesters, {zones} zones, {dead} dead, {width} by {height}, seed {seed}"
                 );
-                for (index, text) in space.texts.iter().enumerate() {
+                for (index, text) in occupancy.texts.iter().enumerate() {
                     let is_on_canvas =
                         text.from.x >= 0.0 && text.from.y >= 0.0 && text.to.x <= width && text.to.y <= height;
                     assert!(is_on_canvas, "{case}: a text leaves the picture: {text:?}");
                     assert!(
-                        !space.texts[..index].iter().any(|other| other.overlaps(text)),
+                        !occupancy.texts[..index].iter().any(|other| other.overlaps(text)),
                         "{case}: two texts meet"
                     );
                     let on_disc = layout.discs.iter().any(|disc| text.distance(*disc) < layout.disc);
                     assert!(!on_disc, "{case}: a text lies on an ingester");
-                    let on_line = space.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
+                    let on_line = occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
                     assert!(!on_line, "{case}: a text lies on a line");
                 }
-                for (line, (owner, _)) in space.lines.iter().zip(&view.stream.as_ref().unwrap().copies) {
+                for (line, (owner, _)) in occupancy.lines.iter().zip(&view.stream.as_ref().unwrap().copies) {
                     let others =
                         layout.discs.iter().enumerate().filter(|(index, _)| *index != *owner as usize);
                     let mut others = others.map(|(_, disc)| disc);
@@ -100,7 +102,7 @@ fn no_text_overlaps_anything_and_no_line_crosses_an_ingester() {
 fn ingesters_never_overlap_each_other_or_the_band() {
     for count in [3, 6, 7, 30, 31, 100, 300, 1000] {
         for (width, height) in SIZES {
-            let (layout, _) = render(&cluster(count, 3, 0, 1), width, height, None);
+            let (layout, _) = render(&test_view(count, 3, 0, 1), width, height, None);
             for (index, disc) in layout.discs.iter().enumerate() {
                 let nearest =
                     layout.discs[..index].iter().map(|other| other.distance(*disc)).fold(f64::MAX, f64::min);
@@ -129,8 +131,8 @@ fn ingesters_never_overlap_each_other_or_the_band() {
 /// The distance from a callout (its text and its leader line) to the rim of the disc at `index`.
 fn distance_to_rim(callout: &Callout, layout: &RingLayout, index: usize) -> f64 {
     let disc = layout.discs[index];
-    let line = callout.line.iter().map(|point| point.distance(disc));
-    line.fold(callout.area.distance(disc), f64::min) - layout.disc - layout.rim_margin()
+    let line_distances = callout.line.iter().map(|point| point.distance(disc));
+    line_distances.fold(callout.area.distance(disc), f64::min) - layout.disc - layout.rim_margin()
 }
 
 #[test]
@@ -141,18 +143,18 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
     for seed in 0..600 {
         let (count, zones) = (2 + random_below(29) as usize, 1 + random_below(3) as usize);
         let (width, height) = (320.0 + random_below(1081) as f64, 320.0 + random_below(581) as f64);
-        let mut view = cluster(count, zones.min(count), 0, seed);
+        let mut view = test_view(count, zones.min(count), 0, seed);
         for _ in 0..=random_below(4) {
             let dead = &mut view.ingesters[random_below(count as u64) as usize];
-            let silent = Duration::from_secs(random_below(90));
+            let heartbeat_age = Duration::from_secs(random_below(90));
             dead.process = ProcessState::Down;
-            let left = (1.0 - silent.as_secs_f64() / 60.0).max(0.0);
-            dead.entry = Some(RingEntry { state: InstanceState::Active, silent, left });
+            let remaining_fraction = (1.0 - heartbeat_age.as_secs_f64() / 60.0).max(0.0);
+            dead.entry = Some(RingEntry { state: InstanceState::Active, silent: heartbeat_age, left: remaining_fraction });
         }
         let selected = (random_below(2) == 0).then(|| random_below(count as u64) as u32);
-        let (layout, space) = render(&view, width, height, selected);
+        let (layout, occupancy) = render(&view, width, height, selected);
         let case = format!("layout {seed}: {count} ingesters, {zones} zones, {width} by {height}");
-        for callout in &space.callouts {
+        for callout in &occupancy.callouts {
             let Callout { index, area, line } = callout;
             let own_distance = distance_to_rim(callout, &layout, *index);
             assert!(own_distance <= labels::MAX_ADJACENT_DISTANCE, "{case}: {own_distance} from its disc");
@@ -169,7 +171,7 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
             let on_disc =
                 layout.discs.iter().any(|disc| area.distance(*disc) < layout.disc + layout.rim_margin());
             assert!(!on_disc, "{case}: the name of {index} lies on an ingester");
-            let texts = space.texts.iter().filter(|text| *text != area);
+            let texts = occupancy.texts.iter().filter(|text| *text != area);
             assert_eq!(texts.filter(|text| text.overlaps(area)).count(), 0, "{case}: two texts meet");
             let corners =
                 [area.from, Point::new(area.to.x, area.from.y), area.to, Point::new(area.from.x, area.to.y)];
@@ -178,33 +180,33 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
             let is_outside = area.distance(layout.center) > layout.radius;
             assert!(is_inside || is_outside, "{case}: the name of {index} lies on the band");
         }
-        label_count += space.callouts.len();
+        label_count += occupancy.callouts.len();
     }
     assert!(label_count > 600, "only {label_count} names in 600 pictures");
 }
 
 #[test]
 fn a_failing_ingester_is_nearly_always_labelled() {
-    let has_label = |seed: &u64| !render(&cluster(6, 1, 1, *seed), 560.0, 520.0, None).1.callouts.is_empty();
-    let labelled = (0..40).filter(has_label).count();
-    assert!(labelled >= 36, "in {labelled} of 40 pictures");
+    let has_label = |seed: &u64| !render(&test_view(6, 1, 1, *seed), 560.0, 520.0, None).1.callouts.is_empty();
+    let labelled_count = (0..40).filter(has_label).count();
+    assert!(labelled_count >= 36, "in {labelled_count} of 40 pictures");
 }
 
 /// The colours of the band's slices, excluding the raised parts.
 fn band_colours(view: &RingView) -> Vec<Role> {
     let frame = Area::new(Point::default(), 700.0, 600.0);
     let mut scene = Scene::default();
-    let layout = paint(view, (&[], FLIGHT), RingInteraction::default(), frame, None, &mut scene);
+    let layout = paint(view, (&[], TIMING), RingInteraction::default(), frame, None, &mut scene);
     let is_band = |layer: &&Layer| layer.style == Style::Stroke(layout.band) && layer.role != Role::Line;
     scene.layers().filter(is_band).map(|layer| layer.role).collect()
 }
 
 #[test]
 fn a_join_keeps_existing_colours_and_raises_only_the_new_slices() {
-    let view = cluster(6, 1, 0, 3);
+    let view = test_view(6, 1, 0, 3);
     let before = band_colours(&view);
     // The new ingester sorts into the middle, as happens when names contain zones.
-    let mut view = cluster(7, 1, 0, 3);
+    let mut view = test_view(7, 1, 0, 3);
     view.colours = vec![0, 1, 2, 6, 3, 4, 5];
     view.newcomers = vec![Newcomer { place: 3, stands_out: 1.0 }];
     let after = band_colours(&view);
@@ -215,34 +217,34 @@ fn a_join_keeps_existing_colours_and_raises_only_the_new_slices() {
 
 #[test]
 fn hit_testing_matches_the_layout() {
-    let view = cluster(6, 1, 0, 2);
+    let view = test_view(6, 1, 0, 2);
     let (layout, _) = render(&view, 560.0, 520.0, None);
     for (index, disc) in layout.discs.iter().enumerate() {
         assert_eq!(layout.hit_test(&view, *disc, 0.0), Some(RingTarget::Ingester(index as u32)));
     }
     assert_eq!(layout.hit_test(&view, layout.center, 0.0), None);
-    let on_band = layout.at_key(1 << 30, layout.radius - layout.band / 2.0);
+    let on_band = layout.point_at_key(1 << 30, layout.radius - layout.band / 2.0);
     let Some(RingTarget::Key(key)) = layout.hit_test(&view, on_band, 0.0) else { panic!("no key") };
     assert!(key.abs_diff(1 << 30) < 1 << 12, "{key}");
 }
 
 #[test]
 fn finds_the_common_prefix_of_the_names() {
-    assert_eq!(cluster(12, 1, 0, 0).common_name_prefix(), "ingester-");
+    assert_eq!(test_view(12, 1, 0, 0).common_name_prefix(), "ingester-");
     assert_eq!(RingView::default().common_name_prefix(), "");
 }
 
 #[test]
 fn only_a_line_through_the_ring_cuts_it() {
-    let view = cluster(6, 1, 0, 1);
+    let view = test_view(6, 1, 0, 1);
     let layout = render(&view, 1040.0, 600.0, None).0;
     let Point { x, y } = layout.center;
     let line = |from: f64, to: f64| (Point::new(x - layout.radius, y + from), Point::new(x + 40.0, y + to));
     let (from, to) = line(10.0, 10.0);
-    let RingCut { near, beyond, ends } = layout.cut(from, to).unwrap();
+    let RingCut { near, beyond: far, ends } = layout.cut(from, to).unwrap();
     let is_below = |index: &u32| layout.discs[*index as usize].y > y + 10.0;
-    assert!(beyond.iter().all(is_below) && !near.iter().any(is_below), "{near:?} {beyond:?}");
-    assert_eq!(near.len() + beyond.len(), 6);
+    assert!(far.iter().all(is_below) && !near.iter().any(is_below), "{near:?} {far:?}");
+    assert_eq!(near.len() + far.len(), 6);
     for end in [ends.0, ends.1] {
         assert!((end.distance(layout.center) - layout.radius).abs() < 1e-6, "{end:?}");
     }

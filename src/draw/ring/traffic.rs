@@ -1,5 +1,5 @@
-//! Draws the messages in flight between ingesters as grey comets. While a heartbeat is followed, only the
-//! messages that carry it are drawn.
+//! Draws the messages in flight between ingesters as comets: grey dots with a fading tail. While a heartbeat
+//! is followed, only the messages that carry it are drawn.
 
 use std::time::Duration;
 
@@ -13,11 +13,11 @@ use crate::draw::scene::{Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::sim::MessageKind;
 
-/// The number of steps in which a tail fades. With very many messages, fewer steps are used.
+/// The number of opacity steps in a tail. With more than `BUSY_THRESHOLD` messages, fewer steps are used.
 const FADE_STEPS: usize = 5;
 const FADE_STEPS_WHEN_BUSY: usize = 2;
 const BUSY_THRESHOLD: usize = 400;
-/// As a fraction of the path.
+/// The length of a comet's tail, as a fraction of its path.
 const TAIL_LENGTH: f64 = 0.4;
 
 /// The timing with which messages are animated.
@@ -29,7 +29,7 @@ pub struct FlightTiming {
     pub least: Duration,
 }
 
-/// What the user has selected, and whether the canvas is wide. These decide which extra messages are drawn.
+/// The user's selection and the canvas width, which decide which extra messages are drawn.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TrafficFocus {
     pub ingester: Option<u32>,
@@ -38,14 +38,14 @@ pub(super) struct TrafficFocus {
     pub is_wide: bool,
 }
 
-/// A message in flight along a curve. `head` is its progress from 0 to 1; above 1, only the tail is still
-/// arriving.
+/// A message in flight along a curve.
 struct Comet {
     id: u64,
     from: Point,
     control: Point,
     to: Point,
-    head: f64,
+    /// From 0 to 1 along the path. Above 1, only the tail is still arriving.
+    progress: f64,
     is_lost: bool,
 }
 
@@ -54,8 +54,8 @@ pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
     messages: &[Message],
-    flight: FlightTiming,
-    TrafficFocus { ingester: selected, message: selected_message, is_wide: wide }: TrafficFocus,
+    timing: FlightTiming,
+    TrafficFocus { ingester: selected, message: selected_message, is_wide: is_wide }: TrafficFocus,
     scene: &mut Scene,
 ) -> Vec<(Point, u64)> {
     if let Some(followed) = &view.followed {
@@ -67,14 +67,14 @@ pub(super) fn paint(
         else {
             continue;
         };
-        let Some(comet) = comet_for(layout, message, flight, from, to) else { continue };
+        let Some(comet) = comet_for(layout, message, timing, from, to) else { continue };
         let is_gossip = matches!(message.kind, MessageKind::Gossip | MessageKind::PushPull);
         // Pings are sent constantly, so they are only drawn for a pod that is unresponsive or selected.
         let is_unresponsive = |index: u32| view.ingesters[index as usize].process != ProcessState::Up;
         let is_relevant = is_unresponsive(to)
             || is_unresponsive(from)
             || selected.is_some_and(|index| index == from || index == to);
-        if !is_gossip && (!wide || layout.scale != DetailLevel::Few || !is_relevant) {
+        if !is_gossip && (!is_wide || layout.scale != DetailLevel::Few || !is_relevant) {
             continue;
         }
         if comet.is_lost { lost.push(comet) } else { delivered.push(comet) }
@@ -89,7 +89,7 @@ pub(super) fn paint(
 }
 
 /// Draws only the messages that carry a followed heartbeat. Each one leaves a line, so that in the end the
-/// diagram shows the path by which each ingester received it.
+/// diagram shows the path by which the heartbeat reached each ingester.
 fn paint_followed_heartbeat(
     followed: &FollowedHeartbeat,
     role: Role,
@@ -102,24 +102,24 @@ fn paint_followed_heartbeat(
 
     let width = [3.0, 2.4, 1.8][layout.scale as usize];
     // Non-ingester processes are drawn in the centre.
-    let endpoint =
-        |endpoint: Option<u32>| endpoint.map_or(layout.center, |endpoint| layout.discs[endpoint as usize]);
+    let position_of =
+        |index: Option<u32>| index.map_or(layout.center, |index| layout.discs[index as usize]);
     let comets = followed
         .ways
         .iter()
-        .map(|hop| Comet::new(hop.message, (endpoint(hop.from), endpoint(hop.to)), hop.done, false));
+        .map(|hop| Comet::new(hop.message, (position_of(hop.from), position_of(hop.to)), hop.done, false));
     let mut comets: Vec<_> = comets.into_iter().collect();
     let lines =
         scene.layer(role, Style::Stroke(width / 2.0)).with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
     for comet in &comets {
         lines.move_to(comet.from);
-        let progress = comet.head.min(1.0);
+        let progress = comet.progress.min(1.0);
         (1..=SEGMENTS)
             .for_each(|segment| lines.line_to(comet.point_at(progress * segment as f64 / SEGMENTS as f64)));
     }
     // A ripple spreads from the sender at the start, and then from each receiver.
-    let sender_ripple = comets.first().map(|comet| (comet.from, comet.head));
-    let receiver_ripples = comets.iter().map(|comet| (comet.to, comet.head - 1.0));
+    let sender_ripple = comets.first().map(|comet| (comet.from, comet.progress));
+    let receiver_ripples = comets.iter().map(|comet| (comet.to, comet.progress - 1.0));
     for (at, progress) in sender_ripple
         .into_iter()
         .chain(receiver_ripples)
@@ -128,7 +128,7 @@ fn paint_followed_heartbeat(
         let radius = layout.disc + layout.rim_margin() + progress * (layout.disc * 0.8 + 4.0);
         scene.layer(role, Style::Stroke(width * 0.8)).with_opacity(0.7 * (1.0 - progress)).disc(at, radius);
     }
-    comets.retain(|comet| comet.head <= 1.0 + TAIL_LENGTH);
+    comets.retain(|comet| comet.progress <= 1.0 + TAIL_LENGTH);
     draw_comets(&comets, role, width, 1.0, scene);
     highlight_selected(&comets, selected_message, width, scene)
 }
@@ -143,16 +143,16 @@ fn highlight_selected(
     if let Some(comet) = comets.iter().find(|comet| Some(comet.id) == selected_message) {
         scene.layer(Role::Ink, Style::Stroke(1.6)).disc(comet.head_position(), width * 1.5 + 4.0);
     }
-    comets.iter().filter(|comet| comet.head < 1.0).map(|comet| (comet.head_position(), comet.id)).collect()
+    comets.iter().filter(|comet| comet.progress < 1.0).map(|comet| (comet.head_position(), comet.id)).collect()
 }
 
 impl Comet {
-    fn new(id: u64, (from, to): (Point, Point), head: f64, is_lost: bool) -> Self {
+    fn new(id: u64, (from, to): (Point, Point), progress: f64, is_lost: bool) -> Self {
         const BEND: f64 = 0.12;
 
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         let control = Point::new((from.x + to.x) / 2.0 - dy * BEND, (from.y + to.y) / 2.0 + dx * BEND);
-        Self { id, from, control, to, head, is_lost }
+        Self { id, from, control, to, progress, is_lost }
     }
 
     /// The fraction of the path that the message covers; a lost one stops partway.
@@ -161,7 +161,7 @@ impl Comet {
     }
 
     fn head_position(&self) -> Point {
-        self.point_at(self.head.min(self.max_progress()))
+        self.point_at(self.progress.min(self.max_progress()))
     }
 
     /// The point at `t`, from 0 to 1, along the path.
@@ -173,35 +173,35 @@ impl Comet {
 fn comet_for(
     layout: &RingLayout,
     message: &Message,
-    flight: FlightTiming,
+    timing: FlightTiming,
     from: u32,
     to: u32,
 ) -> Option<Comet> {
-    let flight_time = message.arrives.map_or(flight.least, |at| at.since(message.sent).max(flight.least));
-    let head = flight.now.since(message.sent).as_secs_f64() / flight_time.as_secs_f64();
-    if head <= 0.0 || from == to {
+    let flight_time = message.arrives.map_or(timing.least, |at| at.since(message.sent).max(timing.least));
+    let progress = timing.now.since(message.sent).as_secs_f64() / flight_time.as_secs_f64();
+    if progress <= 0.0 || from == to {
         return None;
     }
     let ends = (layout.discs[from as usize], layout.discs[to as usize]);
-    let comet = Comet::new(message.id, ends, head, message.arrives.is_none());
-    Some(comet).filter(|comet| head <= comet.max_progress() + TAIL_LENGTH)
+    let comet = Comet::new(message.id, ends, progress, message.arrives.is_none());
+    Some(comet).filter(|comet| progress <= comet.max_progress() + TAIL_LENGTH)
 }
 
 fn draw_comets(comets: &[Comet], role: Role, width: f64, opacity: f64, scene: &mut Scene) {
     let steps = if comets.len() > BUSY_THRESHOLD { FADE_STEPS_WHEN_BUSY } else { FADE_STEPS };
     for step in 0..steps {
-        let strength = opacity * (step + 1) as f64 / steps as f64;
-        let layer = scene.layer(role, Style::Stroke(width)).with_opacity(strength);
+        let step_opacity = opacity * (step + 1) as f64 / steps as f64;
+        let layer = scene.layer(role, Style::Stroke(width)).with_opacity(step_opacity);
         for comet in comets {
-            let (tail, head) = ((comet.head - TAIL_LENGTH).max(0.0), comet.head.min(comet.max_progress()));
+            let (tail, head) = ((comet.progress - TAIL_LENGTH).max(0.0), comet.progress.min(comet.max_progress()));
             let length = (head - tail).max(0.0);
-            let at = |t: f64| comet.point_at(tail + length * t);
+            let point_along_tail = |t: f64| comet.point_at(tail + length * t);
             let (start, stop) = (step as f64 / steps as f64, (step + 1) as f64 / steps as f64);
-            layer.line(at(start), at(stop));
+            layer.line(point_along_tail(start), point_along_tail(stop));
         }
     }
     let heads = scene.layer(role, Style::Fill).with_opacity(opacity);
-    for comet in comets.iter().filter(|comet| !comet.is_lost && comet.head < 1.0) {
+    for comet in comets.iter().filter(|comet| !comet.is_lost && comet.progress < 1.0) {
         heads.disc(comet.head_position(), width * 1.5);
     }
     // A lost message ends in a cross.

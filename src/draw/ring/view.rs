@@ -1,3 +1,5 @@
+//! The data that the ring diagram shows, and its text alternative.
+
 use std::cmp::Ordering;
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,8 +37,8 @@ pub struct RingView {
     pub links: Vec<FaultyLink>,
     /// Non-ingester processes that have faulty links to ingesters.
     pub outsiders: Vec<OtherProcess>,
-    /// Maps the node indices used in messages to ingester indices; `None` for a node that isn't in the
-    /// diagram.
+    /// The ingester index of each node, indexed by the node indices that messages use; `None` for a node that
+    /// isn't in the diagram.
     pub places: Vec<Option<u32>>,
 }
 
@@ -53,8 +55,8 @@ impl RingView {
 
     /// Copies the tokens from `topology`. `view_indices` maps each of its instances to an ingester index.
     pub fn set_tokens(&mut self, topology: &Topology, view_indices: &[u32]) {
-        let owned = topology.tokens().iter().zip(topology.owners());
-        self.tokens = owned.map(|(token, owner)| (*token, view_indices[*owner as usize])).collect();
+        let claims = topology.tokens().iter().zip(topology.owners());
+        self.tokens = claims.map(|(token, owner)| (*token, view_indices[*owner as usize])).collect();
     }
 }
 
@@ -98,6 +100,7 @@ pub struct TracedStream {
 pub struct FaultyLink {
     pub from: u32,
     pub to: u32,
+    /// The kind of fault.
     pub trouble: LinkFaultKind,
 }
 
@@ -121,15 +124,16 @@ pub enum LinkFaultKind {
 /// One heartbeat as it propagates through the cluster.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FollowedHeartbeat {
-    /// The index of the ingester that sent the heartbeat.
+    /// The sender: the index of the ingester that sent the heartbeat.
     pub of: u32,
-    /// The time from sending until the latest reception so far; `None` before the heartbeat is sent.
+    /// The elapsed time from sending until the latest reception so far; `None` before the heartbeat is sent.
     pub since: Option<Duration>,
     /// Whether each ingester has received the heartbeat, by index.
     pub heard: Vec<bool>,
     /// Whether the heartbeat has reached every ingester that it can reach.
     pub is_over: bool,
-    /// The messages that have delivered the heartbeat to an ingester or are about to, in order of arrival.
+    /// The hops: the messages that have delivered the heartbeat to an ingester or are about to, in order of
+    /// arrival.
     pub ways: Vec<HeartbeatHop>,
 }
 
@@ -173,7 +177,7 @@ impl RingEntry {
         Self { state: instance.state, silent: heartbeat_age, left: remaining }
     }
 
-    /// Whether readers of the ring see it as UNHEALTHY.
+    /// Whether ring clients see the instance as UNHEALTHY.
     pub fn is_unhealthy(&self) -> bool {
         self.left <= 0.0
     }
@@ -216,7 +220,7 @@ impl RingView {
     /// The ingesters that keep a colour when there are too many for one each: the selected one, or else the
     /// traced stream's replicas and the newcomers.
     pub(super) fn highlighted(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
-        /// With more newcomers than this, colours would no longer single them out.
+        /// With more newcomers than this, none is coloured, because colours wouldn't single them out.
         const MAX_COLOURED_NEWCOMERS: usize = 3;
 
         // While a heartbeat is followed, nothing else has a colour.
@@ -246,11 +250,11 @@ impl RingView {
         let mut owned = vec![0.0; self.ingesters.len()];
         let mut previous = self.tokens.last().map_or(0, |(token, _)| *token);
         for &(token, owner) in self.tokens.iter() {
-            let keys = match token.wrapping_sub(previous) {
+            let fraction = match token.wrapping_sub(previous) {
                 0 if self.tokens.len() == 1 => 1.0,
-                keys => f64::from(keys) / 4_294_967_296.0,
+                key_count => f64::from(key_count) / 4_294_967_296.0,
             };
-            owned[owner as usize] += keys;
+            owned[owner as usize] += fraction;
             previous = token;
         }
         owned
@@ -263,36 +267,36 @@ impl RingView {
 
     /// A text alternative for the diagram, as a list of sentences.
     pub fn descriptions(&self) -> Vec<String> {
-        let owned = self.ownership();
+        let fractions = self.ownership();
         let describe = |(ingester, fraction): (&IngesterView, f64)| {
-            let process = match ingester.process {
+            let process_text = match ingester.process {
                 ProcessState::Up => "runs",
                 ProcessState::Waiting => "has not started",
                 ProcessState::Paused => "is paused",
                 ProcessState::Down => "is down",
                 ProcessState::Unknown => "does not answer",
             };
-            let entry = match ingester.entry {
+            let entry_text = match ingester.entry {
                 None => "no entry in the ring".to_owned(),
                 Some(entry) if entry.is_unhealthy() => {
                     format!("UNHEALTHY in the ring, last heartbeat {} s ago", entry.silent.as_secs())
                 }
                 Some(entry) => format!("{} in the ring", entry.state),
             };
-            format!("{} {process}; {entry}; owns {:.1}\u{202f}%.", ingester.name, fraction * 100.0)
+            format!("{} {process_text}; {entry_text}; owns {:.1}\u{202f}%.", ingester.name, fraction * 100.0)
         };
-        let mut sentences: Vec<_> = self.ingesters.iter().zip(owned).map(describe).collect();
+        let mut sentences: Vec<_> = self.ingesters.iter().zip(fractions).map(describe).collect();
         for process in &self.outsiders {
-            let cut = process.links.iter().filter(|(_, fault)| *fault == LinkFaultKind::Cut);
-            let cut: Vec<_> = cut.map(|(index, _)| &*self.ingesters[*index as usize].name).collect();
-            if !cut.is_empty() {
-                sentences.push(format!("{} can’t reach {}.", process.name, format_list(&cut)));
+            let cut_links = process.links.iter().filter(|(_, fault)| *fault == LinkFaultKind::Cut);
+            let unreachable_names: Vec<_> = cut_links.map(|(index, _)| &*self.ingesters[*index as usize].name).collect();
+            if !unreachable_names.is_empty() {
+                sentences.push(format!("{} can’t reach {}.", process.name, format_list(&unreachable_names)));
             }
         }
         if let Some(stream) = &self.stream {
-            let replicas = stream.copies.iter().map(|(index, accepts)| {
+            let replicas = stream.copies.iter().map(|(index, is_accepting)| {
                 let name = &self.ingesters[*index as usize].name;
-                if *accepts { name.to_string() } else { format!("{name} (does not take it)") }
+                if *is_accepting { name.to_string() } else { format!("{name} (does not take it)") }
             });
             sentences.push(format!(
                 "Copies of {} go to {}.",

@@ -1,7 +1,9 @@
+//! Each node's view of every other node, in the ring and in memberlist.
+
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
 
-/// The belief of one observer about one subject.
+/// One node's (the observer's) view of another node (the subject).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Belief {
     /// The state in the ring, including tombstones; `None` if the subject has no entry.
@@ -20,21 +22,22 @@ pub struct Beliefs {
     cells: Vec<Belief>,
     /// For each observer, whether it has a view, which requires a running process.
     has_view: Vec<bool>,
-    truth: Vec<Belief>,
-    /// Whether `truth` is only the newest state that any observer knows, as in a real cluster.
+    true_states: Vec<Belief>,
+    /// Whether the true state is unknown, as in a real cluster, and the newest state that any observer knows
+    /// takes its place.
     pub only_newest: bool,
 }
 
 impl Beliefs {
-    /// Sizes the matrix for `nodes` subjects, of which the first `observers` are also observers. If either
-    /// count changes, all beliefs are cleared.
-    pub fn resize(&mut self, observers: usize, nodes: usize) {
-        if (self.has_view.len(), self.node_count) != (observers, nodes) {
+    /// Sizes the matrix for `node_count` subjects, of which the first `observer_count` are also observers. If
+    /// either count changes, all beliefs are cleared.
+    pub fn resize(&mut self, observer_count: usize, node_count: usize) {
+        if (self.has_view.len(), self.node_count) != (observer_count, node_count) {
             *self = Self {
-                node_count: nodes,
-                cells: vec![Belief::default(); observers * nodes],
-                has_view: vec![false; observers],
-                truth: vec![Belief::default(); nodes],
+                node_count: node_count,
+                cells: vec![Belief::default(); observer_count * node_count],
+                has_view: vec![false; observer_count],
+                true_states: vec![Belief::default(); node_count],
                 only_newest: self.only_newest,
             };
         }
@@ -44,8 +47,8 @@ impl Beliefs {
         self.has_view.len()
     }
 
-    /// The name of the row that shows the true state.
-    pub fn truth_name(&self) -> &'static str {
+    /// The label of the top row, which shows the true state.
+    pub fn top_row_label(&self) -> &'static str {
         if self.only_newest { "newest" } else { "truth" }
     }
 
@@ -72,27 +75,27 @@ impl Beliefs {
     }
 
     /// The true state, by subject.
-    pub fn truth(&self) -> &[Belief] {
-        &self.truth
+    pub fn true_states(&self) -> &[Belief] {
+        &self.true_states
     }
 
-    pub fn truth_mut(&mut self) -> &mut [Belief] {
-        &mut self.truth
+    pub fn true_states_mut(&mut self) -> &mut [Belief] {
+        &mut self.true_states
     }
 
-    /// The number of observers that agree with the true state on all subjects, ignoring heartbeat ages, and
-    /// the number of observers that have a view.
-    pub fn agreement(&self) -> (usize, usize) {
+    /// Returns `(agreeing, total)`: the number of observers that agree with the true state on all subjects,
+    /// ignoring heartbeat ages, and the number of observers that have a view.
+    pub fn agreement_counts(&self) -> (usize, usize) {
         let rows = (0..self.observer_count() as u32).filter_map(|observer| self.row(observer));
         let agrees =
-            |row: &[Belief]| row.iter().zip(&self.truth).all(|(belief, truth)| belief.agrees_with(*truth));
+            |row: &[Belief]| row.iter().zip(&self.true_states).all(|(belief, true_state)| belief.agrees_with(*true_state));
         rows.fold((0, 0), |(agreeing, total), row| (agreeing + usize::from(agrees(row)), total + 1))
     }
 }
 
 impl Belief {
-    /// The instance's state as ring clients see it; `None` if there is only a tombstone.
-    pub fn instance(self) -> Option<DisplayedState> {
+    /// The instance's state as ring clients see it; `None` if it has no entry or only a tombstone.
+    pub fn visible_ring_state(self) -> Option<DisplayedState> {
         self.ring.filter(|state| *state != DisplayedState::LEFT)
     }
 
@@ -113,7 +116,7 @@ impl Belief {
 
     /// Whether two beliefs are equivalent for the ring.
     pub fn ring_agrees_with(self, other: Self) -> bool {
-        self.instance() == other.instance()
+        self.visible_ring_state() == other.visible_ring_state()
     }
 }
 
@@ -126,14 +129,14 @@ mod tests {
         let mut beliefs = Beliefs::default();
         beliefs.resize(3, 3);
         let active = Belief { ring: Some(DisplayedState::ACTIVE), age: 1, member: Some(MemberState::Alive) };
-        beliefs.truth_mut().fill(active);
+        beliefs.true_states_mut().fill(active);
         beliefs.row_mut(0).fill(Belief { age: 3, ..active });
         beliefs.row_mut(1).fill(active);
-        assert_eq!(beliefs.agreement(), (2, 2), "ages differ, beliefs do not");
+        assert_eq!(beliefs.agreement_counts(), (2, 2), "ages differ, beliefs do not");
         beliefs.row_mut(1)[2].member = Some(MemberState::Suspect);
-        assert_eq!(beliefs.agreement(), (1, 2));
+        assert_eq!(beliefs.agreement_counts(), (1, 2));
         beliefs.clear_row(1);
-        assert_eq!((beliefs.agreement(), beliefs.row(1)), ((1, 1), None));
+        assert_eq!((beliefs.agreement_counts(), beliefs.row(1)), ((1, 1), None));
     }
 
     #[test]
@@ -142,14 +145,14 @@ mod tests {
         beliefs.resize(2, 5);
         beliefs.row_mut(1)[4].ring = Some(DisplayedState::ACTIVE);
         assert_eq!((beliefs.row(1).unwrap().len(), beliefs.row(2)), (5, None));
-        assert_eq!(beliefs.agreement(), (0, 1));
+        assert_eq!(beliefs.agreement_counts(), (0, 1));
     }
 
     #[test]
-    fn a_tombstone_and_no_entry_are_the_same_to_a_reader() {
+    fn a_tombstone_agrees_with_a_missing_entry() {
         let mut beliefs = Beliefs::default();
         beliefs.resize(1, 1);
         beliefs.row_mut(0)[0].ring = Some(DisplayedState::LEFT);
-        assert_eq!(beliefs.agreement(), (1, 1));
+        assert_eq!(beliefs.agreement_counts(), (1, 1));
     }
 }

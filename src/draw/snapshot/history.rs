@@ -1,8 +1,11 @@
+//! The data of the timeline: each node's phases over time, and notable events.
+
 use std::sync::Arc;
 
 use crate::base::time::Instant;
 
-/// The history of a run as far as it has been explored: the phases of each node, and the milestones.
+/// The history of a run as far as it has been simulated or observed: the phases of each node, and the
+/// milestones.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     /// One lane for each node, by node index.
@@ -13,7 +16,7 @@ pub struct History {
     pub explored: Instant,
 }
 
-/// A node's past: each phase lasts until the next begins.
+/// One node's row of the timeline: a sequence of phases, each lasting until the next begins.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Lane {
     phases: Vec<(Instant, Phase)>,
@@ -45,14 +48,15 @@ pub struct Milestone {
     pub at: Instant,
     /// The node at which the event happened, if any.
     pub node: Option<u32>,
-    /// Other nodes that are involved.
+    /// The indices of the other nodes that are involved.
     pub others: Vec<u32>,
-    /// Whether a command caused it. Other milestones happen by themselves.
+    /// Whether the event is a fault: a harmful command or, in a real cluster, an observed problem. Faults get
+    /// a red flag.
     pub is_fault: bool,
     pub topic: MilestoneTopic,
     /// A description in a few words.
     pub text: Arc<str>,
-    /// The explanation, if there is one.
+    /// The cause of the event, if it is known.
     pub why: Option<MilestoneCause>,
 }
 
@@ -60,7 +64,7 @@ pub struct Milestone {
 pub enum MilestoneCause {
     /// The reason for an action.
     Reason(Arc<str>),
-    /// Loki's own message.
+    /// The message that Loki logged.
     Loki(Arc<str>),
 }
 
@@ -73,8 +77,8 @@ pub enum MilestoneTopic {
     Command,
     /// Requests start or stop failing.
     Requests,
-    /// A minor event, such as a suspicion that may pass. It has no text on the timeline, and is left out of
-    /// the cluster's narration.
+    /// A minor event, such as a suspicion that may be refuted. It has no label on the timeline, and is left
+    /// out of the cluster's narration.
     Detail,
     #[default]
     Other,
@@ -102,13 +106,13 @@ impl Lane {
 
     /// Returns the node to the phase that it had before the pause.
     pub fn resume(&mut self, at: Instant) {
-        let before = self.phases.iter().rev().find(|(_, phase)| *phase != Phase::Paused);
-        self.enter(at, before.map_or(Phase::Up, |(_, phase)| *phase));
+        let phase_before_pause = self.phases.iter().rev().find(|(_, phase)| *phase != Phase::Paused);
+        self.enter(at, phase_before_pause.map_or(Phase::Up, |(_, phase)| *phase));
     }
 
-    pub fn phase_at(&self, phase_at: Instant) -> Phase {
-        let next = self.phases.partition_point(|(since, _)| *since <= phase_at);
-        next.checked_sub(1).map_or(Phase::Waiting, |index| self.phases[index].1)
+    pub fn phase_at(&self, at: Instant) -> Phase {
+        let next_index = self.phases.partition_point(|(since, _)| *since <= at);
+        next_index.checked_sub(1).map_or(Phase::Waiting, |index| self.phases[index].1)
     }
 
     /// Whether the node has neither been ACTIVE nor failed up to `now`.
@@ -129,23 +133,23 @@ impl Lane {
         self.phases.iter().any(|(_, phase)| is_problem(*phase))
     }
 
-    /// Removes the phases that start later than `after`.
-    pub fn truncate(&mut self, after: Instant) {
-        self.phases.retain(|(since, _)| *since <= after);
+    /// Removes the phases that start later than `cutoff`.
+    pub fn truncate(&mut self, cutoff: Instant) {
+        self.phases.retain(|(since, _)| *since <= cutoff);
     }
 }
 
 impl History {
-    /// Removes the phases and milestones that are later than `after`.
-    pub fn truncate(&mut self, after: Instant) {
-        self.lanes.iter_mut().for_each(|lane| lane.truncate(after));
-        self.milestones.retain(|milestone| milestone.at <= after);
-        self.explored = self.explored.min(after);
+    /// Removes the phases and milestones that are later than `cutoff`.
+    pub fn truncate(&mut self, cutoff: Instant) {
+        self.lanes.iter_mut().for_each(|lane| lane.truncate(cutoff));
+        self.milestones.retain(|milestone| milestone.at <= cutoff);
+        self.explored = self.explored.min(cutoff);
     }
 }
 
 impl Phase {
-    /// All phases, in the order of a legend.
+    /// All phases, in the order in which legends list them.
     pub const ALL: [Self; 9] = [
         Self::Waiting,
         Self::Up,

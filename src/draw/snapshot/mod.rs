@@ -48,6 +48,7 @@ impl Snapshot {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
     pub name: Arc<str>,
+    /// The index in `Snapshot::zones`.
     pub zone: u16,
     pub group: u32,
     /// The true state of the node's process.
@@ -56,15 +57,16 @@ pub struct Node {
     pub ready: bool,
     /// Whether the node belongs to another cluster.
     pub foreign: bool,
-    /// The node's entry in the observer's copy of the ingester ring, if any.
+    /// The node's state in the observer's copy of the ingester ring; `None` if it has no entry.
     pub instance: Option<DisplayedState>,
-    /// The node's state in the observer's memberlist, or in its own for the true state; `None` if it is not a
-    /// member.
+    /// The node's state in the observer's memberlist or, without an observer, in its own memberlist; `None`
+    /// if it is not a member.
     pub member: Option<MemberState>,
 }
 
 impl Node {
-    /// A node that is known only from logs or ring pages. It is assumed to be running and ready.
+    /// Creates a node that is known only from logs or `/ring` responses. It is assumed to be running and
+    /// ready.
     pub fn from_name(name: &Arc<str>) -> Self {
         Self {
             name: Arc::clone(name),
@@ -89,18 +91,19 @@ pub enum ProcessState {
     /// Frozen by SIGSTOP or the like: the process neither responds nor sends, and its connections stay open.
     Paused,
     Down,
-    /// The observer gets nothing from the process, so its real state is unknown.
+    /// The process doesn't respond to the observer, so its real state is unknown.
     Unknown,
 }
 
 /// A message on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Message {
-    /// Stable across runs that start from the same inputs.
+    /// An ID that is stable across runs with the same inputs.
     pub id: u64,
     pub from: u32,
     pub to: u32,
     pub kind: MessageKind,
+    /// The send time.
     pub sent: Instant,
     /// The arrival time, past or future; `None` if the message is lost.
     pub arrives: Option<Instant>,

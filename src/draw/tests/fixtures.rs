@@ -13,12 +13,12 @@ const ACTIVE: Belief =
     Belief { ring: Some(DisplayedState::ACTIVE), age: 1, member: Some(MemberState::Alive) };
 
 /// A healthy cluster at 42 s in which all nodes agree.
-pub(crate) fn cluster(nodes: u32, zones: u16) -> Snapshot {
-    let name = |index: u32| match zones {
+pub(crate) fn healthy_cluster(node_count: u32, zone_count: u16) -> Snapshot {
+    let name = |index: u32| match zone_count {
         0 | 1 => format!("loki-{index}"),
-        _ => format!("ingester-zone-{}-{index}", char::from(b'a' + (index % u32::from(zones)) as u8)),
+        _ => format!("ingester-zone-{}-{index}", char::from(b'a' + (index % u32::from(zone_count)) as u8)),
     };
-    let zone = |index: u32| if zones > 1 { (index % u32::from(zones)) as u16 + 1 } else { 0 };
+    let zone = |index: u32| if zone_count > 1 { (index % u32::from(zone_count)) as u16 + 1 } else { 0 };
     let node = |index: u32| Node {
         name: Arc::from(name(index)),
         zone: zone(index),
@@ -30,15 +30,15 @@ pub(crate) fn cluster(nodes: u32, zones: u16) -> Snapshot {
         member: Some(MemberState::Alive),
     };
     let mut snapshot = Snapshot { now: at_millis(42_000), ..Snapshot::default() };
-    snapshot.nodes = (0..nodes).map(node).collect();
-    let zones = (0..zones)
-        .filter(|_| zones > 1)
+    snapshot.nodes = (0..node_count).map(node).collect();
+    let zone_names = (0..zone_count)
+        .filter(|_| zone_count > 1)
         .map(|zone| Arc::from(format!("zone-{}", char::from(b'a' + zone as u8))));
-    snapshot.zones = std::iter::once(Arc::from("")).chain(zones).collect();
-    snapshot.beliefs.resize(nodes as usize, nodes as usize);
-    snapshot.beliefs.truth_mut().fill(ACTIVE);
-    for observer in 0..nodes {
-        for (subject, belief) in (0..nodes).zip(snapshot.beliefs.row_mut(observer)) {
+    snapshot.zones = std::iter::once(Arc::from("")).chain(zone_names).collect();
+    snapshot.beliefs.resize(node_count as usize, node_count as usize);
+    snapshot.beliefs.true_states_mut().fill(ACTIVE);
+    for observer in 0..node_count {
+        for (subject, belief) in (0..node_count).zip(snapshot.beliefs.row_mut(observer)) {
             *belief = Belief { age: ((observer + subject * 3) % 5) as u8, ..ACTIVE };
         }
     }
@@ -52,18 +52,18 @@ pub(crate) fn at_millis(millis: u64) -> Instant {
 /// Fills the snapshot with in-flight messages of all kinds, at various stages of delivery; every ninth is
 /// lost.
 pub(crate) fn add_messages(snapshot: &mut Snapshot, count: u64) {
-    let nodes = snapshot.nodes.len() as u64;
+    let node_count = snapshot.nodes.len() as u64;
     snapshot.messages = (0..count)
         .map(|id| {
-            let from = id * 7 % nodes;
-            let sent = snapshot.now.nanos() - id * 400_000 % 2_000_000;
+            let from = id * 7 % node_count;
+            let sent_nanos = snapshot.now.nanos() - id * 400_000 % 2_000_000;
             Message {
                 id,
                 from: from as u32,
-                to: ((from + 1 + id % (nodes - 1)) % nodes) as u32,
+                to: ((from + 1 + id % (node_count - 1)) % node_count) as u32,
                 kind: MessageKind::ALL[(id % 6) as usize],
-                sent: Instant::from_nanos(sent),
-                arrives: (id % 9 != 8).then(|| Instant::from_nanos(sent) + Duration::from_millis(2)),
+                sent: Instant::from_nanos(sent_nanos),
+                arrives: (id % 9 != 8).then(|| Instant::from_nanos(sent_nanos) + Duration::from_millis(2)),
                 bytes: 120,
             }
         })
@@ -76,8 +76,8 @@ pub(crate) fn kill(snapshot: &mut Snapshot, node: u32) {
     dead.process = ProcessState::Down;
     dead.instance = Some(DisplayedState::Unhealthy);
     dead.member = Some(MemberState::Dead);
-    let truth = Belief { ring: Some(DisplayedState::Unhealthy), age: 8, member: Some(MemberState::Dead) };
-    snapshot.beliefs.truth_mut()[node as usize] = truth;
+    let true_state = Belief { ring: Some(DisplayedState::Unhealthy), age: 8, member: Some(MemberState::Dead) };
+    snapshot.beliefs.true_states_mut()[node as usize] = true_state;
     snapshot.beliefs.clear_row(node);
     for observer in (0..snapshot.nodes.len() as u32).filter(|&observer| observer != node) {
         if snapshot.beliefs.row(observer).is_none() {
@@ -85,17 +85,18 @@ pub(crate) fn kill(snapshot: &mut Snapshot, node: u32) {
         }
         snapshot.beliefs.row_mut(observer)[node as usize] = match observer % 4 {
             0 => Belief { age: 7, member: Some(MemberState::Suspect), ..ACTIVE },
-            _ => truth,
+            _ => true_state,
         };
     }
 }
 
-/// Every node starts, joins and becomes ACTIVE, one after the other; the second dies at 30 s.
-pub(crate) fn history(nodes: u32, explored: Instant) -> History {
-    let mut history = History { explored, ..History::default() };
-    for node in 0..nodes {
+/// Builds a history in which the nodes start, join and become ACTIVE one after the other. Node 1 dies at 30
+/// s.
+pub(crate) fn startup_history(node_count: u32, end: Instant) -> History {
+    let mut history = History { explored: end, ..History::default() };
+    for node in 0..node_count {
         let mut lane = Lane::default();
-        let start = 1_000 + u64::from(node) * 12_000 / u64::from(nodes);
+        let start = 1_000 + u64::from(node) * 12_000 / u64::from(node_count);
         lane.enter(at_millis(start), Phase::Up);
         lane.enter(at_millis(start + 600), Phase::Pending);
         lane.enter(at_millis(start + 1_200), Phase::Joining);
@@ -107,7 +108,7 @@ pub(crate) fn history(nodes: u32, explored: Instant) -> History {
         history.milestones.push(Milestone { at, node, is_fault, text, ..Milestone::default() });
     };
     add_milestone(18_000, None, false, "all ACTIVE");
-    if nodes > 1 {
+    if node_count > 1 {
         add_milestone(30_000, Some(1), true, "kill loki-1");
         history.lanes[1].enter(at_millis(30_000), Phase::Down);
         add_milestone(33_400, Some(1), false, "loki-1 suspected");
@@ -131,8 +132,8 @@ pub(crate) fn add_faults(snapshot: &mut Snapshot) {
     ];
     for (subject, ring, member) in states {
         let belief = Belief { ring, age: 0, member };
-        snapshot.nodes[subject].instance = belief.instance();
-        snapshot.beliefs.truth_mut()[subject] = belief;
+        snapshot.nodes[subject].instance = belief.visible_ring_state();
+        snapshot.beliefs.true_states_mut()[subject] = belief;
         for observer in 0..snapshot.nodes.len() as u32 {
             if snapshot.beliefs.row(observer).is_some() {
                 snapshot.beliefs.row_mut(observer)[subject] = belief;

@@ -1,4 +1,4 @@
-//! Fixtures and snapshots of whole pictures.
+//! Fixtures and snapshot tests of whole diagrams.
 
 pub(super) mod fixtures;
 pub(super) mod scene_text;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::fixtures::{add_faults, add_messages, at_millis, cluster, history, kill};
+use super::fixtures::{add_faults, add_messages, at_millis, healthy_cluster, startup_history, kill};
 use super::scene_text::assert_scene;
 use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::{Point, Size};
@@ -25,9 +25,9 @@ fn timeline_scene(history: &History, snapshot: &Snapshot, window: TimeWindow) ->
     scene
 }
 
-/// One of three nodes has just died.
+/// A cluster of three nodes, one of which has just died.
 fn three_nodes() -> Snapshot {
-    let mut snapshot = cluster(3, 1);
+    let mut snapshot = healthy_cluster(3, 1);
     add_messages(&mut snapshot, 12);
     kill(&mut snapshot, 1);
     snapshot
@@ -35,7 +35,7 @@ fn three_nodes() -> Snapshot {
 
 /// Thirty nodes in three zones with a variety of faults.
 fn thirty_nodes() -> Snapshot {
-    let mut snapshot = cluster(30, 3);
+    let mut snapshot = healthy_cluster(30, 3);
     add_messages(&mut snapshot, 24);
     add_faults(&mut snapshot);
     snapshot
@@ -46,12 +46,12 @@ fn first_minute() -> TimeWindow {
 }
 
 #[test]
-fn beliefs_of_three() {
+fn belief_matrix_with_3_nodes() {
     assert_scene(&beliefs_scene(&three_nodes(), &Interaction::default()), "beliefs-3");
 }
 
 #[test]
-fn beliefs_of_thirty_with_faults() {
+fn belief_matrix_with_30_nodes_and_faults() {
     let cell = BeliefCell { observer: Some(2), subject: 6 };
     assert_scene(
         &beliefs_scene(
@@ -63,32 +63,32 @@ fn beliefs_of_thirty_with_faults() {
 }
 
 #[test]
-fn beliefs_of_three_hundred() {
-    let mut snapshot = cluster(300, 3);
+fn belief_matrix_with_300_nodes() {
+    let mut snapshot = healthy_cluster(300, 3);
     add_faults(&mut snapshot);
     assert_scene(&beliefs_scene(&snapshot, &Interaction::default()), "beliefs-300");
 }
 
 #[test]
-fn a_timeline_of_three() {
+fn timeline_with_3_nodes() {
     assert_scene(
-        &timeline_scene(&history(3, at_millis(55_000)), &three_nodes(), first_minute()),
+        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), first_minute()),
         "timeline-3",
     );
 }
 
 #[test]
-fn a_timeline_of_three_close_enough_for_messages() {
+fn zoomed_in_timeline_shows_messages() {
     let window = TimeWindow::new(at_millis(41_996), Duration::from_millis(8));
-    assert_scene(&timeline_scene(&history(3, at_millis(55_000)), &three_nodes(), window), "timeline-3-close");
+    assert_scene(&timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), window), "timeline-3-close");
 }
 
 #[test]
-fn a_lane_has_no_hover_past_the_explored_time() {
+fn a_lane_has_no_hover_past_the_end_of_the_history() {
     let mut timeline = TimelineDiagram::new();
     let interaction = Interaction::default();
     timeline.paint(
-        &history(3, at_millis(45_000)),
+        &startup_history(3, at_millis(45_000)),
         &three_nodes(),
         first_minute(),
         &interaction,
@@ -101,23 +101,23 @@ fn a_lane_has_no_hover_past_the_explored_time() {
 }
 
 #[test]
-fn a_timeline_of_thirty() {
+fn timeline_with_30_nodes() {
     assert_scene(
-        &timeline_scene(&history(30, at_millis(42_000)), &thirty_nodes(), first_minute()),
+        &timeline_scene(&startup_history(30, at_millis(42_000)), &thirty_nodes(), first_minute()),
         "timeline-30",
     );
 }
 
 #[test]
-fn a_timeline_of_three_hundred() {
+fn timeline_with_300_nodes() {
     assert_scene(
-        &timeline_scene(&history(300, at_millis(42_000)), &cluster(300, 3), first_minute()),
+        &timeline_scene(&startup_history(300, at_millis(42_000)), &healthy_cluster(300, 3), first_minute()),
         "timeline-300",
     );
 }
 
 #[test]
-fn empty_diagrams_say_no_nodes() {
+fn empty_diagrams_show_a_no_nodes_label() {
     let (empty, interaction) = (Snapshot::default(), Interaction::default());
     let scenes =
         [beliefs_scene(&empty, &interaction), timeline_scene(&History::default(), &empty, first_minute())];

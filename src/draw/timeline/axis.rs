@@ -22,14 +22,14 @@ impl TimelineDiagram {
     pub(super) fn paint_axis(&self, scene: &mut Scene) {
         let area = &self.area;
         let width = area.right - area.left;
-        let grid = scene.add_layers([Role::Line].into_iter(), Style::Stroke(1.0));
+        let grid_layer = scene.add_layers([Role::Line].into_iter(), Style::Stroke(1.0));
         for (instant, text) in area.window.ticks(width / 76.0) {
             let x = area.x_of(instant);
             scene
-                .layer_at(grid)
+                .layer_at(grid_layer)
                 .line(Point::new(x, FLAGS_HEIGHT + AXIS_HEIGHT - 3.0), Point::new(x, area.bottom()));
             let half_width = text.chars().count() as f64 * CHAR_WIDTH / 2.0;
-            // At both ends the text is moved inwards.
+            // At both ends of the axis, the text is moved inwards so that it stays on the canvas.
             let label_x =
                 x.clamp(area.left.min(x + half_width), (area.right + 4.0 - half_width).max(area.left));
             let label = scene.label(
@@ -50,10 +50,10 @@ impl TimelineDiagram {
         scene: &mut Scene,
     ) {
         let area = self.area;
-        let poles = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
-        (poles..poles + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
-        let marks = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
-        let circles = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
+        let pole_layers = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
+        (pole_layers..pole_layers + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
+        let marker_layers = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
+        let circle_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
         let mut rows = LabelRows { occupied: Default::default(), width: size.width };
         self.paint_divergence(&mut rows, scene);
         let mut flags = self.visible_flags(history, interaction);
@@ -80,20 +80,20 @@ impl TimelineDiagram {
             let row = row.or_else(|| {
                 is_hovered.then(|| (LABEL_ROW_YS[1], ellipsize(&milestone.text, MAX_LABEL_CHARS[0])))
             });
-            let (y, half) = row.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
-            scene.layer_at(poles + layer_offset).line(Point::new(x, y + half), Point::new(x, pole_bottom));
-            let layer = scene.layer_at(marks + layer_offset);
+            let (y, half_size) = row.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
+            scene.layer_at(pole_layers + layer_offset).line(Point::new(x, y + half_size), Point::new(x, pole_bottom));
+            let layer = scene.layer_at(marker_layers + layer_offset);
             if milestone.is_fault {
                 layer.outline([
-                    Point::new(x, y - half - 1.0),
-                    Point::new(x + half + 0.5, y + half),
-                    Point::new(x - half - 0.5, y + half),
+                    Point::new(x, y - half_size - 1.0),
+                    Point::new(x + half_size + 0.5, y + half_size),
+                    Point::new(x - half_size - 0.5, y + half_size),
                 ]);
             } else {
-                layer.disc(Point::new(x, y), half * 0.7);
+                layer.disc(Point::new(x, y), half_size * 0.7);
             }
             if is_hovered {
-                scene.layer_at(circles).disc(Point::new(x, y), 8.0);
+                scene.layer_at(circle_layer).disc(Point::new(x, y), 8.0);
             }
             if let Some((_, text)) = row {
                 let role = if milestone.is_fault { Role::Bad } else { Role::Ink };
@@ -107,8 +107,8 @@ impl TimelineDiagram {
         for (at, text) in self.coming.iter().filter(|(at, _)| area.window.contains(*at)) {
             let x = area.x_of(*at);
             let Some((y, text)) = rows.reserve(x, text) else { continue };
-            scene.layer_at(poles).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
-            scene.layer_at(circles).disc(Point::new(x, y), 3.5);
+            scene.layer_at(pole_layers).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
+            scene.layer_at(circle_layer).disc(Point::new(x, y), 3.5);
             let label =
                 scene.label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
             (label.size, label.halo) = (11.5, true);
@@ -137,7 +137,7 @@ impl TimelineDiagram {
         flags
     }
 
-    /// Marks the time at which this run and the one beside it diverge.
+    /// Marks the time at which this run diverges from the run that it is compared with.
     fn paint_divergence(&self, rows: &mut LabelRows, scene: &mut Scene) {
         const LABEL: &str = "the two runs part";
 
@@ -146,9 +146,9 @@ impl TimelineDiagram {
         let x = area.x_of(at);
         let y = rows.reserve(x, LABEL).map_or(LABEL_ROW_YS[0], |(y, _)| y);
         scene.layer(Role::Ink, Style::Dashed(2.0)).line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
-        let fork = scene.layer(Role::Ink, Style::Stroke(2.0));
-        fork.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
-        fork.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));
+        let fork_layer = scene.layer(Role::Ink, Style::Stroke(2.0));
+        fork_layer.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
+        fork_layer.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));
         let fits = x + 9.0 + label_width(LABEL) < rows.width;
         let (label_x, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
         let label = scene.label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));

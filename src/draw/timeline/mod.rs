@@ -19,12 +19,13 @@ use crate::base::text::plural;
 use crate::base::time::Instant;
 use crate::draw::snapshot::{History, Lane, Phase, Snapshot};
 
-/// The height of the flag area, and of the time axis below it.
+/// The height of the flag area.
 const FLAGS_HEIGHT: f64 = 36.0;
+/// The height of the time axis, which is below the flags.
 const AXIS_HEIGHT: f64 = 18.0;
 const MAX_LANE_HEIGHT: f64 = 30.0;
-/// Lanes of at least this height have room for names. If not all lanes fit, the nodes to which nothing has
-/// happened share one.
+/// Lanes of at least this height have room for names. If not all lanes fit, the nodes that have had no
+/// problems share one lane.
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
 const MARGIN: f64 = 6.0;
 
@@ -33,7 +34,7 @@ const MARGIN: f64 = 6.0;
 pub struct TimelineDiagram {
     /// Scheduled commands that haven't run yet, sorted by time.
     pub coming: Vec<(Instant, String)>,
-    /// The time at which this run and the one beside it diverge.
+    /// The time at which this run diverges from the run that it is compared with.
     pub parts_at: Option<Instant>,
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
@@ -43,8 +44,8 @@ pub struct TimelineDiagram {
     /// Each node's colour in the ring diagram; empty if there are more ingesters than colours.
     colours: Vec<Option<Role>>,
     node_count: u32,
-    /// How far the run has been explored. Lanes are blank beyond that.
-    explored: Instant,
+    /// The latest time that has been simulated. Lanes are blank beyond it.
+    simulated_until: Instant,
     area: LaneArea,
     /// The flags that were painted last: x coordinate and index in the history's milestones.
     flags: Vec<(f64, usize)>,
@@ -90,11 +91,11 @@ impl TimelineDiagram {
         self.flags.clear();
         self.message_lines.clear();
         self.node_count = snapshot.nodes.len().min(history.lanes.len()) as u32;
-        self.explored = history.explored.max(snapshot.now);
+        self.simulated_until = history.explored.max(snapshot.now);
         self.assign_lanes(history, interaction.node, size);
         self.assign_colours(history);
-        let lanes = self.lane_nodes.len() as u32 + u32::from(self.shared_lane_count() > 0);
-        let shared_label_len = if self.shared_lane_count() > 0 { "300 others".len() } else { 0 };
+        let lanes = self.lane_nodes.len() as u32 + u32::from(self.nodes_in_shared_lane() > 0);
+        let shared_label_len = if self.nodes_in_shared_lane() > 0 { "300 others".len() } else { 0 };
         self.area = LaneArea::fit(lanes, self.names.max_len().max(shared_label_len), window, size);
         self.paint_axis(scene);
         if self.node_count == 0 {
@@ -122,25 +123,25 @@ impl TimelineDiagram {
         if point.x < area.left {
             return Some(Hover::Node(node));
         }
-        let distance = |stroke: &(Point, Point, u64)| distance_to_segment(point, stroke.0, stroke.1);
-        let stroke = self.message_lines.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)));
-        match stroke.filter(|stroke| distance(stroke) <= 3.0 + tolerance / 2.0) {
+        let distance = |segment: &(Point, Point, u64)| distance_to_segment(point, segment.0, segment.1);
+        let nearest_segment = self.message_lines.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)));
+        match nearest_segment.filter(|segment| distance(segment) <= 3.0 + tolerance / 2.0) {
             Some(&(_, _, id)) => Some(Hover::Message(id)),
             None => {
                 let at = self.instant_at(point.x);
-                (at <= self.explored).then_some(Hover::Lane { node, at })
+                (at <= self.simulated_until).then_some(Hover::Lane { node, at })
             }
         }
     }
 
-    /// The instant at `x`, as last painted; always inside the window.
+    /// The time at the x coordinate `x` in the last painted layout, clamped to the window.
     pub fn instant_at(&self, x: f64) -> Instant {
         let LaneArea { window, left, right, .. } = self.area;
         let fraction = ((x - left) / (right - left).max(1.0)).clamp(0.0, 1.0);
-        Instant::from_nanos(window.from.nanos() + (fraction * window.nanos()).round() as u64)
+        Instant::from_nanos(window.from.nanos() + (fraction * window.length_nanos()).round() as u64)
     }
 
-    /// The x coordinate of an instant, as last painted; may be off the canvas.
+    /// The x coordinate of the time `at` in the last painted layout. It may be off the canvas.
     pub fn x_of(&self, at: Instant) -> f64 {
         self.area.x_of(at)
     }
@@ -155,8 +156,8 @@ impl TimelineDiagram {
         self.area.y_of(self.lane_of(node)) + self.area.lane_height / 2.0
     }
 
-    /// Decides which nodes get a lane of their own: all, or if there is no room, those to which something has
-    /// happened.
+    /// Decides which nodes get a lane of their own. If there isn't room for all, ingesters and nodes with
+    /// problems are preferred.
     fn assign_lanes(&mut self, history: &History, selected: Option<u32>, size: Size) {
         let available = size.height - FLAGS_HEIGHT - AXIS_HEIGHT - MARGIN;
         self.lane_nodes.clear();
@@ -197,7 +198,7 @@ impl TimelineDiagram {
     }
 
     /// How many nodes share the last lane.
-    fn shared_lane_count(&self) -> u32 {
+    fn nodes_in_shared_lane(&self) -> u32 {
         self.node_count - self.lane_nodes.len() as u32
     }
 
@@ -209,7 +210,7 @@ impl TimelineDiagram {
         let area = &self.area;
         let noun = if self.lane_nodes.is_empty() { "node" } else { "other" };
         let others =
-            (self.shared_lane_count() > 0).then(|| (None, plural(u64::from(self.shared_lane_count()), noun)));
+            (self.nodes_in_shared_lane() > 0).then(|| (None, plural(u64::from(self.nodes_in_shared_lane()), noun)));
         let named = self.lane_nodes.iter().map(|&node| (Some(node), self.names.get(node).to_owned()));
         for ((node, name), lane) in named.chain(others).zip(0..) {
             let is_highlighted = node.is_some_and(|node| interaction.highlights_node(node));
@@ -225,7 +226,7 @@ impl TimelineDiagram {
         }
     }
 
-    /// Dims the explored part after the cursor, and marks where it ends.
+    /// Dims the part after the cursor that has already been simulated, and marks where it ends.
     fn paint_future(&self, history: &History, snapshot: &Snapshot, scene: &mut Scene) {
         let area = &self.area;
         let clamp = |at: Instant| area.x_of(at).clamp(area.left, area.right);
@@ -255,8 +256,8 @@ impl TimelineDiagram {
             .line(Point::new(x, top), Point::new(x, area.bottom().min(size.height)));
         let line = scene.layer(Role::Accent, Style::Stroke(2.0));
         line.line(Point::new(x, top - 4.0), Point::new(x, area.bottom().min(size.height)));
-        let head = scene.layer(Role::Accent, Style::Fill);
-        head.outline([
+        let handle = scene.layer(Role::Accent, Style::Fill);
+        handle.outline([
             Point::new(x - 6.0, top - 9.0),
             Point::new(x + 6.0, top - 9.0),
             Point::new(x + 6.0, top - 4.0),
@@ -283,7 +284,7 @@ impl LaneArea {
 
     fn x_of(&self, at: Instant) -> f64 {
         let elapsed = at.nanos() as f64 - self.window.from.nanos() as f64;
-        self.left + elapsed / self.window.nanos() * (self.right - self.left)
+        self.left + elapsed / self.window.length_nanos() * (self.right - self.left)
     }
 
     /// A lane's upper edge.

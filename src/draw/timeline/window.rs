@@ -19,7 +19,7 @@ pub struct TimeWindow {
 }
 
 impl TimeWindow {
-    /// The length is clamped to between a microsecond and 100 days.
+    /// Creates a window that starts at `from`. The length is clamped to between a microsecond and 100 days.
     pub fn new(from: Instant, len: Duration) -> Self {
         let nanos = u64::try_from(len.as_nanos())
             .unwrap_or(MAX_LENGTH_NANOS)
@@ -31,14 +31,14 @@ impl TimeWindow {
         self.to.since(self.from)
     }
 
-    /// Both ends are inclusive.
+    /// Whether the window contains `at`. Both ends are inclusive.
     pub fn contains(self, at: Instant) -> bool {
         self.from <= at && at <= self.to
     }
 
-    /// Zooms out (`factor` below 1) or in (above 1). `at` stays in place.
+    /// Zooms out (`factor` below 1) or in (above 1). The time `at` keeps its position on the screen.
     pub fn zoom_at(&mut self, at: Instant, factor: f64) {
-        let len = self.nanos();
+        let len = self.length_nanos();
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
@@ -54,11 +54,11 @@ impl TimeWindow {
     /// Moves the window by a fraction of its length, backwards if negative, but never to before the start.
     pub fn pan(&mut self, fraction: f64) {
         let len = self.length();
-        let from = self.from.nanos() as f64 + fraction * self.nanos();
+        let from = self.from.nanos() as f64 + fraction * self.length_nanos();
         *self = Self::new(Instant::from_nanos(from.max(0.0).round() as u64), len);
     }
 
-    /// Up to `max_ticks` ticks at round instants, with their labels.
+    /// Up to `max_ticks` ticks at round times, with their labels.
     pub fn ticks(self, max_ticks: f64) -> Vec<(Instant, String)> {
         let step = tick_step(self, max_ticks.max(1.0)).max(1);
         let mut ticks = Vec::new();
@@ -70,7 +70,7 @@ impl TimeWindow {
         ticks
     }
 
-    pub(super) fn nanos(self) -> f64 {
+    pub(super) fn length_nanos(self) -> f64 {
         (self.to.nanos().saturating_sub(self.from.nanos())).max(1) as f64
     }
 }
@@ -78,7 +78,7 @@ impl TimeWindow {
 /// The distance between ticks in nanoseconds: a round number such that at most `max_ticks` fit into the
 /// window.
 fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
-    let min_step = window.nanos() / max_ticks.max(1.0);
+    let min_step = window.length_nanos() / max_ticks.max(1.0);
     let mut decade = 1_u64;
     while decade < NANOS_PER_SECOND {
         for multiple in [1, 2, 5] {
@@ -101,11 +101,11 @@ fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
 fn format_tick(at: Instant, step: u64) -> String {
     const NANOS_PER_MILLI: u64 = 1_000_000;
     if step < NANOS_PER_MILLI {
-        let rest = at.nanos() % NANOS_PER_MILLI;
-        return match (rest, step) {
+        let sub_milli_nanos = at.nanos() % NANOS_PER_MILLI;
+        return match (sub_milli_nanos, step) {
             (0, _) => at.format_stopwatch(3),
-            (_, 1_000..) => format!("+{}µs", rest / 1_000),
-            _ => format!("+{}ns", rest),
+            (_, 1_000..) => format!("+{}µs", sub_milli_nanos / 1_000),
+            _ => format!("+{}ns", sub_milli_nanos),
         };
     }
     let digits = if step >= NANOS_PER_SECOND { 0 } else { 9 - step.ilog10() as usize };
@@ -123,7 +123,7 @@ mod tests {
     #[test]
     fn zooming_keeps_the_instant_under_the_pointer() {
         let mut window = TimeWindow::new(at(40 * NANOS_PER_SECOND), Duration::from_secs(60));
-        let fraction = |window: TimeWindow| (55.0 * 1e9 - window.from.nanos() as f64) / window.nanos();
+        let fraction = |window: TimeWindow| (55.0 * 1e9 - window.from.nanos() as f64) / window.length_nanos();
         let before = fraction(window);
         for _ in 0..12 {
             window.zoom_at(at(55 * NANOS_PER_SECOND), 1.7);

@@ -1,7 +1,8 @@
-//! The ring messages that a packet carries, identified by their numbers in the message table.
+//! The ring messages that a packet carries, identified by their numbers in the `MessageTable`.
 //!
-//! dskit orders them by size, but the order rarely matters, because heartbeats of different instances can be
-//! handled in any order. So they stay in queue order, and a receiver sorts them only when it needs to.
+//! dskit orders the messages by size, but the order rarely matters, because heartbeats of different instances
+//! can be handled in any order. The messages therefore stay in queue order, and a receiver sorts them only
+//! when it needs to.
 
 use std::sync::Arc;
 
@@ -30,11 +31,11 @@ pub(super) struct QueueSlice {
 }
 
 impl QueueSlice {
-    /// The message numbers that are not in `known`, in the order of [`Self::numbers`]. The result is stored
-    /// in `buffer`.
+    /// The message numbers that are not in `seen`, in the order of [`Self::numbers`]. The result is stored in
+    /// `buffer`.
     #[inline(always)]
-    pub(super) fn unknown<'a>(&self, known: &mut BitSet, buffer: &'a mut Vec<u32>) -> &'a mut [u32] {
-        known.missing(self.numbers(), &self.payload.set, buffer)
+    pub(super) fn unseen_numbers<'a>(&self, seen: &mut BitSet, buffer: &'a mut Vec<u32>) -> &'a mut [u32] {
+        seen.find_missing(self.numbers(), &self.payload.set, buffer)
     }
 
     /// The message numbers. Messages of equal size are in the order in which a receiver handles them.
@@ -90,20 +91,20 @@ impl Batch {
     pub(crate) fn messages_about<'a>(
         &'a self,
         id: &str,
-        updates: &'a MessageRegistry,
+        registry: &'a MessageRegistry,
     ) -> impl Iterator<Item = &'a KvMessage> {
-        let (id_byte, metas) = (id_hash_byte(hash_name(id)), updates.metas.as_slice());
+        let (id_byte, metas) = (id_hash_byte(hash_name(id)), registry.metas.as_slice());
         let may_match = move |number: &&u32| {
             metas
                 .get(**number as usize)
                 .is_none_or(|meta| meta.id_hash_byte == id_byte || meta.entry_addr == 0)
         };
         let numbers = self.slices().flat_map(QueueSlice::numbers).filter(may_match);
-        numbers.filter_map(|number| Some(&**updates.table.get(*number)?))
+        numbers.filter_map(|number| Some(&**registry.table.get(*number)?))
     }
 
     /// Adds the numbers of the batch's messages to `needed`.
-    pub(crate) fn mark(&self, needed: &mut BitSet) {
+    pub(crate) fn mark_needed(&self, needed: &mut BitSet) {
         self.slices().for_each(|slice| needed.union_with(&slice.payload.set));
     }
 

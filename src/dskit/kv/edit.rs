@@ -1,3 +1,6 @@
+//! How clients read and write a stored ring: the tombstone-free `DescView`, and the `RingEdit` of a
+//! compare-and-swap.
+
 use std::sync::Arc;
 
 use super::shared_entry::hash_name;
@@ -85,14 +88,14 @@ impl<'a> DescView<'a> {
             ViewSource::Value(value) => (&[][..], Some(value)),
         };
         let desc_entries = desc_entries.iter().map(|(id, entry)| (id, entry, entry.timestamp));
-        let all = desc_entries.chain(value.into_iter().flat_map(StoredRing::entries));
-        all.filter(|(_, entry, _)| entry.state != InstanceState::Left)
+        let entries = desc_entries.chain(value.into_iter().flat_map(StoredRing::entries));
+        entries.filter(|(_, entry, _)| entry.state != InstanceState::Left)
     }
 
-    /// Adds all instances to `counter`, except the one that it counts for.
+    /// Adds all instances to `counter`, except the instance that owns the counter.
     pub(crate) fn count(self, counter: &mut InstanceCounter) {
         match self.0 {
-            ViewSource::Value(value) => value.count(counter),
+            ViewSource::Value(value) => value.count_instances(counter),
             ViewSource::Desc(desc) => {
                 for (id, entry) in desc.ingesters.as_slice() {
                     counter.count_other(hash_name(id), hash_name(&entry.zone), entry.state, entry.timestamp);

@@ -1,8 +1,10 @@
+//! Counts the total and healthy instances of a ring, as a lifecycler does on each heartbeat.
+
 use super::shared_entry::hash_name;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Operation};
 
-/// Counts a ring's instances on behalf of one of them. This runs on every heartbeat, so IDs and zones are
-/// compared by hash.
+/// Counts a ring's instances from the point of view of one of them. This runs on every heartbeat, so IDs and
+/// zones are compared by hash.
 #[derive(Debug)]
 pub(crate) struct InstanceCounter {
     own_id: u64,

@@ -1,7 +1,8 @@
 //! A ring store that is replicated by gossip.
 //!
-//! Models dskit kv/memberlist/memberlist_client.go. Differs: a message is decoded and merged as soon as it
-//! arrives, so the per-key work queues never fill up; there is no message history; values are always rings.
+//! Models dskit kv/memberlist/memberlist_client.go. Differences from dskit: a message is decoded and merged
+//! as soon as it arrives, so the per-key work queues never fill up; there is no message history; and values
+//! are always rings.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,14 +23,16 @@ pub struct MemberlistKv {
     pub store: KvStore,
     /// The counters behind the process's metrics.
     pub counters: KvCounters,
-    /// Assigns numbers to messages. A simulated cluster swaps in its shared instance while this node handles
+    /// Assigns numbers to messages. A simulated cluster swaps in its shared registry while this node handles
     /// an event.
-    pub(crate) updates: Box<MessageRegistry>,
+    pub(crate) registry: Box<MessageRegistry>,
     /// The messages that the numbers in the queues refer to.
     table: Arc<MessageTable>,
     /// The numbers of messages that would change nothing here if they arrived again.
     seen: BitSet,
+    /// The queue of this node's own updates.
     local: BroadcastQueue,
+    /// The queue of updates that are forwarded for other nodes.
     gossip: BroadcastQueue,
     clock: ProcessClock,
     /// Number of alive and suspect members, for the retransmission limit.
@@ -71,12 +74,12 @@ impl MemberlistKv {
         retransmit_mult: u32,
         clock: ProcessClock,
     ) -> Self {
-        let updates = Box::new(MessageRegistry::new(false));
+        let registry = Box::new(MessageRegistry::new(false));
         Self {
             store: KvStore::new(keys, left_ingesters_timeout),
             counters: KvCounters::default(),
-            table: Arc::clone(&updates.table),
-            updates,
+            table: Arc::clone(&registry.table),
+            registry,
             seen: BitSet::default(),
             local: BroadcastQueue::new(retransmit_mult),
             gossip: BroadcastQueue::new(retransmit_mult),
@@ -111,7 +114,7 @@ impl MemberlistKv {
         self.record_change(key, now);
         if self.broadcasts_local_updates {
             let number = self.register_message(message);
-            self.local.push(number, &self.updates);
+            self.local.push(number, &self.registry);
         }
         CasAttempt::Written
     }
@@ -143,8 +146,8 @@ impl MemberlistKv {
     /// The messages waiting to be sent, own ones first, with how often each has been sent.
     pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
         let size = |number: &u32| self.table.bytes(*number);
-        let all = self.local.retransmits.in_order(size).chain(self.gossip.retransmits.in_order(size));
-        all.filter_map(|(number, times_sent)| Some((&**self.table.get(*number)?, times_sent)))
+        let queued = self.local.retransmits.in_sending_order(size).chain(self.gossip.retransmits.in_sending_order(size));
+        queued.filter_map(|(number, times_sent)| Some((&**self.table.get(*number)?, times_sent)))
     }
 
     /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. `depth` 0
@@ -165,8 +168,8 @@ impl MemberlistKv {
 
     /// Adds the numbers of all queued messages to `needed`.
     pub(crate) fn mark_queued(&mut self, needed: &mut BitSet) {
-        self.local.mark(needed);
-        self.gossip.mark(needed);
+        self.local.mark_needed(needed);
+        self.gossip.mark_needed(needed);
     }
 
     /// Ends a gossip round, so that the next packet doesn't share its payload with the previous one.
@@ -197,38 +200,38 @@ impl MemberlistKv {
         }
     }
 
-    /// Switches to the message table that `updates` currently uses.
+    /// Switches to the message table that `registry` currently uses.
     #[inline(always)]
     fn sync_table(&mut self) {
-        if !Arc::ptr_eq(&self.table, &self.updates.table) {
+        if !Arc::ptr_eq(&self.table, &self.registry.table) {
             self.switch_table();
         }
     }
 
     #[cold]
     fn switch_table(&mut self) {
-        let Self { table, updates, local, gossip, seen, .. } = self;
+        let Self { table, registry, local, gossip, seen, .. } = self;
         // The node has moved between standalone use and a simulated cluster, so its numbers have to be
         // translated.
-        if table.is_shared != updates.table.is_shared {
+        if table.is_shared != registry.table.is_shared {
             for queue in [local, gossip] {
                 queue.renumber(|old| {
-                    table.get(old).map_or(NO_MESSAGE, |message| updates.add(Arc::clone(message)))
+                    table.get(old).map_or(NO_MESSAGE, |message| registry.add(Arc::clone(message)))
                 });
             }
             seen.clear();
         }
-        *table = Arc::clone(&updates.table);
+        *table = Arc::clone(&registry.table);
     }
 
     /// Registers a message and returns its number.
     fn register_message(&mut self, message: Arc<KvMessage>) -> u32 {
-        if !self.table.is_shared && self.updates.is_full() {
+        if !self.table.is_shared && self.registry.is_full() {
             let mut needed = BitSet::default();
             self.mark_queued(&mut needed);
-            self.updates.retain(&needed);
+            self.registry.retain(&needed);
         }
-        let number = self.updates.add(message);
+        let number = self.registry.add(message);
         self.sync_table();
         number
     }
@@ -237,27 +240,27 @@ impl MemberlistKv {
     fn receive_slice(&mut self, slice: &QueueSlice, now: Instant) {
         self.counters.received_broadcasts += u64::from(slice.len);
         self.counters.received_broadcasts_bytes += u64::from(slice.bytes);
-        if !(self.table.is_shared && slice.table().is_shared) || self.updates.looks_at_all {
+        if !(self.table.is_shared && slice.table().is_shared) || self.registry.looks_at_all {
             return self.receive_each(slice, &slice.in_handling_order(), now);
         }
-        let mut buffer = std::mem::take(&mut self.updates.scratch.unknown);
-        let unknown = slice.unknown(&mut self.seen, &mut buffer);
-        match self.filter_new(unknown) {
+        let mut buffer = std::mem::take(&mut self.registry.scratch.unseen_numbers);
+        let unseen = slice.unseen_numbers(&mut self.seen, &mut buffer);
+        match self.filter_new(unseen) {
             ([], _) => {}
-            (fresh, true) => self.apply_heartbeats(fresh, now),
-            (fresh, false) => {
-                slice.sort(fresh, &|number| self.updates.bytes(number));
-                self.receive_in_order(slice, fresh, now);
+            (new_numbers, true) => self.apply_heartbeats(new_numbers, now),
+            (new_numbers, false) => {
+                slice.sort(new_numbers, &|number| self.registry.bytes(number));
+                self.receive_in_order(slice, new_numbers, now);
             }
         }
-        self.updates.scratch.unknown = buffer;
+        self.registry.scratch.unseen_numbers = buffer;
     }
 
     /// Marks the messages as seen, and filters out those that would change nothing. Returns the rest, and
     /// whether they are all heartbeats, whose order doesn't matter.
     #[inline(always)]
     fn filter_new<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
-        let (metas, mut new_count, mut are_heartbeats) = (self.updates.metas.as_slice(), 0, true);
+        let (metas, mut new_count, mut are_heartbeats) = (self.registry.metas.as_slice(), 0, true);
         for index in 0..numbers.len() {
             let number = numbers[index];
             let meta = &metas[number as usize];
@@ -265,10 +268,10 @@ impl MemberlistKv {
             let is_new = match self.store.get(meta.key).and_then(|value| value.compare_meta(meta)) {
                 Some(is_later) => is_later,
                 None => {
-                    let has_news =
+                    let has_new_entries =
                         self.table.get(number).is_some_and(|message| self.store.has_new_entries(message));
-                    are_heartbeats &= !has_news;
-                    has_news
+                    are_heartbeats &= !has_new_entries;
+                    has_new_entries
                 }
             };
             // New messages count as seen as well, because they are handled right after this.
@@ -281,7 +284,7 @@ impl MemberlistKv {
 
     /// Applies and forwards heartbeats that are known to be new.
     fn apply_heartbeats(&mut self, numbers: &[u32], now: Instant) {
-        let (metas, mut bytes) = (self.updates.metas.as_slice(), 0);
+        let (metas, mut bytes) = (self.registry.metas.as_slice(), 0);
         for &number in numbers {
             let meta = &metas[number as usize];
             if let Some(value) = self.store.get_mut(meta.key) {
@@ -290,14 +293,14 @@ impl MemberlistKv {
             }
             bytes += meta.bytes as usize;
         }
-        self.gossip.push_heartbeats(numbers, bytes, &self.updates);
+        self.gossip.push_heartbeats(numbers, bytes, &self.registry);
     }
 
     /// Handles some of a packet's messages in order. If the store regresses along the way, all remaining
     /// messages are handled, even those already seen.
     fn receive_in_order(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
         for &number in numbers {
-            let meta = self.updates.metas[number as usize];
+            let meta = self.registry.metas[number as usize];
             if let Some(is_later) = self.store.get(meta.key).and_then(|value| value.compare_meta(&meta)) {
                 if is_later {
                     self.apply_heartbeats(&[number], now);
@@ -314,8 +317,8 @@ impl MemberlistKv {
             };
             to_forward.into_iter().for_each(|number| self.forward(number, now));
             if self.check_regression() {
-                let all = slice.in_handling_order();
-                let rest = all.rsplit(|handled| *handled == number).next().unwrap_or_default();
+                let all_numbers = slice.in_handling_order();
+                let rest = all_numbers.rsplit(|handled| *handled == number).next().unwrap_or_default();
                 return self.receive_each(slice, rest, now);
             }
         }
@@ -343,12 +346,12 @@ impl MemberlistKv {
     }
 
     fn forward(&mut self, number: u32, now: Instant) {
-        self.gossip.push(number, &self.updates);
-        self.record_change(self.updates.metas[number as usize].key, now);
+        self.gossip.push(number, &self.registry);
+        self.record_change(self.registry.metas[number as usize].key, now);
     }
 
-    /// Whether the store has just dropped or aged an entry. If so, clears `seen`, because handled messages
-    /// may be new again.
+    /// Whether the store has just dropped an entry or moved its timestamp back. If so, clears `seen`, because
+    /// messages that were already handled may be new again.
     #[inline]
     fn check_regression(&mut self) -> bool {
         let has_regressed = self.store.take_regression();
@@ -375,11 +378,11 @@ impl Delegate for MemberlistKv {
 
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
         self.sync_table();
-        let local = self.local.take_broadcasts(self.members, overhead, limit, &mut self.updates);
+        let local = self.local.take_broadcasts(self.members, overhead, limit, &mut self.registry);
         let used = local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
         let remaining = limit.saturating_sub(used);
         let gossip = if remaining > overhead {
-            self.gossip.take_broadcasts(self.members, overhead, remaining, &mut self.updates)
+            self.gossip.take_broadcasts(self.members, overhead, remaining, &mut self.registry)
         } else {
             None
         };
@@ -417,7 +420,7 @@ fn state_bytes(state: &[Arc<KvMessage>]) -> u64 {
     state.iter().map(|message| (message.bytes + LENGTH_PREFIX) as u64).sum()
 }
 
-/// Counts tombstones the way the metric does.
+/// Counts the tombstones (LEFT entries) in a ring, as the `kv_store_value_tombstones` metric does.
 pub fn count_tombstones(desc: &Desc) -> usize {
     desc.ingesters.values().filter(|entry| entry.state == InstanceState::Left).count()
 }

@@ -1,10 +1,12 @@
+//! The messages by which ring changes are gossiped, with their digests, and a process's wall clock.
+
 use std::sync::Arc;
 
 use super::shared_entry::EntryUpdate;
 use crate::base::time::WallTime;
 use crate::dskit::ring::Desc;
 
-/// A key of the store. The simulated world assigns the numbers.
+/// A key of the KV store, as an index. The simulation's `World` assigns the indices.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u8);
 
@@ -23,7 +25,8 @@ pub struct KvMessage {
     pub(super) entries: Box<[EntryUpdate]>,
 }
 
-/// A summary of a message. Most messages bring nothing new, and the digest shows that without reading them.
+/// A summary of a message. Most messages contain nothing new, and the digest shows that without the message
+/// being read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MessageDigest {
     /// The ID hash of the message's only instance, or 0 if there are several.
@@ -116,8 +119,8 @@ impl MessageDigest {
         self.content_hash != 0 && *self == Self { index_hint: self.index_hint, ..*other }
     }
 
-    /// The message's name in a broadcast queue, made from its ring and its only instance. `None` if there are
-    /// several instances.
+    /// The message's name in a broadcast queue, which is derived from its ring and its only instance. A newer
+    /// message replaces an older one with the same name. `None` if the message has several instances.
     pub(super) fn name(&self) -> Option<u64> {
         (self.id_hash != 0).then(|| self.id_hash ^ u64::from(self.key.0) << 1)
     }
@@ -135,6 +138,6 @@ pub struct ProcessClock {
 impl ProcessClock {
     /// The wall-clock time at `now`.
     pub fn at(self, now: crate::base::time::Instant) -> WallTime {
-        self.epoch.offset(i64::try_from(now.nanos()).unwrap_or(i64::MAX)).offset(self.offset)
+        self.epoch.add_nanos(i64::try_from(now.nanos()).unwrap_or(i64::MAX)).add_nanos(self.offset)
     }
 }

@@ -33,22 +33,22 @@ impl BroadcastQueue {
 
     /// Queues a message, and drops those that it makes obsolete (dskit kv/memberlist/broadcast.go:18-49). A
     /// node's versions only grow, so there is no need to compare them.
-    pub(super) fn push(&mut self, number: u32, updates: &MessageRegistry) {
-        match updates.table.get(number) {
-            Some(message) if message.digest.id_hash == 0 => self.drop_covered(message, updates),
-            Some(_) => self.drop_same_name(number, updates),
+    pub(super) fn push(&mut self, number: u32, registry: &MessageRegistry) {
+        match registry.table.get(number) {
+            Some(message) if message.digest.id_hash == 0 => self.drop_covered(message, registry),
+            Some(_) => self.drop_same_name(number, registry),
             None => return,
         }
-        self.insert(number, updates.bytes(number), 0);
+        self.insert(number, registry.bytes(number), 0);
     }
 
     /// Like `push`, for heartbeats of different instances whose total size is `bytes`.
     #[inline(always)]
-    pub(super) fn push_heartbeats(&mut self, numbers: &[u32], bytes: usize, updates: &MessageRegistry) {
-        let metas = updates.metas.as_slice();
+    pub(super) fn push_heartbeats(&mut self, numbers: &[u32], bytes: usize, registry: &MessageRegistry) {
+        let metas = registry.metas.as_slice();
         for &number in numbers {
             if metas[number as usize].next_same_name != number {
-                self.drop_same_name(number, updates);
+                self.drop_same_name(number, registry);
             }
             self.set.insert(number as usize);
         }
@@ -58,13 +58,13 @@ impl BroadcastQueue {
 
     /// Drops the queued messages with the same name as `number`. That includes `number` itself, which can
     /// arrive a second time after the store has regressed.
-    fn drop_same_name(&mut self, number: u32, updates: &MessageRegistry) {
+    fn drop_same_name(&mut self, number: u32, registry: &MessageRegistry) {
         let mut same_name = number;
         loop {
-            same_name = updates.metas.as_slice()[same_name as usize].next_same_name;
+            same_name = registry.metas.as_slice()[same_name as usize].next_same_name;
             if self.set.contains(same_name as usize) {
                 self.set.remove(same_name as usize);
-                self.retransmits.remove(|older| *older == same_name, |older| updates.bytes(*older));
+                self.retransmits.remove(|older| *older == same_name, |older| registry.bytes(*older));
             }
             if same_name == number {
                 return;
@@ -86,7 +86,7 @@ impl BroadcastQueue {
         }
     }
 
-    fn drop_covered(&mut self, message: &KvMessage, updates: &MessageRegistry) {
+    fn drop_covered(&mut self, message: &KvMessage, registry: &MessageRegistry) {
         // Most queued messages are about other instances, which one byte of the ID hash rules out.
         let mut instances = [false; 1 << 8];
         message
@@ -94,17 +94,17 @@ impl BroadcastQueue {
             .iter()
             .for_each(|entry| instances[usize::from(id_hash_byte(entry.shared.id_hash))] = true);
         let is_covered = |older: &u32| {
-            instances[usize::from(updates.metas[*older as usize].id_hash_byte)]
-                && updates.table.get(*older).is_some_and(|older| message.covers(older))
+            instances[usize::from(registry.metas[*older as usize].id_hash_byte)]
+                && registry.table.get(*older).is_some_and(|older| message.covers(older))
         };
         let size = |older: &u32| {
             self.set.remove(*older as usize);
-            updates.bytes(*older)
+            registry.bytes(*older)
         };
         self.retransmits.remove(is_covered, size);
     }
 
-    /// See [`super::MemberlistKv::prefetch`].
+    /// Reads the queue's memory into the CPU cache; see [`super::MemberlistKv::prefetch`].
     #[inline(always)]
     pub(super) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
         let numbers = self.retransmits.messages();
@@ -131,11 +131,11 @@ impl BroadcastQueue {
     pub(super) fn renumber(&mut self, mut translate: impl FnMut(u32) -> u32) {
         self.retransmits.messages_mut().iter_mut().for_each(|number| *number = translate(*number));
         self.cached_payload = None;
-        self.set = set_of(self.retransmits.messages());
+        self.set = to_bit_set(self.retransmits.messages());
     }
 
     /// Adds the numbers of the queued messages to `needed`.
-    pub(super) fn mark(&mut self, needed: &mut BitSet) {
+    pub(super) fn mark_needed(&mut self, needed: &mut BitSet) {
         self.set.shrink();
         needed.union_with(&self.set);
     }
@@ -148,19 +148,19 @@ impl BroadcastQueue {
         nodes: usize,
         overhead: usize,
         limit: usize,
-        updates: &mut MessageRegistry,
+        registry: &mut MessageRegistry,
     ) -> Option<QueueSlice> {
         if self.retransmits.len() == 0 {
             return None;
         }
         let Self { retransmits, cached_payload, set } = self;
         if !retransmits.fits(overhead, limit) || cached_payload.is_none() && !retransmits.are_runs_ordered() {
-            return self.take_fitting(nodes, overhead, limit, updates);
+            return self.take_fitting(nodes, overhead, limit, registry);
         }
         let (payload, start) = match cached_payload {
             Some(cached_payload) => cached_payload,
             None => cached_payload
-                .insert((updates.scratch.payloads.payload_of(retransmits, set, &updates.table), 0)),
+                .insert((registry.scratch.payloads.payload_of(retransmits, set, &registry.table), 0)),
         };
         let (len, bytes) = (retransmits.len() as u32, retransmits.bytes() as u32);
         let slice = QueueSlice { payload: Arc::clone(payload), start: *start as u32, len, bytes };
@@ -181,23 +181,23 @@ impl BroadcastQueue {
         nodes: usize,
         overhead: usize,
         limit: usize,
-        updates: &MessageRegistry,
+        registry: &MessageRegistry,
     ) -> Option<QueueSlice> {
         self.cached_payload = None;
-        let size = |number: &u32| updates.bytes(*number);
+        let size = |number: &u32| registry.bytes(*number);
         let numbers = self.retransmits.send_fitting(nodes, overhead, limit, size);
         let (len, bytes) = (numbers.len() as u32, numbers.iter().map(size).sum::<usize>() as u32);
         let is_end =
             |end: &u32| *end == len || size(&numbers[*end as usize - 1]) > size(&numbers[*end as usize]);
         let segment_ends = (1..=len).filter(is_end).collect();
-        self.set = set_of(self.retransmits.messages());
+        self.set = to_bit_set(self.retransmits.messages());
         let payload =
-            RoundPayload { set: set_of(&numbers), numbers, segment_ends, table: Arc::clone(&updates.table) };
+            RoundPayload { set: to_bit_set(&numbers), numbers, segment_ends, table: Arc::clone(&registry.table) };
         (len > 0).then(|| QueueSlice { payload: Arc::new(payload), start: 0, len, bytes })
     }
 }
 
-fn set_of(numbers: &[u32]) -> BitSet {
+fn to_bit_set(numbers: &[u32]) -> BitSet {
     let mut set = BitSet::default();
     numbers.iter().for_each(|number| set.insert(*number as usize));
     set

@@ -31,7 +31,7 @@ pub struct MessageRegistry {
 /// Buffers for the active node. They stay in the CPU cache because all nodes use them.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ScratchBuffers {
-    pub(super) unknown: Vec<u32>,
+    pub(super) unseen_numbers: Vec<u32>,
     pub(super) payloads: PayloadPool,
 }
 
@@ -121,13 +121,13 @@ impl MessageRegistry {
                 match self.table.slots[number as usize].set(message) {
                     Ok(()) => break number,
                     // A clone of the cluster, which shares the table, has already filled this slot.
-                    Err(refused) => message = refused,
+                    Err(rejected_message) => message = rejected_message,
                 }
             }
-            let mut taken = BitSet::default();
-            (0..self.table.len()).for_each(|number| taken.insert(number));
-            self.free.iter().for_each(|number| taken.remove(*number as usize));
-            self.retain(&taken);
+            let mut in_use = BitSet::default();
+            (0..self.table.len()).for_each(|number| in_use.insert(number));
+            self.free.iter().for_each(|number| in_use.remove(*number as usize));
+            self.retain(&in_use);
         };
         self.free.pop();
         meta.next_same_name = match name.and_then(|name| self.by_name.insert(name, number)) {
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn copies_of_a_cluster_give_the_same_number_to_different_messages() {
+    fn cloned_registries_assign_numbers_independently() {
         let mut original = MessageRegistry::shared();
         original.add(message("a", 1));
         let mut clone = original.clone();

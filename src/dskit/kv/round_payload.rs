@@ -1,3 +1,5 @@
+//! The payload that all packets of one gossip round share, and a pool that reuses its memory.
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 

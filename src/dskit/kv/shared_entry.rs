@@ -8,8 +8,8 @@ use xxhash_rust::xxh64::Xxh64;
 
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 
-/// A ring entry that is shared between nodes whatever their heartbeat for it. The fields that every heartbeat
-/// compares come first, in one cache line.
+/// A ring entry that nodes share even if they have different heartbeats for it. The fields that every
+/// heartbeat compares come first, in one cache line.
 #[derive(Debug, PartialEq)]
 #[repr(C)]
 pub(super) struct SharedEntry {
@@ -19,7 +19,7 @@ pub(super) struct SharedEntry {
     base_heartbeat: i64,
     /// Hash of the instance's ID.
     pub(super) id_hash: u64,
-    /// The hash of the zone, and the state. Every heartbeat counts all instances by these two.
+    /// The hash of the zone. Every heartbeat counts all instances by zone and state.
     pub(super) zone_hash: u64,
     pub(super) state: InstanceState,
     /// The first 16 bytes of the ID, which usually decide the order.

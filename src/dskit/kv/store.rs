@@ -1,3 +1,5 @@
+//! `KvStore`: one node's copy of all rings, and the merging of local and remote changes into it.
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +13,7 @@ use crate::dskit::ring::{Desc, InstanceState};
 
 /// One node's copy of all keys (dskit kv/memberlist/memberlist_client.go, `KV.store`).
 ///
-/// Differs: values are always rings, and keys are never deleted.
+/// Differences from dskit: values are always rings, and keys are never deleted.
 #[derive(Debug, Clone)]
 pub struct KvStore {
     values: Vec<Option<StoredRing>>,
@@ -19,7 +21,7 @@ pub struct KvStore {
     /// The tokens that may be claimed twice, or `None` if any token may be.
     contested: Option<ContestedTokens>,
     transitions: Vec<StateTransition>,
-    /// Whether an entry was dropped or may have become older.
+    /// Whether an entry was dropped, or its timestamp may have moved back.
     has_regressed: bool,
 }
 
@@ -60,8 +62,8 @@ impl KvStore {
         !self.transitions.is_empty()
     }
 
-    /// Whether any ring has dropped or aged an entry since the last call, so that an old message may be new
-    /// again.
+    /// Whether any ring has dropped an entry or moved its timestamp back since the last call, so that an old
+    /// message may be new again.
     #[inline]
     pub(super) fn take_regression(&mut self) -> bool {
         std::mem::take(&mut self.has_regressed)
@@ -127,7 +129,7 @@ impl KvStore {
         self.get(message.key).is_none_or(|value| value.new_updates(&message.entries).next().is_some())
     }
 
-    /// See [`super::MemberlistKv::prefetch`].
+    /// Reads the store's memory into the CPU cache; see [`super::MemberlistKv::prefetch`].
     #[inline(always)]
     pub(super) fn prefetch(&self, depth: u8) -> usize {
         match (depth, self.values.as_slice()) {
@@ -157,12 +159,13 @@ impl KvStore {
         Some(Arc::new(KvMessage::from_entries(message.key, change)))
     }
 
-    /// Assembles a key's ring, so that reading it is free until the next heartbeat.
+    /// Builds and caches the full `Desc` of a key's ring, so that reading it is free until the next
+    /// heartbeat.
     pub fn materialize(&mut self, key: Key) {
         self.get_mut(key).into_iter().for_each(StoredRing::materialize);
     }
 
-    /// Assembles every ring, as `materialize` does.
+    /// Builds and caches the full `Desc` of every ring, as `materialize` does.
     pub fn materialize_all(&mut self) {
         self.values.iter_mut().flatten().for_each(StoredRing::materialize);
     }
@@ -174,15 +177,15 @@ impl KvStore {
         const MAX_CANDIDATES: usize = 12;
 
         for value in self.values.iter_mut().flatten() {
-            if !candidates.iter().rev().take(MAX_CANDIDATES).any(|other| value.share(other)) {
+            if !candidates.iter().rev().take(MAX_CANDIDATES).any(|other| value.try_share_entries(other)) {
                 candidates.push(value.clone());
             }
         }
     }
 
-    /// Drops the rings that were assembled for readers.
+    /// Drops the cached `Desc`s that `materialize` built.
     pub(crate) fn shrink(&mut self) {
-        self.values.iter_mut().flatten().for_each(StoredRing::shrink);
+        self.values.iter_mut().flatten().for_each(StoredRing::drop_caches);
     }
 
     /// Applies a local write. Returns `None` if nothing changes, for example because an entry is written
@@ -222,8 +225,8 @@ impl KvStore {
             let incoming = new_entries.iter().map(|(update, _)| update.entry()).collect();
             return self.merge_rings(key, incoming, &[], now);
         }
-        let is_transition = |(update, found): &&AcceptedUpdate<'_>| {
-            !found.is_ok_and(|index| value.entry_at(index).state == update.shared.entry.state)
+        let is_transition = |(update, position): &&AcceptedUpdate<'_>| {
+            !position.is_ok_and(|index| value.entry_at(index).state == update.shared.entry.state)
         };
         self.transitions.extend(
             new_entries
@@ -247,7 +250,7 @@ impl KvStore {
     ) -> Option<Vec<EntryUpdate>> {
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let mut desc = value.desc().clone();
-        value.shrink();
+        value.drop_caches();
         let touched = incoming.ingesters.keys().chain(removed);
         let old_states = touched.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
         let old_states: Vec<_> = old_states.into_iter().collect();
@@ -272,12 +275,12 @@ impl KvStore {
         change: Vec<EntryUpdate>,
         now: WallTime,
     ) -> Option<Vec<EntryUpdate>> {
-        let limit = now.offset(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
+        let limit = now.add_nanos(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let dropped_before = value.tombstones_removed;
-        let rest = value.finish_merge(change, limit);
+        let remaining_change = value.finish_merge(change, limit);
         self.has_regressed |= value.tombstones_removed != dropped_before;
-        rest
+        remaining_change
     }
 }
 
@@ -292,10 +295,10 @@ fn contested_in(contested: Option<&ContestedTokens>, key: Key) -> Option<&[u32]>
     contested.map(|tokens| tokens.get(&key).map_or(&[][..], Vec::as_slice))
 }
 
-/// Whether this update may take tokens from any instance. Every merge ensures that no token has two owners
-/// beforehand.
+/// Whether this update may take tokens from any instance. Before the update, no token has two owners, because
+/// every merge resolves conflicts.
 fn may_lose_tokens(
-    (update, found): &AcceptedUpdate<'_>,
+    (update, position): &AcceptedUpdate<'_>,
     value: &StoredRing,
     contested: Option<&[u32]>,
 ) -> bool {
@@ -303,7 +306,7 @@ fn may_lose_tokens(
     if update.shared.has_left() && !tokens.is_empty() {
         return true;
     }
-    let are_unchanged = found.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
+    let are_unchanged = position.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
     !are_unchanged
         && contested.is_none_or(|contested_tokens| {
             contested_tokens.iter().any(|token| tokens.binary_search(token).is_ok())

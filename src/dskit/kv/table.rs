@@ -1,3 +1,5 @@
+//! `MessageTable`: the lookup from message numbers to ring messages.
+
 use std::sync::{Arc, OnceLock};
 
 use super::message::KvMessage;

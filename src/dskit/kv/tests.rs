@@ -28,7 +28,7 @@ fn store(value: StoredRing) -> KvStore {
 }
 
 fn store_with(entries: &[(&str, InstanceDesc)]) -> KvStore {
-    store(StoredRing::settled(entries.iter().cloned().collect(), 0))
+    store(StoredRing::with_version(entries.iter().cloned().collect(), 0))
 }
 
 fn ring(store: &KvStore) -> (&Desc, u64) {
@@ -36,7 +36,7 @@ fn ring(store: &KvStore) -> (&Desc, u64) {
 }
 
 #[test]
-fn a_heartbeat_shows_in_the_ring_as_if_it_had_been_merged() {
+fn applied_heartbeat_has_the_same_effect_as_a_merge() {
     let mut store = store_with(&[("a", entry(10, &[1, 2]))]);
     for (timestamp, is_new, expected) in [(12, true, (12, 1)), (11, false, (12, 1)), (15, true, (15, 2))] {
         assert_eq!(store.apply_heartbeat(&digest("a", entry(timestamp, &[1, 2]), 0)), Some(is_new));
@@ -46,7 +46,7 @@ fn a_heartbeat_shows_in_the_ring_as_if_it_had_been_merged() {
 }
 
 #[test]
-fn anything_but_a_heartbeat_has_to_be_merged() {
+fn changes_other_than_heartbeats_need_a_merge() {
     let mut store = store_with(&[("a", entry(10, &[1, 2]))]);
     for (id, other) in [
         ("a", entry(12, &[1, 3])),
@@ -64,25 +64,25 @@ fn anything_but_a_heartbeat_has_to_be_merged() {
 }
 
 #[test]
-fn a_copy_that_is_behind_shows_older_heartbeats_and_takes_the_new_ones() {
-    let newest =
-        StoredRing::settled([("a", entry(10, &[1])), ("b", entry(20, &[2]))].into_iter().collect(), 7);
-    let mut behind = store(newest.with_older_heartbeats([(1, 15)].into_iter()));
-    assert_eq!(["a", "b"].map(|id| ring(&behind).0.ingesters[id].timestamp), [10, 15]);
-    assert_eq!(behind.apply_heartbeat(&digest("b", entry(20, &[2]), 1)), Some(true));
-    assert_eq!(ring(&behind), (newest.desc(), 8));
+fn stale_copy_has_older_heartbeats_and_accepts_new_ones() {
+    let up_to_date =
+        StoredRing::with_version([("a", entry(10, &[1])), ("b", entry(20, &[2]))].into_iter().collect(), 7);
+    let mut stale = store(up_to_date.with_older_heartbeats([(1, 15)].into_iter()));
+    assert_eq!(["a", "b"].map(|id| ring(&stale).0.ingesters[id].timestamp), [10, 15]);
+    assert_eq!(stale.apply_heartbeat(&digest("b", entry(20, &[2]), 1)), Some(true));
+    assert_eq!(ring(&stale), (up_to_date.desc(), 8));
 }
 
 #[test]
-fn copies_that_differ_in_heartbeats_can_share_their_entries_and_keep_them() {
+fn sharing_entries_preserves_the_heartbeats_of_each_copy() {
     let value = |timestamp, tokens: &[u32]| {
         let left = InstanceDesc { state: InstanceState::Left, ..entry(timestamp + 1, &[]) };
-        StoredRing::settled([("a", entry(timestamp, tokens)), ("b", left)].into_iter().collect(), 0)
+        StoredRing::with_version([("a", entry(timestamp, tokens)), ("b", left)].into_iter().collect(), 0)
     };
     let (first, mut second) = (value(10, &[1, 2]), value(20, &[1, 2]));
-    assert!(second.share(&first) && second.shares_entries(&first));
+    assert!(second.try_share_entries(&first) && second.shares_entries(&first));
     assert_eq!((first.desc(), second.desc()), (value(10, &[1, 2]).desc(), value(20, &[1, 2]).desc()));
-    assert!(!value(20, &[1, 3]).share(&first));
+    assert!(!value(20, &[1, 3]).try_share_entries(&first));
 }
 
 /// A random entry of one of 30 instances, some of whose names differ only at the end. Some tokens are claimed

@@ -1,3 +1,6 @@
+//! `StoredRing`: a node's copy of a ring in the memberlist KV store, in a compact form that shares entries
+//! between nodes.
+
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
@@ -9,10 +12,11 @@ use crate::base::prefetch::touch_cache_lines;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-/// One node's copy of one key.
+/// One node's copy of the ring that is stored under one key.
 ///
-/// Nearly all changes to a ring are heartbeats, and nodes agree on the rest. So a node stores 2 bytes per
-/// entry and shares everything else. The whole ring is only assembled when it is read.
+/// Nearly all changes to a ring are heartbeats, and nodes agree on the other fields. A node therefore stores
+/// only a 2-byte heartbeat offset per entry and shares the rest. The full `Desc` is only assembled when it is
+/// read.
 #[derive(Debug, Clone)]
 pub struct StoredRing {
     /// The number of changes that this node has accepted. Versions of different nodes are not comparable.
@@ -21,7 +25,7 @@ pub struct StoredRing {
     pub tombstones_removed: u64,
     pub(super) changed_at: Instant,
     /// The entries, sorted by ID. Nodes that agree on all of them may share the list.
-    shared_list: Arc<Vec<Arc<SharedEntry>>>,
+    shared_entries: Arc<Vec<Arc<SharedEntry>>>,
     /// The latest heartbeat of each entry, in seconds after the shared entry's base heartbeat.
     heartbeat_offsets: Vec<i16>,
     /// The assembled ring, if it has been read since the last change.
@@ -39,46 +43,46 @@ pub(super) type AcceptedUpdate<'a> = (&'a EntryUpdate, Result<usize, usize>);
 
 impl StoredRing {
     pub(super) fn new(updates: &[EntryUpdate]) -> Self {
-        let mut value = Self {
+        let mut ring = Self {
             version: 0,
             tombstones_removed: 0,
             changed_at: Instant::START,
-            shared_list: Arc::new(updates.iter().map(|update| Arc::clone(&update.shared)).collect()),
+            shared_entries: Arc::new(updates.iter().map(|update| Arc::clone(&update.shared)).collect()),
             heartbeat_offsets: vec![0; updates.len()],
             cached_desc: OnceLock::new(),
             stale_desc: None,
             oldest_tombstone: i64::MAX,
         };
         for (index, update) in updates.iter().enumerate() {
-            value.set_heartbeat(index, update.heartbeat);
-            value.track_tombstone(update);
+            ring.set_heartbeat(index, update.heartbeat);
+            ring.track_tombstone(update);
         }
-        value
+        ring
     }
 
     /// Creates a ring as if `version` changes had produced it.
-    pub fn settled(desc: Desc, version: u64) -> Self {
+    pub fn with_version(desc: Desc, version: u64) -> Self {
         let entries = desc.ingesters.iter().enumerate();
         let updates = entries.map(|(index, (id, entry))| EntryUpdate::new(id, entry, index));
         Self { version, ..Self::new(&updates.into_iter().collect::<Vec<_>>()) }
     }
 
-    /// The same ring on a node that has missed some heartbeats. Each item is the index of an instance that
-    /// has not left, and its previous heartbeat.
+    /// Returns a copy of this ring as held by a node that has missed some heartbeats. Each item is the index
+    /// of an instance that has not left, and its previous heartbeat.
     #[must_use]
     pub fn with_older_heartbeats(&self, heartbeats: impl Iterator<Item = (usize, i64)>) -> Self {
-        let mut value = Self { cached_desc: OnceLock::new(), ..self.clone() };
+        let mut ring = Self { cached_desc: OnceLock::new(), ..self.clone() };
         for (index, timestamp) in heartbeats {
-            value.set_heartbeat(index, timestamp.min(value.heartbeat_at(index)));
+            ring.set_heartbeat(index, timestamp.min(ring.heartbeat_at(index)));
         }
-        value
+        ring
     }
 
     /// The ring, including tombstones.
     pub fn desc(&self) -> &Desc {
         self.cached_desc.get_or_init(|| {
             (0..self.len())
-                .map(|index| self.shared_list[index].with_timestamp(self.heartbeat_at(index)))
+                .map(|index| self.shared_entries[index].with_timestamp(self.heartbeat_at(index)))
                 .collect()
         })
     }
@@ -96,16 +100,16 @@ impl StoredRing {
 
     /// All entries in ID order, each with its latest heartbeat. The entry's own `timestamp` may be older.
     pub(super) fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
-        let all = self.shared_list.iter().zip(&self.heartbeat_offsets);
-        all.map(|(shared, offset)| (&shared.id, &shared.entry, shared.heartbeat_at(*offset)))
+        let pairs = self.shared_entries.iter().zip(&self.heartbeat_offsets);
+        pairs.map(|(shared, offset)| (&shared.id, &shared.entry, shared.heartbeat_at(*offset)))
     }
 
     /// Adds all entries to `counter`.
-    pub(super) fn count(&self, counter: &mut InstanceCounter) {
-        let (shared_list, offsets) = (self.shared_list.as_slice(), self.heartbeat_offsets.as_slice());
+    pub(super) fn count_instances(&self, counter: &mut InstanceCounter) {
+        let (shared_entries, offsets) = (self.shared_entries.as_slice(), self.heartbeat_offsets.as_slice());
         let mut index = 0;
-        while index < shared_list.len() && index < offsets.len() {
-            let shared = &*shared_list[index];
+        while index < shared_entries.len() && index < offsets.len() {
+            let shared = &*shared_entries[index];
             counter.count_other(
                 shared.id_hash,
                 shared.zone_hash,
@@ -132,51 +136,51 @@ impl StoredRing {
 
     /// One entry with its latest heartbeat.
     pub fn entry(&self, id: &str) -> Option<InstanceDesc> {
-        self.search(id).ok().map(|index| self.shared_list[index].with_timestamp(self.heartbeat_at(index)).1)
+        self.search(id).ok().map(|index| self.shared_entries[index].with_timestamp(self.heartbeat_at(index)).1)
     }
 
     /// One entry, whose heartbeat may be out of date.
     pub(crate) fn entry_ignoring_heartbeat(&self, id: &str) -> Option<&InstanceDesc> {
-        self.search(id).ok().map(|index| &self.shared_list[index].entry)
+        self.search(id).ok().map(|index| &self.shared_entries[index].entry)
     }
 
     /// The index of an instance, or its insertion point.
     fn search(&self, id: &str) -> Result<usize, usize> {
-        self.shared_list.binary_search_by(|shared| (*shared.id).cmp(id))
+        self.shared_entries.binary_search_by(|shared| (*shared.id).cmp(id))
     }
 
-    /// Like `search`, but gallops outward from `near`, where the entry is likely to be.
-    fn search_near(&self, shared: &SharedEntry, near: usize) -> Result<usize, usize> {
-        let shared_list = self.shared_list.as_slice();
-        let near = near.min(shared_list.len().saturating_sub(1));
-        let order = |index: usize| shared_list[index].cmp_id(shared);
+    /// Like `search`, but uses an exponential search that starts at `hint`, the entry's likely index.
+    fn search_near(&self, shared: &SharedEntry, hint: usize) -> Result<usize, usize> {
+        let shared_entries = self.shared_entries.as_slice();
+        let hint = hint.min(shared_entries.len().saturating_sub(1));
+        let compare_at = |index: usize| shared_entries[index].cmp_id(shared);
         let mut step = 1;
-        let (from, to) = match shared_list.get(near).map(|existing| existing.cmp_id(shared)) {
+        let (start, end) = match shared_entries.get(hint).map(|existing| existing.cmp_id(shared)) {
             None => return Err(0),
-            Some(Ordering::Equal) => return Ok(near),
+            Some(Ordering::Equal) => return Ok(hint),
             Some(Ordering::Less) => {
-                while near + step < shared_list.len() && order(near + step).is_lt() {
+                while hint + step < shared_entries.len() && compare_at(hint + step).is_lt() {
                     step *= 2;
                 }
-                (near + step / 2 + 1, shared_list.len().min(near + step + 1))
+                (hint + step / 2 + 1, shared_entries.len().min(hint + step + 1))
             }
             Some(Ordering::Greater) => {
-                while step <= near && order(near - step).is_gt() {
+                while step <= hint && compare_at(hint - step).is_gt() {
                     step *= 2;
                 }
-                (near.saturating_sub(step), near - step / 2)
+                (hint.saturating_sub(step), hint - step / 2)
             }
         };
-        shared_list[from..to]
+        shared_entries[start..end]
             .binary_search_by(|existing| existing.cmp_id(shared))
-            .map(|position| from + position)
-            .map_err(|position| from + position)
+            .map(|position| start + position)
+            .map_err(|position| start + position)
     }
 
-    /// The entry at `index`, for a message.
+    /// Converts the entry at `index` into an update for a gossip message.
     pub(super) fn update_at(&self, index: usize) -> EntryUpdate {
         EntryUpdate {
-            shared: Arc::clone(&self.shared_list[index]),
+            shared: Arc::clone(&self.shared_entries[index]),
             heartbeat: self.heartbeat_at(index),
             index_hint: index,
         }
@@ -186,17 +190,17 @@ impl StoredRing {
     pub(super) fn update_for(&self, id: &Arc<str>, entry: &InstanceDesc) -> EntryUpdate {
         match self.search(id) {
             Ok(index) => EntryUpdate {
-                shared: self.shared_list[index].reuse_for(entry),
+                shared: self.shared_entries[index].reuse_for(entry),
                 heartbeat: entry.timestamp,
                 index_hint: index,
             },
-            Err(gap) => EntryUpdate::new(id, entry, gap),
+            Err(insert_at) => EntryUpdate::new(id, entry, insert_at),
         }
     }
 
     /// The entry at `index`, whose heartbeat may be out of date.
     pub(super) fn entry_at(&self, index: usize) -> &InstanceDesc {
-        &self.shared_list[index].entry
+        &self.shared_entries[index].entry
     }
 
     /// The updates of a message that a merge would accept.
@@ -208,43 +212,43 @@ impl StoredRing {
         // How many more entries this ring has than the sender's, up to this point.
         let mut shift = 0;
         updates.iter().filter_map(move |update| {
-            let near = update.index_hint.saturating_add_signed(shift);
-            let is_there =
-                self.shared_list.get(near).is_some_and(|shared| Arc::ptr_eq(shared, &update.shared));
-            let found = if is_there { Ok(near) } else { self.search_near(&update.shared, near) };
-            let (Ok(index) | Err(index)) = found;
+            let hint = update.index_hint.saturating_add_signed(shift);
+            let is_at_hint =
+                self.shared_entries.get(hint).is_some_and(|shared| Arc::ptr_eq(shared, &update.shared));
+            let position = if is_at_hint { Ok(hint) } else { self.search_near(&update.shared, hint) };
+            let (Ok(index) | Err(index)) = position;
             shift = index as isize - update.index_hint as isize;
-            let is_new = match found {
+            let is_new = match position {
                 Ok(index) => {
-                    update.supersedes(self.heartbeat_at(index), || self.shared_list[index].has_left())
+                    update.supersedes(self.heartbeat_at(index), || self.shared_entries[index].has_left())
                 }
                 // An entry that is missing counts as one with heartbeat 0.
                 Err(_) => update.supersedes(0, || false),
             };
-            is_new.then_some((update, found))
+            is_new.then_some((update, position))
         })
     }
 
     /// Applies accepted updates, which are sorted by ID, without further checks. Returns them with their
     /// indices in this ring.
     pub(super) fn apply(&mut self, accepted: &[AcceptedUpdate<'_>]) -> Vec<EntryUpdate> {
-        let new_count = accepted.iter().filter(|(_, found)| found.is_err()).count();
+        let new_count = accepted.iter().filter(|(_, position)| position.is_err()).count();
         if new_count > 0 {
             // Each node has its own list while a cluster joins, so avoid spare capacity.
-            Arc::make_mut(&mut self.shared_list).reserve_exact(new_count);
+            Arc::make_mut(&mut self.shared_entries).reserve_exact(new_count);
             self.heartbeat_offsets.reserve_exact(new_count);
         }
-        let mut added = 0;
-        let apply_one = |&(update, found): &AcceptedUpdate<'_>| {
-            let (Ok(index) | Err(index)) = found;
-            let index = index + added;
-            if found.is_err() {
-                Arc::make_mut(&mut self.shared_list).insert(index, Arc::clone(&update.shared));
+        let mut inserted = 0;
+        let apply_one = |&(update, position): &AcceptedUpdate<'_>| {
+            let (Ok(index) | Err(index)) = position;
+            let index = index + inserted;
+            if position.is_err() {
+                Arc::make_mut(&mut self.shared_entries).insert(index, Arc::clone(&update.shared));
                 self.heartbeat_offsets.insert(index, 0);
                 self.stale_desc = None;
-                added += 1;
-            } else if self.shared_list[index].content_hash != update.shared.content_hash {
-                Arc::make_mut(&mut self.shared_list)[index] = Arc::clone(&update.shared);
+                inserted += 1;
+            } else if self.shared_entries[index].content_hash != update.shared.content_hash {
+                Arc::make_mut(&mut self.shared_entries)[index] = Arc::clone(&update.shared);
                 self.stale_desc = None;
             }
             self.set_heartbeat(index, update.heartbeat);
@@ -256,8 +260,8 @@ impl StoredRing {
         applied
     }
 
-    /// Replaces the ring with `desc`, the result of merging into [`Self::desc`]. Returns the entries of
-    /// `change`.
+    /// Replaces the ring with `desc`, the result of merging into [`Self::desc`]. Returns an update for each
+    /// instance in `change`.
     pub(super) fn replace_with_merged(&mut self, desc: &Desc, change: &Desc) -> Vec<EntryUpdate> {
         let updates: Vec<_> = desc.ingesters.iter().map(|(id, entry)| self.update_for(id, entry)).collect();
         let oldest_tombstone = self.oldest_tombstone;
@@ -276,16 +280,16 @@ impl StoredRing {
         *self = Self { version, tombstones_removed, changed_at, ..Self::new(updates) };
     }
 
-    /// Finishes a merge: drops the tombstones older than `limit` from both the ring and `change`, and
-    /// increments the version. Returns what is left of `change`, if anything.
+    /// Finishes a merge: drops the tombstones older than `cutoff` from both the ring and `change`, and
+    /// increments the version. Returns the remaining updates of `change`, if there are any.
     pub(super) fn finish_merge(
         &mut self,
         mut change: Vec<EntryUpdate>,
-        limit: WallTime,
+        cutoff: WallTime,
     ) -> Option<Vec<EntryUpdate>> {
-        if self.has_expired(limit) {
+        if self.has_expired_tombstone(cutoff) {
             let is_retained = |update: &EntryUpdate| {
-                !update.shared.has_left() || WallTime::from_unix_secs(update.heartbeat) >= limit
+                !update.shared.has_left() || WallTime::from_unix_secs(update.heartbeat) >= cutoff
             };
             let updates: Vec<_> =
                 (0..self.len()).map(|index| self.update_at(index)).filter(is_retained).collect();
@@ -300,9 +304,9 @@ impl StoredRing {
         (!change.is_empty()).then_some(change)
     }
 
-    /// Whether a tombstone is older than `limit`, so that the next change drops it.
-    fn has_expired(&self, limit: WallTime) -> bool {
-        WallTime::from_unix_secs(self.oldest_tombstone) < limit
+    /// Whether any tombstone is older than `cutoff`, so that the next change drops it.
+    fn has_expired_tombstone(&self, cutoff: WallTime) -> bool {
+        WallTime::from_unix_secs(self.oldest_tombstone) < cutoff
     }
 
     fn track_tombstone(&mut self, update: &EntryUpdate) {
@@ -313,25 +317,27 @@ impl StoredRing {
 
     #[inline]
     fn heartbeat_at(&self, index: usize) -> i64 {
-        self.shared_list[index].heartbeat_at(self.heartbeat_offsets[index])
+        self.shared_entries[index].heartbeat_at(self.heartbeat_offsets[index])
     }
 
     #[inline]
     fn set_heartbeat(&mut self, index: usize, heartbeat: i64) {
         self.heartbeat_offsets[index] =
-            self.shared_list[index].heartbeat_offset(heartbeat).unwrap_or_else(|| {
+            self.shared_entries[index].heartbeat_offset(heartbeat).unwrap_or_else(|| {
                 self.rebase_entry(index, heartbeat);
                 0
             });
     }
 
+    /// Gives the entry a new base heartbeat, for when the offset from the old base doesn't fit in an `i16`.
     #[cold]
     fn rebase_entry(&mut self, index: usize, heartbeat: i64) {
-        let (id, entry) = self.shared_list[index].with_timestamp(heartbeat);
-        Arc::make_mut(&mut self.shared_list)[index] = SharedEntry::new(&id, &entry);
+        let (id, entry) = self.shared_entries[index].with_timestamp(heartbeat);
+        Arc::make_mut(&mut self.shared_entries)[index] = SharedEntry::new(&id, &entry);
     }
 
-    /// Makes reading the ring free until the next heartbeat, and cheap after it.
+    /// Assembles and caches the `Desc`, and keeps a copy in `stale_desc`, so that after a heartbeat only the
+    /// timestamps need updating.
     pub(super) fn materialize(&mut self) {
         if self.cached_desc.get().is_none()
             && let Some(mut desc) = self.stale_desc.take()
@@ -343,13 +349,13 @@ impl StoredRing {
         self.stale_desc = Some(self.desc().clone());
     }
 
-    /// Whether a heartbeat is later than the stored one, or `None` if the message is more than a heartbeat
-    /// for this node.
+    /// Whether the message's heartbeat is later than the stored one. Returns `None` if the message may change
+    /// more than a heartbeat, and so needs a full merge.
     #[inline]
     pub(super) fn compare_heartbeat(&self, digest: &MessageDigest) -> Option<bool> {
         let index = digest.index_hint as usize;
         let shared =
-            self.shared_list.get(index).filter(|shared| shared.content_hash == digest.content_hash)?;
+            self.shared_entries.get(index).filter(|shared| shared.content_hash == digest.content_hash)?;
         Some(digest.precedence >> 1 > shared.heartbeat_at(*self.heartbeat_offsets.get(index)?))
     }
 
@@ -360,13 +366,13 @@ impl StoredRing {
         self.mark_changed();
     }
 
-    /// Like [`Self::compare_heartbeat`], but compares the shared entry by address, so that it needn't be
-    /// loaded.
+    /// Like [`Self::compare_heartbeat`], but identifies the shared entry by its address, which avoids loading
+    /// it from memory.
     #[inline(always)]
     pub(super) fn compare_meta(&self, meta: &MessageMeta) -> Option<bool> {
-        let (shared_list, offsets, index) =
-            (self.shared_list.as_slice(), self.heartbeat_offsets.as_slice(), meta.index_hint as usize);
-        if index < shared_list.len() && Arc::as_ptr(&shared_list[index]).addr() == meta.entry_addr {
+        let (shared_entries, offsets, index) =
+            (self.shared_entries.as_slice(), self.heartbeat_offsets.as_slice(), meta.index_hint as usize);
+        if index < shared_entries.len() && Arc::as_ptr(&shared_entries[index]).addr() == meta.entry_addr {
             Some(meta.heartbeat_offset > offsets[index])
         } else {
             None
@@ -388,7 +394,7 @@ impl StoredRing {
         self.version += 1;
     }
 
-    /// See [`super::MemberlistKv::prefetch`].
+    /// Touches this ring's memory so that the CPU caches it. See [`super::MemberlistKv::prefetch`].
     #[inline(always)]
     pub(super) fn prefetch(&self, depth: u8) -> usize {
         match depth {
@@ -396,7 +402,7 @@ impl StoredRing {
                 self.len()
                     ^ self.version as usize
                     ^ usize::from(self.cached_desc.get().is_some())
-                    ^ Arc::as_ptr(&self.shared_list).addr()
+                    ^ Arc::as_ptr(&self.shared_entries).addr()
             }
             _ => touch_cache_lines(&self.heartbeat_offsets, |offset| offset as usize),
         }
@@ -404,34 +410,34 @@ impl StoredRing {
 
     /// Shares `other`'s list of entries if the two differ only in heartbeats, which are preserved. Returns
     /// whether the list is now shared.
-    pub(super) fn share(&mut self, other: &Self) -> bool {
+    pub(super) fn try_share_entries(&mut self, other: &Self) -> bool {
         if self.shares_entries(other) {
             return true;
         }
-        let rebased = |(index, theirs): (usize, &Arc<SharedEntry>)| match self.shared_list.get(index)? {
+        let rebased_offset = |(index, theirs): (usize, &Arc<SharedEntry>)| match self.shared_entries.get(index)? {
             ours if Arc::ptr_eq(ours, theirs) => Some(self.heartbeat_offsets[index]),
             ours if ours.content_hash == theirs.content_hash => {
                 theirs.heartbeat_offset(self.heartbeat_at(index))
             }
             _ => None,
         };
-        let offsets = || other.shared_list.iter().enumerate().map(rebased);
-        let is_same = self.len() == other.len() && offsets().all(|offset| offset.is_some());
-        if is_same {
+        let offsets = || other.shared_entries.iter().enumerate().map(rebased_offset);
+        let can_share = self.len() == other.len() && offsets().all(|offset| offset.is_some());
+        if can_share {
             self.heartbeat_offsets = offsets().map(Option::unwrap_or_default).collect();
-            self.shared_list.clone_from(&other.shared_list);
+            self.shared_entries.clone_from(&other.shared_entries);
         }
-        is_same
+        can_share
     }
 
-    /// Whether both use the same list of entries. If so, they differ at most in heartbeats; the converse
-    /// doesn't hold.
+    /// Whether both rings use the same allocation for their entries. If so, they differ at most in
+    /// heartbeats; the converse doesn't hold.
     pub(crate) fn shares_entries(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.shared_list, &other.shared_list)
+        Arc::ptr_eq(&self.shared_entries, &other.shared_entries)
     }
 
-    /// Drops the rings that were assembled for readers.
-    pub(super) fn shrink(&mut self) {
+    /// Drops the cached `Desc`s to save memory.
+    pub(super) fn drop_caches(&mut self) {
         (self.cached_desc, self.stale_desc) = (OnceLock::new(), None);
     }
 }

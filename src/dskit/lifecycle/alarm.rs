@@ -1,3 +1,5 @@
+//! `Alarm`: Go's timers and tickers, for the lifecyclers' `select` loops.
+
 use std::time::Duration;
 
 use super::{Effect, LifecyclerTimer};
@@ -9,17 +11,17 @@ pub(super) struct Alarm {
     timer: LifecyclerTimer,
     /// Zero for a timer that fires once.
     period: Duration,
-    next: Option<Instant>,
+    next_tick: Option<Instant>,
     fired: bool,
 }
 
 impl Alarm {
     /// A timer that never fires.
     pub(super) const fn off(timer: LifecyclerTimer) -> Self {
-        Self { timer, period: Duration::ZERO, next: None, fired: false }
+        Self { timer, period: Duration::ZERO, next_tick: None, fired: false }
     }
 
-    /// `time.After`.
+    /// A timer that fires once after `delay`, like Go's `time.After`.
     pub(super) fn after(
         timer: LifecyclerTimer,
         delay: Duration,
@@ -31,7 +33,7 @@ impl Alarm {
         alarm
     }
 
-    /// `time.Sleep`. Fires at once if there is nothing to wait for.
+    /// A timer that models Go's `time.Sleep`. It fires immediately if `delay` is zero.
     pub(super) fn sleep(
         timer: LifecyclerTimer,
         delay: Duration,
@@ -44,7 +46,7 @@ impl Alarm {
         }
     }
 
-    /// `newDisableableTicker` (dskit ring/ticker.go): never fires when the period is zero.
+    /// A ticker like `newDisableableTicker` (dskit ring/ticker.go), which never fires if `period` is zero.
     pub(super) fn every(
         timer: LifecyclerTimer,
         period: Duration,
@@ -54,26 +56,26 @@ impl Alarm {
         Self::every_from(timer, period, now + period, effects)
     }
 
-    /// Like `every`, with the first tick at `first`.
+    /// Like `every`, with the first tick at `first_tick`.
     pub(super) fn every_from(
         timer: LifecyclerTimer,
         period: Duration,
-        first: Instant,
+        first_tick: Instant,
         effects: &mut Vec<Effect>,
     ) -> Self {
         let mut alarm = Self { period, ..Self::off(timer) };
         if !period.is_zero() {
-            alarm.arm(first, effects);
+            alarm.arm(first_tick, effects);
         }
         alarm
     }
 
-    /// Handles a timer event of this kind. The event is ignored if it belongs to a replaced alarm and this
-    /// one isn't due yet.
+    /// Handles a timer event. An event that arrives before this alarm is due belongs to an alarm that it
+    /// replaced, and is ignored.
     pub(super) fn on_timer(&mut self, now: Instant, effects: &mut Vec<Effect>) {
-        let Some(due) = self.next.filter(|due| *due <= now) else { return };
+        let Some(due) = self.next_tick.filter(|due| *due <= now) else { return };
         self.fired = true;
-        self.next = None;
+        self.next_tick = None;
         if !self.period.is_zero() {
             let missed = now.since(due).as_nanos() / self.period.as_nanos();
             let periods = u32::try_from(missed).unwrap_or(u32::MAX).saturating_add(1);
@@ -86,13 +88,13 @@ impl Alarm {
         self.fired
     }
 
-    /// Reads the tick, if there is one.
+    /// Consumes the pending tick, and returns whether there was one.
     pub(super) fn take(&mut self) -> bool {
         std::mem::take(&mut self.fired)
     }
 
     fn arm(&mut self, at: Instant, effects: &mut Vec<Effect>) {
-        self.next = Some(at);
+        self.next_tick = Some(at);
         effects.push(Effect::Timer { at, timer: self.timer });
     }
 }
@@ -116,9 +118,9 @@ mod tests {
         assert!(ticker.take());
         assert!(!ticker.take());
         ticker.on_timer(at(24), &mut effects);
-        let armed = [7, 12, 17, 27]
+        let expected = [7, 12, 17, 27]
             .map(|seconds| Effect::Timer { at: at(seconds), timer: LifecyclerTimer::Heartbeat });
-        assert_eq!(effects, armed);
+        assert_eq!(effects, expected);
     }
 
     #[test]

@@ -6,8 +6,8 @@
 //! each event and applies the [`Effect`]s that they return. If several cases of a Go `select` are ready, one
 //! is picked at random, as in Go.
 //!
-//! Differs: tokens are always random (Loki's default); basic lifecyclers have no observe period and always
-//! leave the ring when they stop (as in Loki); a token file is either complete or missing.
+//! Differences from dskit: tokens are always random (Loki's default); basic lifecyclers have no observe
+//! period and always leave the ring when they stop (as in Loki); a token file is either complete or missing.
 
 mod alarm;
 mod basic;
@@ -36,13 +36,13 @@ use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
 pub struct LifecyclerContext<'a> {
     /// Virtual time.
     pub now: Instant,
-    /// The process's own clock.
+    /// The process's wall clock time.
     pub wall: WallTime,
     /// Random numbers for tokens, jitter and `select`.
     pub prng: &'a mut Prng,
     /// The ring as the process's own ring client sees it.
     pub watched: DescView<'a>,
-    /// Whether the ring's key exists in that view.
+    /// Whether the ring's key exists in the `watched` view.
     pub known: bool,
 }
 
@@ -51,18 +51,18 @@ pub struct LifecyclerContext<'a> {
 pub enum Effect {
     /// Run this compare-and-swap on the ring's key: call `attempt` for every attempt, then `cas_done` once.
     Cas(CasKind),
-    /// The context of this compare-and-swap was cancelled. Instead of waiting between two attempts, now or
-    /// later, it fails with `failed to CAS-update key K: context canceled`.
+    /// The Go context of this compare-and-swap was cancelled. At its current or next wait between two
+    /// attempts, the operation fails with `failed to CAS-update key K: context canceled`.
     CancelCas(CasKind),
     /// Call `on_timer` at this time. Timers are never cancelled; obsolete ones are ignored.
     Timer { at: Instant, timer: LifecyclerTimer },
     /// Write a line to the process's log.
     Log(LogLine),
-    /// The service is Running.
+    /// The lifecycler's dskit service has reached the state Running.
     Running,
-    /// The service is Terminated. This is the last effect.
+    /// The dskit service has reached the state Terminated. This is the last effect.
     Stopped,
-    /// The service is Failed with this error. This is the last effect.
+    /// The dskit service has reached the state Failed with this error. This is the last effect.
     Failed(String),
     /// Write the token file, or delete it if `None`.
     SaveTokens(Option<Tokens>),
@@ -146,22 +146,22 @@ impl Lifecycler {
         either!(self, lifecycler => lifecycler.start(ctx, effects));
     }
 
-    /// Continues from a state that predates the run, instead of starting.
+    /// Replaces `start` for an instance that joined its ring before the simulation began.
     pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         either!(self, lifecycler => lifecycler.resume(state, ctx, effects));
     }
 
     pub fn on_timer(
         &mut self,
-        on_timer: LifecyclerTimer,
+        timer: LifecyclerTimer,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        either!(self, lifecycler => lifecycler.on_timer(on_timer, ctx, effects));
+        either!(self, lifecycler => lifecycler.on_timer(timer, ctx, effects));
     }
 
-    /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
-    /// not exist.
+    /// Runs one attempt of a compare-and-swap and returns what to write. `view` is the current ring, or
+    /// `None` if its key does not exist.
     pub fn attempt(
         &mut self,
         cas: CasKind,
@@ -231,8 +231,8 @@ impl Lifecycler {
         either!(self, lifecycler => lifecycler.config().num_tokens)
     }
 
-    /// Heartbeats so far: attempted ones for an ingester (`member_consul_heartbeats_total`), written ones for the
-    /// others (`ring_member_heartbeats_total`).
+    /// The number of heartbeats so far. Ingesters count attempts (`member_consul_heartbeats_total`); basic
+    /// lifecyclers count successful writes (`ring_member_heartbeats_total`).
     pub fn heartbeats(&self) -> u64 {
         either!(self, lifecycler => lifecycler.heartbeats())
     }

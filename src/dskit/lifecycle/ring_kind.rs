@@ -1,3 +1,5 @@
+//! The kinds of ring in Loki, and the default configuration of each.
+
 use std::time::Duration;
 
 use crate::base::logfmt::{Level, LogLine};
@@ -25,7 +27,7 @@ pub enum RingKind {
     IngestLimits,
     /// Front ends of ingest limits, if enabled.
     IngestLimitsFrontend,
-    /// Loki's own user interface, if enabled.
+    /// Loki's web UI, if enabled.
     Ui,
     /// Builders of data objects (experimental).
     DataobjConsumer,
@@ -38,6 +40,7 @@ pub enum LifecyclerKind {
     Ingester,
     /// `ring.BasicLifecycler` with Loki's delegates.
     Basic {
+        /// How the instance becomes ACTIVE.
         starter: StartMode,
         /// Entries are forgotten after this many heartbeat timeouts.
         forget_periods: u32,
@@ -67,7 +70,7 @@ pub struct RingPreset {
     /// Number of tokens per instance.
     pub num_tokens: usize,
     pub replication_factor: usize,
-    /// How many of a key's instances must be healthy.
+    /// Decides how many of a key's replicas must be healthy.
     pub strategy: ReplicationStrategy,
     pub heartbeat_period: Duration,
     /// An instance whose last heartbeat is older than this is unhealthy.
@@ -96,31 +99,31 @@ impl RingKind {
     pub const fn preset(self, common_ring: bool) -> RingPreset {
         use ReplicationStrategy::{Default, IgnoreUnhealthy};
 
-        const fn basic(starter: StartMode, forget_periods: u32) -> LifecyclerKind {
-            LifecyclerKind::Basic { starter, forget_periods }
+        const fn basic(start_mode: StartMode, forget_periods: u32) -> LifecyclerKind {
+            LifecyclerKind::Basic { starter: start_mode, forget_periods }
         }
         const INGESTER: LifecyclerKind = LifecyclerKind::Ingester;
-        const PERIOD: Duration = default_duration("ingester.lifecycler.heartbeat_period");
-        const TOKENS: usize = default_count("ingester.lifecycler.num_tokens");
-        const REPLICAS: usize = default_count("ingester.lifecycler.ring.replication_factor");
-        const RING_PERIOD: Duration = default_duration("common.ring.heartbeat_period");
-        const RING_TOKENS: usize = default_count("common.ring.num_tokens");
-        const RING_REPLICAS: usize = default_count("common.ring.replication_factor");
-        let (name, key, page) = self.name_key_and_path(common_ring);
+        const INGESTER_HEARTBEAT: Duration = default_duration("ingester.lifecycler.heartbeat_period");
+        const INGESTER_TOKENS: usize = default_count("ingester.lifecycler.num_tokens");
+        const INGESTER_REPLICAS: usize = default_count("ingester.lifecycler.ring.replication_factor");
+        const COMMON_HEARTBEAT: Duration = default_duration("common.ring.heartbeat_period");
+        const COMMON_TOKENS: usize = default_count("common.ring.num_tokens");
+        const COMMON_REPLICAS: usize = default_count("common.ring.replication_factor");
+        let (name, key, endpoint_path) = self.name_key_and_path(common_ring);
         let (lifecycler, num_tokens, replication_factor, strategy, heartbeat_period) = match self {
-            Self::Ingester => (INGESTER, TOKENS, REPLICAS, Default, PERIOD),
-            Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, PERIOD),
-            Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
-            Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, RING_PERIOD),
+            Self::Ingester => (INGESTER, INGESTER_TOKENS, INGESTER_REPLICAS, Default, INGESTER_HEARTBEAT),
+            Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, INGESTER_HEARTBEAT),
+            Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
+            Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, COMMON_HEARTBEAT),
             Self::IndexGateway => {
-                (basic(StartMode::RingManager, 10), RING_TOKENS, RING_REPLICAS, IgnoreUnhealthy, RING_PERIOD)
+                (basic(StartMode::RingManager, 10), COMMON_TOKENS, COMMON_REPLICAS, IgnoreUnhealthy, COMMON_HEARTBEAT)
             }
-            Self::Ruler => (basic(StartMode::Direct, 2), RING_TOKENS, 1, IgnoreUnhealthy, PERIOD),
-            Self::PatternIngester => (INGESTER, TOKENS, 1, Default, PERIOD),
+            Self::Ruler => (basic(StartMode::Direct, 2), COMMON_TOKENS, 1, IgnoreUnhealthy, INGESTER_HEARTBEAT),
+            Self::PatternIngester => (INGESTER, INGESTER_TOKENS, 1, Default, INGESTER_HEARTBEAT),
             Self::IngestLimits | Self::IngestLimitsFrontend | Self::DataobjConsumer => {
-                (INGESTER, TOKENS, REPLICAS, Default, PERIOD)
+                (INGESTER, INGESTER_TOKENS, INGESTER_REPLICAS, Default, INGESTER_HEARTBEAT)
             }
-            Self::Ui => (basic(StartMode::RingManager, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
+            Self::Ui => (basic(StartMode::RingManager, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
         };
         RingPreset {
             name,
@@ -129,9 +132,9 @@ impl RingKind {
             num_tokens,
             replication_factor,
             strategy,
-            heartbeat_period: if common_ring { RING_PERIOD } else { heartbeat_period },
+            heartbeat_period: if common_ring { COMMON_HEARTBEAT } else { heartbeat_period },
             heartbeat_timeout: const { default_duration("common.ring.heartbeat_timeout") },
-            page,
+            page: endpoint_path,
         }
     }
 

@@ -1,3 +1,5 @@
+//! A model of Go's `select` statement.
+
 use crate::base::prng::Prng;
 
 /// Go's `select`: picks one of the ready cases at random. Returns `None` if no case is ready.

@@ -1,4 +1,4 @@
-//! The queue of messages to gossip, in which a new message replaces those that it makes obsolete (ml
+//! The queue of messages to gossip, in which a new message replaces those that it makes obsolete (memberlist
 //! queue.go).
 
 use std::sync::Arc;
@@ -10,8 +10,8 @@ use super::retransmit_queue::RetransmitQueue;
 #[derive(Debug, Clone)]
 pub struct TransmitLimitedQueue<M> {
     retransmits: RetransmitQueue<QueuedMessage<M>>,
-    /// The last batch that took the whole queue, and how many of its messages have expired since. Cleared
-    /// whenever a message is added.
+    /// The last batch that contained every queued message, and how many of those have since reached the
+    /// retransmit limit. Cleared whenever a message is added.
     cached_batch: Option<(Arc<[M]>, usize)>,
 }
 
@@ -22,18 +22,20 @@ struct QueuedMessage<M> {
     bytes: u32,
 }
 
-/// The messages taken for one packet. Clones share them.
+/// The messages selected for one packet. Clones share one allocation.
 #[derive(Debug, Clone)]
 pub struct BroadcastBatch<M> {
     /// In reverse sending order.
     messages: Arc<[M]>,
-    /// How many of `messages` had already expired, and are not part of this batch.
-    expired: usize,
+    /// The number of leading `messages` that had already reached the retransmit limit and aren't part of this
+    /// batch.
+    expired_count: usize,
     bytes: usize,
 }
 
 impl<M: Clone> TransmitLimitedQueue<M> {
-    /// An empty queue. The limit is `retransmit_mult` times the number of digits of the cluster's size.
+    /// Creates an empty queue. The retransmit limit is `retransmit_mult` times the number of digits in the
+    /// cluster's size.
     pub fn new(retransmit_mult: u32) -> Self {
         Self { retransmits: RetransmitQueue::new(retransmit_mult), cached_batch: None }
     }
@@ -43,13 +45,14 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         let mut queue = Self::new(retransmit_mult);
         for (message, bytes, name, times_sent) in messages {
             let queued = QueuedMessage::new(message, name, bytes);
-            let bytes = size(&queued);
+            let bytes = message_size(&queued);
             queue.retransmits.push(queued, bytes, times_sent);
         }
         queue
     }
 
-    /// Queues a message of `bytes` and drops those with the same `name` (ml queue.go, `NamedBroadcast`).
+    /// Queues a message of size `bytes` and drops those with the same `name` (memberlist queue.go,
+    /// `NamedBroadcast`).
     pub fn push(&mut self, message: M, bytes: usize, name: u64) {
         self.replace(QueuedMessage::new(message, name, bytes), |old| old.name == name);
     }
@@ -60,40 +63,41 @@ impl<M: Clone> TransmitLimitedQueue<M> {
     }
 
     fn replace(&mut self, new: QueuedMessage<M>, is_obsolete: impl Fn(&QueuedMessage<M>) -> bool) {
-        self.retransmits.remove(is_obsolete, size);
-        let bytes = size(&new);
+        self.retransmits.remove(is_obsolete, message_size);
+        let bytes = message_size(&new);
         self.retransmits.push(new, bytes, 0);
         self.cached_batch = None;
     }
 
-    /// Takes the messages that fit into `limit` bytes, at `overhead` extra bytes each, and counts one
-    /// transmission for them. Drops those that reach the retransmit limit for a cluster of `nodes`.
+    /// Returns the messages that fit into `limit` bytes, with `overhead` extra bytes each, and counts one
+    /// transmission for each. Drops messages that reach the retransmit limit for a cluster of `node_count`
+    /// nodes.
     #[inline]
     pub fn get_broadcasts(
         &mut self,
-        nodes: usize,
+        node_count: usize,
         overhead: usize,
         limit: usize,
     ) -> Option<BroadcastBatch<M>> {
-        if self.is_empty() { None } else { self.take_batch(nodes, overhead, limit) }
+        if self.is_empty() { None } else { self.take_batch(node_count, overhead, limit) }
     }
 
-    fn take_batch(&mut self, nodes: usize, overhead: usize, limit: usize) -> Option<BroadcastBatch<M>> {
+    fn take_batch(&mut self, node_count: usize, overhead: usize, limit: usize) -> Option<BroadcastBatch<M>> {
         let Self { retransmits, cached_batch } = self;
         if !retransmits.can_send_all(overhead, limit) {
             *cached_batch = None;
-            let taken = retransmits.send_fitting(nodes, overhead, limit, size);
-            let bytes = taken.iter().map(size).sum();
+            let taken = retransmits.send_fitting(node_count, overhead, limit, message_size);
+            let bytes = taken.iter().map(message_size).sum();
             let messages: Arc<[M]> = taken.into_iter().map(|queued| queued.message).collect();
-            return (!messages.is_empty()).then_some(BroadcastBatch { messages, expired: 0, bytes });
+            return (!messages.is_empty()).then_some(BroadcastBatch { messages, expired_count: 0, bytes });
         }
-        let (messages, expired) = cached_batch.get_or_insert_with(|| {
-            retransmits.sort(size);
+        let (messages, expired_count) = cached_batch.get_or_insert_with(|| {
+            retransmits.sort(message_size);
             (retransmits.messages().iter().map(|queued| queued.message.clone()).collect(), 0)
         });
         let batch =
-            BroadcastBatch { messages: Arc::clone(messages), expired: *expired, bytes: retransmits.bytes() };
-        *expired += retransmits.send_all(nodes);
+            BroadcastBatch { messages: Arc::clone(messages), expired_count: *expired_count, bytes: retransmits.bytes() };
+        *expired_count += retransmits.send_all(node_count);
         if retransmits.len() == 0 {
             // The queue only gets long once, when many members join, so free the memory.
             retransmits.shrink();
@@ -102,7 +106,6 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         Some(batch)
     }
 
-    /// Number of waiting messages.
     #[inline]
     pub fn len(&self) -> usize {
         self.retransmits.len()
@@ -113,14 +116,14 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         self.len() == 0
     }
 
-    /// Total size of the waiting messages.
+    /// The total size of the queued messages.
     pub fn bytes(&self) -> usize {
         self.retransmits.bytes()
     }
 
-    /// The waiting messages in sending order, with how often each has been sent.
+    /// The queued messages in sending order, with how often each has been sent.
     pub fn iter(&self) -> impl Iterator<Item = (&M, u32)> {
-        self.retransmits.in_order(size).map(|(queued, times_sent)| (&queued.message, times_sent))
+        self.retransmits.in_sending_order(message_size).map(|(queued, times_sent)| (&queued.message, times_sent))
     }
 }
 
@@ -130,7 +133,7 @@ impl<M> QueuedMessage<M> {
     }
 }
 
-fn size<M>(queued: &QueuedMessage<M>) -> usize {
+fn message_size<M>(queued: &QueuedMessage<M>) -> usize {
     queued.bytes as usize
 }
 
@@ -140,11 +143,11 @@ impl<M> BroadcastBatch<M> {
     /// The messages in sending order.
     #[inline]
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &M> {
-        self.messages[self.expired..].iter().rev()
+        self.messages[self.expired_count..].iter().rev()
     }
 
     pub fn len(&self) -> usize {
-        self.messages.len() - self.expired
+        self.messages.len() - self.expired_count
     }
 
     /// Always false for a batch from `get_broadcasts`.
@@ -164,7 +167,7 @@ mod tests {
     use crate::base::prng::Prng;
     use crate::dskit::memberlist::formula::retransmit_limit;
 
-    fn queue(messages: &[(&'static str, usize)]) -> TransmitLimitedQueue<&'static str> {
+    fn queue_with(messages: &[(&'static str, usize)]) -> TransmitLimitedQueue<&'static str> {
         let mut queue = TransmitLimitedQueue::new(4);
         messages.iter().for_each(|&(message, bytes)| queue.push_invalidating(message, bytes, |_| false));
         queue
@@ -175,14 +178,14 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_goes_first_and_among_equals_the_newest() {
-        let mut queue = queue(&[("short", 1), ("old", 5), ("long", 9), ("new", 5)]);
+    fn longer_messages_are_sent_first_and_ties_go_to_the_newest() {
+        let mut queue = queue_with(&[("short", 1), ("old", 5), ("long", 9), ("new", 5)]);
         assert_eq!(take_messages(&mut queue, 1000), ["long", "new", "old", "short"]);
     }
 
     #[test]
-    fn the_least_transmitted_goes_first() {
-        let mut queue = queue(&[("a", 5)]);
+    fn messages_with_fewer_transmissions_are_sent_first() {
+        let mut queue = queue_with(&[("a", 5)]);
         take_messages(&mut queue, 1000);
         queue.push_invalidating("b", 1, |_| false);
         take_messages(&mut queue, 1000);
@@ -191,25 +194,25 @@ mod tests {
     }
 
     #[test]
-    fn a_prefilled_queue_behaves_like_a_filled_one() {
-        let mut filled = TransmitLimitedQueue::new(4);
-        filled.push("old", 5, 1);
-        take_messages(&mut filled, 1000);
-        filled.push("short", 3, 2);
-        filled.push("long", 9, 3);
+    fn with_messages_is_equivalent_to_pushing_the_messages() {
+        let mut pushed = TransmitLimitedQueue::new(4);
+        pushed.push("old", 5, 1);
+        take_messages(&mut pushed, 1000);
+        pushed.push("short", 3, 2);
+        pushed.push("long", 9, 3);
         let messages = [("old", 5, 1, 1), ("short", 3, 2, 0), ("long", 9, 3, 0)];
         let mut prefilled = TransmitLimitedQueue::with_messages(4, messages.into_iter());
         for _ in 0..5 {
-            assert_eq!(prefilled.iter().collect::<Vec<_>>(), filled.iter().collect::<Vec<_>>());
-            assert_eq!((prefilled.len(), prefilled.bytes()), (filled.len(), filled.bytes()));
-            assert_eq!(take_messages(&mut prefilled, 1000), take_messages(&mut filled, 1000));
+            assert_eq!(prefilled.iter().collect::<Vec<_>>(), pushed.iter().collect::<Vec<_>>());
+            assert_eq!((prefilled.len(), prefilled.bytes()), (pushed.len(), pushed.bytes()));
+            assert_eq!(take_messages(&mut prefilled, 1000), take_messages(&mut pushed, 1000));
         }
         assert!(prefilled.is_empty());
     }
 
     #[test]
-    fn a_message_is_gone_after_its_last_transmission() {
-        let mut queue = queue(&[("a", 5)]);
+    fn a_message_is_dropped_after_its_last_transmission() {
+        let mut queue = queue_with(&[("a", 5)]);
         (0..3).for_each(|_| assert_eq!(take_messages(&mut queue, 1000), ["a"]));
         queue.push_invalidating("b", 5, |_| false);
         assert_eq!(take_messages(&mut queue, 1000), ["b", "a"]);
@@ -220,7 +223,7 @@ mod tests {
 
     #[test]
     fn a_shrinking_cluster_lowers_the_retransmit_limit() {
-        let mut queue = queue(&[("a", 5)]);
+        let mut queue = queue_with(&[("a", 5)]);
         (0..5).for_each(|_| assert!(queue.get_broadcasts(10, 2, 1000).is_some()));
         assert_eq!(take_messages(&mut queue, 1000), ["a"]);
         assert!(queue.is_empty());
@@ -228,7 +231,7 @@ mod tests {
 
     #[test]
     fn a_new_message_drops_those_it_invalidates() {
-        let mut queue = queue(&[("ann 1", 5), ("bob 1", 5), ("ann 2", 5)]);
+        let mut queue = queue_with(&[("ann 1", 5), ("bob 1", 5), ("ann 2", 5)]);
         take_messages(&mut queue, 1000);
         queue.push_invalidating("ann 3", 5, |old| old.starts_with("ann"));
         assert_eq!(take_messages(&mut queue, 1000), ["ann 3", "bob 1"]);
@@ -249,15 +252,15 @@ mod tests {
 
     #[test]
     fn the_targets_of_one_tick_share_one_batch() {
-        let mut queue = queue(&[("a", 5), ("b", 5)]);
+        let mut queue = queue_with(&[("a", 5), ("b", 5)]);
         let batches: Vec<_> = (0..3).filter_map(|_| queue.get_broadcasts(9, 2, 1000)).collect();
         assert!(batches.windows(2).all(|pair| Arc::ptr_eq(&pair[0].messages, &pair[1].messages)));
         assert_eq!((batches[2].len(), batches[2].bytes(), batches[2].is_empty()), (2, 10, false));
     }
 
     #[test]
-    fn a_small_packet_takes_the_largest_that_fits_tier_by_tier() {
-        let mut queue = queue(&[("six", 6), ("nine", 9), ("two", 2)]);
+    fn a_small_packet_takes_the_largest_fitting_messages_per_transmit_count() {
+        let mut queue = queue_with(&[("six", 6), ("nine", 9), ("two", 2)]);
         assert_eq!(take_messages(&mut queue, 12), ["nine"]);
         assert_eq!(queue.iter().collect::<Vec<_>>(), [(&"six", 0), (&"two", 0), (&"nine", 1)]);
         assert_eq!(take_messages(&mut queue, 12), ["six", "two"]);
@@ -265,24 +268,24 @@ mod tests {
         assert_eq!(queue.iter().collect::<Vec<_>>(), [(&"nine", 1), (&"six", 1), (&"two", 1)]);
     }
 
-    /// A direct translation of ml queue.go:288-373. Each entry is `(transmits, bytes, id)`.
+    /// A direct translation of memberlist queue.go:288-373. Each entry is `(transmits, bytes, id)`.
     struct ReferenceQueue(Vec<(u32, usize, u64)>);
 
     impl ReferenceQueue {
         fn get_broadcasts(&mut self, transmit_limit: u32, overhead: usize, limit: usize) -> Vec<u64> {
-            let (mut used, mut sent_ids, mut requeued) = (0, Vec::new(), Vec::new());
+            let (mut used_bytes, mut sent_ids, mut requeued) = (0, Vec::new(), Vec::new());
             let tiers = self.0.iter().map(|entry| entry.0);
             let (min, max) = (tiers.clone().min().unwrap_or(0), tiers.max().unwrap_or(0));
             let mut tier = min;
-            while tier <= max && limit.saturating_sub(used + overhead) > 0 {
-                let free = limit - used - overhead;
-                let fitting = self.0.iter().enumerate().filter(|(_, e)| e.0 == tier && e.1 <= free);
-                let Some((index, _)) = fitting.max_by_key(|(_, e)| (e.1, e.2)) else {
+            while tier <= max && limit.saturating_sub(used_bytes + overhead) > 0 {
+                let free_bytes = limit - used_bytes - overhead;
+                let fitting = self.0.iter().enumerate().filter(|(_, entry)| entry.0 == tier && entry.1 <= free_bytes);
+                let Some((index, _)) = fitting.max_by_key(|(_, entry)| (entry.1, entry.2)) else {
                     tier += 1;
                     continue;
                 };
                 let (transmits, bytes, id) = self.0.remove(index);
-                used += overhead + bytes;
+                used_bytes += overhead + bytes;
                 sent_ids.push(id);
                 if transmits + 1 < transmit_limit {
                     requeued.push((transmits + 1, bytes, id));
@@ -306,13 +309,13 @@ mod tests {
                     reference.0.retain(|(.., old)| old % 40 != invalidated);
                     reference.0.push((0, bytes, id));
                 }
-                let nodes = 5 + prng.index(10);
+                let node_count = 5 + prng.index(10);
                 let limit = [4, 9, 30, 1000][prng.index(4)];
-                let actual = queue.get_broadcasts(nodes, 2, limit);
+                let actual = queue.get_broadcasts(node_count, 2, limit);
                 let actual = actual.map_or(vec![], |batch| batch.iter().copied().collect());
                 assert_eq!(
                     actual,
-                    reference.get_broadcasts(retransmit_limit(4, nodes), 2, limit),
+                    reference.get_broadcasts(retransmit_limit(4, node_count), 2, limit),
                     "seed {seed}"
                 );
                 let bytes: usize = reference.0.iter().map(|(_, bytes, _)| bytes).sum();

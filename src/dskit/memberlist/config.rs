@@ -1,18 +1,20 @@
+//! The configuration of a memberlist node, and its defaults in Loki.
+
 use std::time::Duration;
 
 use super::message::{NodeMeta, NodeRole, Zone};
 use crate::dskit::settings::{default_count, default_duration};
 
-/// A node's settings (`memberlist.Config`), with the library's field names.
+/// A node's settings, with the field names of Go's `memberlist.Config`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Config {
     /// Time between probes.
     pub probe_interval: Duration,
     /// How long to wait for a direct ping before asking other nodes to ping.
     pub probe_timeout: Duration,
-    /// How many other nodes to ask.
+    /// How many other nodes are asked for an indirect ping.
     pub indirect_checks: usize,
-    /// Limit of the health score, which stretches the probe interval. The score stays below this.
+    /// The exclusive upper bound of the health score, which lengthens the probe interval.
     pub awareness_max_multiplier: u32,
     /// Multiplier of the suspicion timeout.
     pub suspicion_mult: u32,
@@ -24,7 +26,7 @@ pub struct Config {
     pub gossip_interval: Duration,
     /// Number of peers per round of gossip.
     pub gossip_nodes: usize,
-    /// How long a dead node still gets gossip and stays in the table.
+    /// How long a dead node still receives gossip and stays in the member table.
     pub gossip_to_the_dead_time: Duration,
     /// Time between full state exchanges, before scaling; zero turns them off.
     pub push_pull_interval: Duration,
@@ -32,7 +34,7 @@ pub struct Config {
     pub push_pull_nodes: usize,
     /// How long until a dead node's name may be used from another address; zero is never.
     pub dead_node_reclaim_time: Duration,
-    /// Timeout of a stream.
+    /// The timeout of a TCP stream, such as a full state exchange.
     pub tcp_timeout: Duration,
     /// Maximum size of a packet in bytes.
     pub udp_buffer_size: usize,
@@ -49,8 +51,8 @@ pub struct ZoneAwareRouting {
 }
 
 impl Config {
-    /// dskit's settings with Loki's default flags (dskit kv/memberlist/memberlist_client.go:500-560 over ml
-    /// config.go:321-362).
+    /// dskit's settings with Loki's default flags (dskit kv/memberlist/memberlist_client.go:500-560, applied
+    /// on top of memberlist config.go:321-362).
     pub fn dskit() -> Self {
         Self {
             probe_interval: Duration::from_secs(5),

@@ -1,7 +1,8 @@
-//! How timeouts and counts scale with the cluster's size (ml util.go:119-160, suspicion.go:86-104).
+//! How timeouts and counts scale with the cluster's size (memberlist util.go:119-160, suspicion.go:86-104).
 //!
-//! The results are integers. Logarithms use only the four exactly rounded operations, in the same order as
-//! Go's `math.Log` (taken from FreeBSD), so that every machine gets the same bits as Go.
+//! The results are integers. Logarithms use only addition, subtraction, multiplication and division, which
+//! IEEE 754 rounds exactly. The order is that of Go's `math.Log` (taken from FreeBSD), so every machine gets
+//! the same bits as Go.
 
 use std::time::Duration;
 
@@ -19,14 +20,15 @@ pub fn suspicion_timeout(suspicion_mult: u32, n: usize, interval: Duration) -> D
     Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
 }
 
-/// For a suspect among `n` nodes: the number of confirmations wanted, and the timeout with all of them and with none
-/// (`suspectNode`).
+/// Returns `(expected confirmations, minimum timeout, maximum
+/// timeout)` for a suspect among `n` nodes (`suspectNode`). The timeout is the maximum without confirmations,
+/// and the minimum with all of them.
 pub fn suspicion_bounds(config: &Config, n: usize) -> (u32, Duration, Duration) {
-    let wanted = config.suspicion_mult.saturating_sub(2);
-    // Not counting this node and the suspect.
-    let k = if n.saturating_sub(2) < wanted as usize { 0 } else { wanted };
+    let configured = config.suspicion_mult.saturating_sub(2);
+    // The local node and the suspect can't confirm.
+    let expected_confirmations = if n.saturating_sub(2) < configured as usize { 0 } else { configured };
     let min = suspicion_timeout(config.suspicion_mult, n, config.probe_interval);
-    (k, min, min.saturating_mul(config.suspicion_max_timeout_mult))
+    (expected_confirmations, min, min.saturating_mul(config.suspicion_max_timeout_mult))
 }
 
 /// How many times a node sends a message in a cluster of `n` nodes (`retransmitLimit`).
@@ -48,12 +50,12 @@ pub fn push_pull_scale(interval: Duration, n: usize) -> Duration {
 pub fn remaining_suspicion_time(n: u32, k: u32, elapsed: Duration, min: Duration, max: Duration) -> i64 {
     let (min_secs, max_secs) = (seconds(min), seconds(max));
     let fraction = log(f64::from(n) + 1.0) / log(f64::from(k) + 1.0);
-    let raw = max_secs - fraction * (max_secs - min_secs);
-    let millis = (1000.0 * raw).floor() as i64;
+    let timeout_secs = max_secs - fraction * (max_secs - min_secs);
+    let millis = (1000.0 * timeout_secs).floor() as i64;
     millis.saturating_mul(1_000_000).max(nanos(min)).saturating_sub(nanos(elapsed))
 }
 
-/// `time.Duration.Seconds`.
+/// Computes seconds exactly as Go's `time.Duration.Seconds` does.
 fn seconds(duration: Duration) -> f64 {
     duration.as_secs() as f64 + f64::from(duration.subsec_nanos()) / 1e9
 }
@@ -75,13 +77,13 @@ pub fn log10(x: f64) -> f64 {
 fn log(x: f64) -> f64 {
     const LN_2_HIGH: f64 = 6.931_471_803_691_238e-1;
     const LN_2_LOW: f64 = 1.908_214_929_270_587_7e-10;
-    const ODD: [f64; 4] = [
+    const ODD_COEFFS: [f64; 4] = [
         6.666_666_666_666_735e-1,
         2.857_142_874_366_239e-1,
         1.818_357_216_161_805e-1,
         1.479_819_860_511_658_6e-1,
     ];
-    const EVEN: [f64; 3] = [3.999_999_999_940_942e-1, 2.222_219_843_214_978_4e-1, 1.531_383_769_920_937_3e-1];
+    const EVEN_COEFFS: [f64; 3] = [3.999_999_999_940_942e-1, 2.222_219_843_214_978_4e-1, 1.531_383_769_920_937_3e-1];
 
     let (mut fraction, mut k) = frexp(x);
     if fraction < std::f64::consts::FRAC_1_SQRT_2 {
@@ -91,19 +93,19 @@ fn log(x: f64) -> f64 {
     let s = f / (2.0 + f);
     let s2 = s * s;
     let s4 = s2 * s2;
-    let odd = s2 * (ODD[0] + s4 * (ODD[1] + s4 * (ODD[2] + s4 * ODD[3])));
-    let even = s4 * (EVEN[0] + s4 * (EVEN[1] + s4 * EVEN[2]));
+    let odd = s2 * (ODD_COEFFS[0] + s4 * (ODD_COEFFS[1] + s4 * (ODD_COEFFS[2] + s4 * ODD_COEFFS[3])));
+    let even = s4 * (EVEN_COEFFS[0] + s4 * (EVEN_COEFFS[1] + s4 * EVEN_COEFFS[2]));
     let half_square = 0.5 * f * f;
     k * LN_2_HIGH - ((half_square - (s * (half_square + (odd + even)) + k * LN_2_LOW)) - f)
 }
 
 /// `math.Frexp` for positive normal numbers: x = fraction · 2^exponent with ½ ≤ fraction < 1.
 fn frexp(x: f64) -> (f64, f64) {
-    const EXPONENT: u64 = 0x7ff << 52;
-    const HALF: u64 = 1022;
+    const EXPONENT_MASK: u64 = 0x7ff << 52;
+    const EXPONENT_OF_HALF: u64 = 1022;
     let bits = x.to_bits();
-    let exponent = ((bits & EXPONENT) >> 52) as i64 - HALF as i64;
-    (f64::from_bits(bits & !EXPONENT | HALF << 52), exponent as f64)
+    let exponent = ((bits & EXPONENT_MASK) >> 52) as i64 - EXPONENT_OF_HALF as i64;
+    (f64::from_bits(bits & !EXPONENT_MASK | EXPONENT_OF_HALF << 52), exponent as f64)
 }
 
 #[cfg(test)]
@@ -111,13 +113,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_suspect_of_a_big_cluster_gets_more_time() {
+    fn suspicion_timeout_grows_with_the_cluster_size() {
         let timeout = |n| suspicion_timeout(4, n, Duration::from_secs(5)).as_millis();
         assert_eq!([1, 10, 11, 20, 50, 100].map(timeout), [20_000, 20_000, 20_820, 26_020, 33_960, 40_000]);
     }
 
     #[test]
-    fn a_message_is_sent_four_times_for_each_digit_of_the_cluster() {
+    fn retransmit_limit_grows_with_the_digits_of_the_cluster_size() {
         assert_eq!([0, 1, 9, 10, 99, 100].map(|n| retransmit_limit(4, n)), [0, 4, 4, 8, 8, 12]);
         // The digit count only matches Go if its logarithm is exact at powers of ten.
         assert!((1..=15).all(|digits| log10(10_u64.pow(digits) as f64).ceil() == f64::from(digits)));
@@ -125,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn full_exchanges_become_rare_above_32_nodes() {
+    fn push_pull_interval_grows_above_32_nodes() {
         let scaled = |n| push_pull_scale(Duration::from_secs(30), n).as_secs();
         assert_eq!([0, 32, 33, 64, 65, 128, 129, 1024].map(scaled), [30, 30, 60, 60, 90, 90, 120, 180]);
     }
@@ -139,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn confirmations_shorten_the_wait_by_logarithm() {
+    fn confirmations_shorten_the_suspicion_timeout_logarithmically() {
         let (min, max) = (Duration::from_secs(20), Duration::from_secs(120));
         let remaining = |n| remaining_suspicion_time(n, 2, Duration::from_secs(1), min, max) / 1_000_000;
         assert_eq!([0, 1, 2, 3].map(remaining), [119_000, 55_907, 19_000, 19_000]);

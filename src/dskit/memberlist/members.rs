@@ -1,3 +1,5 @@
+//! A node's member table, and the random selection of peers from it.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,9 +13,10 @@ pub struct NodeState {
     pub name: NodeName,
     pub address: Address,
     pub meta: NodeMeta,
-    /// The latest incarnation known here.
+    /// The member's highest incarnation number that this node has seen.
     pub incarnation: u32,
     pub state: MemberState,
+    /// When `state` last changed.
     pub state_change: Instant,
 }
 
@@ -26,11 +29,12 @@ impl NodeState {
 /// The member table, in the random order in which members are probed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct MemberTable {
-    /// Clones of a cluster share the list until it changes, which is rare.
+    /// Shared between clones of the table until it changes, which is rare.
     nodes: Arc<Vec<NodeState>>,
-    /// The index in `nodes` for each `Name`, or [`NO_INDEX`] for unknown names.
+    /// The index in `nodes` for each `NodeName`, or [`NO_INDEX`] for unknown names.
     index_by_name: Arc<Vec<u32>>,
-    /// The length of `nodes`. Most events need only this, and so don't have to load the table.
+    /// The length of `nodes`. Most events need only the length, and caching it saves them a pointer
+    /// dereference.
     len: usize,
     live_count: usize,
 }
@@ -90,6 +94,7 @@ impl MemberTable {
         Arc::make_mut(&mut self.nodes)[index].incarnation = incarnation;
     }
 
+    /// Returns the previous state.
     pub(super) fn set_state(&mut self, index: usize, state: MemberState, now: Instant) -> MemberState {
         let node = &mut Arc::make_mut(&mut self.nodes)[index];
         let previous = node.state;
@@ -99,16 +104,17 @@ impl MemberTable {
         previous
     }
 
-    /// Inserts a new node at a random position and moves the node there to the end. Returns the position.
+    /// Inserts a node at a random index, and moves the node that was at that index to the end. Returns the
+    /// index.
     pub(super) fn insert(&mut self, node: NodeState, prng: &mut Prng) -> usize {
-        let last = self.nodes.len();
-        let index = prng.index(last);
+        let last_index = self.nodes.len();
+        let index = prng.index(last_index);
         self.live_count += usize::from(!node.dead_or_left());
         let nodes = Arc::make_mut(&mut self.nodes);
         nodes.push(node);
-        nodes.swap(index, last);
+        nodes.swap(index, last_index);
         self.len += 1;
-        self.reindex([index, last].into_iter());
+        self.reindex([index, last_index].into_iter());
         index
     }
 
@@ -138,9 +144,9 @@ impl MemberTable {
         self.reindex(0..self.nodes.len());
     }
 
-    fn reindex(&mut self, moved: impl Iterator<Item = usize>) {
+    fn reindex(&mut self, moved_indices: impl Iterator<Item = usize>) {
         let index_by_name = Arc::make_mut(&mut self.index_by_name);
-        for index in moved {
+        for index in moved_indices {
             let name = self.nodes[index].name.0 as usize;
             if name >= index_by_name.len() {
                 index_by_name.resize(name + 1, NO_INDEX);
@@ -156,15 +162,15 @@ pub(super) fn k_random_nodes(
     prng: &mut Prng,
     chosen: &mut Vec<u32>,
     k: usize,
-    candidates: usize,
+    candidate_count: usize,
     candidate_index: impl Fn(usize) -> u32,
     is_excluded: impl Fn(u32) -> bool,
 ) {
-    for _ in 0..3 * candidates {
+    for _ in 0..3 * candidate_count {
         if chosen.len() >= k {
             return;
         }
-        let index = candidate_index(prng.index(candidates));
+        let index = candidate_index(prng.index(candidate_count));
         if !is_excluded(index) && !chosen.contains(&index) {
             chosen.push(index);
         }

@@ -1,12 +1,14 @@
+//! The messages and packets that memberlist nodes exchange, and their sizes on the wire.
+
 use std::fmt;
 use std::sync::Arc;
 
-/// A node's name, interned as a number by the simulated world because only equality matters here. On the wire
-/// it is text.
+/// A node's name, which the simulation interns as a number because only equality matters. Real memberlist
+/// sends a string.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeName(pub u32);
 
-/// An availability zone's name, interned by the simulated world. 0 is the empty name.
+/// An availability zone's name, interned by the simulation. 0 is the empty name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Zone(pub u16);
 
@@ -41,7 +43,7 @@ pub enum NodeRole {
     Bridge,
 }
 
-/// The states of a member (ml state.go).
+/// The states of a member (memberlist state.go).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MemberState {
     Alive,
@@ -49,11 +51,11 @@ pub enum MemberState {
     Suspect,
     /// Did not answer for the whole suspicion timeout.
     Dead,
-    /// Left on purpose.
+    /// Left the cluster gracefully.
     Left,
 }
 
-/// A probe message, which is the part of a packet that is handled immediately (ml net.go).
+/// A probe message, which is the part of a packet that is handled immediately (memberlist net.go).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProbeMessage {
     /// Asks `target` for an ack. Nodes with other names ignore it.
@@ -74,16 +76,16 @@ pub enum ProbeMessage {
         /// Sequence number of the ping.
         seq_no: u32,
     },
-    /// The helper has pinged the target, without a response so far.
+    /// The receiver of an indirect ping has pinged the target, but got no ack in time.
     Nack {
-        /// Sequence number of the request.
+        /// The sequence number of the `IndirectPing`.
         seq_no: u32,
     },
 }
 
-/// An update about a member.
+/// A gossiped message about a member's state: memberlist's `alive`, `suspect` or `dead`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Rumour {
+pub enum MemberUpdate {
     /// `name` is alive at `address`.
     Alive {
         name: NodeName,
@@ -118,7 +120,7 @@ pub(super) struct AliveMessage {
     pub(super) meta: NodeMeta,
 }
 
-impl Rumour {
+impl MemberUpdate {
     /// The member that the update is about.
     pub const fn name(&self) -> NodeName {
         match *self {
@@ -130,7 +132,7 @@ impl Rumour {
     pub(super) fn size(&self) -> usize {
         match self {
             Self::Alive { meta, .. } => ALIVE_BYTES + meta.size(),
-            Self::Suspect { .. } | Self::Dead { .. } => ACCUSATION_BYTES,
+            Self::Suspect { .. } | Self::Dead { .. } => SUSPECT_OR_DEAD_BYTES,
         }
     }
 }
@@ -154,23 +156,24 @@ impl NodeMeta {
     }
 }
 
-// Sizes of MessagePack maps with the library's field names, for typical names in Loki, small numbers and IPv4
-// addresses.
+// The sizes of MessagePack maps with memberlist's field names, assuming typical Loki node names, small
+// numbers and IPv4 addresses.
 const NAME_BYTES: usize = 1 + "ingester-0-1a2b3c4d".len();
 const ALIVE_BYTES: usize = 55 + NAME_BYTES;
-const ACCUSATION_BYTES: usize = 25 + 2 * NAME_BYTES;
+const SUSPECT_OR_DEAD_BYTES: usize = 25 + 2 * NAME_BYTES;
 const PING_BYTES: usize = 57 + 2 * NAME_BYTES;
 const INDIRECT_PING_BYTES: usize = 83 + 2 * NAME_BYTES;
 const ACK_BYTES: usize = 20;
 const NACK_BYTES: usize = 11;
 
-/// The size of a packet's compound header, and the overhead of each message in it (ml net.go:79-81).
+/// The size of a packet's compound header. It and the two per-message overheads below come from memberlist
+/// net.go:79-81.
 pub(super) const COMPOUND_HEADER_OVERHEAD: usize = 2;
 pub(super) const COMPOUND_OVERHEAD: usize = 2;
 pub(super) const USER_MSG_OVERHEAD: usize = 1;
 
-/// The member that a queued update is about. The library uses the member's name or, for refutations, the
-/// node's own IP as text (ml state.go:947).
+/// The member that a queued update is about. memberlist uses the member's name or, for refutations, the
+/// node's own IP as text (memberlist state.go:947).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BroadcastKey {
     Name(NodeName),
@@ -193,9 +196,9 @@ impl BroadcastKey {
 pub struct Packet<B> {
     /// The probe message, such as a ping or an ack.
     pub head: Option<ProbeMessage>,
-    /// Updates about members.
-    pub rumours: Vec<Rumour>,
-    /// Messages of the delegate: ring updates.
+    /// Member updates: `alive`, `suspect` and `dead` messages.
+    pub rumours: Vec<MemberUpdate>,
+    /// The delegate's messages, which are ring updates.
     pub batch: Option<B>,
     /// Approximate size on the wire.
     pub bytes: u32,

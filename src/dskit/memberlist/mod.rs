@@ -6,15 +6,15 @@
 //!
 //! ```text
 //!            handle_timer, handle_packet, handle_push_pull
-//!   world ─────────────────────────────────────────────────► Memberlist ── notify_msg, merge_remote_state ─► Delegate
+//!  caller ─────────────────────────────────────────────────► Memberlist ── notify_msg, merge_remote_state ─► Delegate
 //!         ◄───────────────────────────────────────────────── (table, queue) ◄─ get_broadcasts, local_state ──
 //!            Packet, PushPull, Timer, LeaveDone, Note
 //! ```
 //!
-//! Differs: names, zones and versions are numbers, so message sizes are those of typical names; a packet's
-//! messages are handled before the next packet's, so the hand-off queues never overflow; a full state
-//! exchange does not delay the next one; where Go has a race between goroutines, a random number decides
-//! (`tickers`).
+//! Differences from Go: names, zones and versions are numbers, so message sizes are those of typical names; a
+//! packet's messages are handled before the next packet's, so the hand-off queues never overflow; a full
+//! state exchange does not delay the next one; races between goroutines are decided at random (see
+//! `tickers`).
 
 mod broadcast;
 mod config;
@@ -40,7 +40,7 @@ pub use delegate::Delegate;
 pub use members::NodeState;
 pub use message::{
     Address, MemberState, NodeMeta, NodeName, NodeRole, Packet, ProbeMessage, PushNodeState, PushPull,
-    Rumour, Zone,
+    MemberUpdate, Zone,
 };
 pub use node::Memberlist;
 pub use output::{MemberlistTimer, NodeEvent, NodeOutput};

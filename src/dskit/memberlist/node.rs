@@ -1,3 +1,5 @@
+//! A memberlist node: its state, and its entry points for timers, packets and push/pull exchanges.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,7 +10,7 @@ use super::tickers::{self, GOSSIP_TICKER_LAG};
 use super::zones::ZoneSelection;
 use super::{
     Address, Awareness, Config, Delegate, MemberlistTimer, NodeName, NodeOutput, NodeState, Packet,
-    PushNodeState, PushPull, Rumour, TransmitLimitedQueue, formula,
+    PushNodeState, PushPull, MemberUpdate, TransmitLimitedQueue, formula,
 };
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -20,13 +22,13 @@ pub struct Memberlist {
     pub(super) name: NodeName,
     pub(super) address: Address,
     pub(super) prng: Prng,
-    pub(super) started: Instant,
-    /// How long the node had been running before `started`, if it predates the run.
+    pub(super) started_at: Instant,
+    /// How long the node had been running before `started_at`. Zero unless it started before the simulation.
     pub(super) prior_uptime: Duration,
     pub(super) members: MemberTable,
     pub(super) incarnation: u32,
     pub(super) awareness: Awareness,
-    pub(super) queue: TransmitLimitedQueue<Rumour>,
+    pub(super) queue: TransmitLimitedQueue<MemberUpdate>,
     pub(super) suspicions: Vec<Suspicion>,
     pub(super) seq_no: u32,
     pub(super) probe_index: usize,
@@ -34,21 +36,21 @@ pub struct Memberlist {
     pub(super) relays: Vec<RelayedPing>,
     pub(super) leave_state: LeaveState,
     /// A buffer for chosen peers, kept between calls to reuse its memory.
-    pub(super) targets: Vec<u32>,
-    pub(super) selection: ZoneSelection,
+    pub(super) peer_buffer: Vec<u32>,
+    pub(super) zone_selection: ZoneSelection,
 }
 
 /// The current probe.
 #[derive(Debug, Clone)]
 pub(super) struct Probe {
     pub(super) seq_no: u32,
-    pub(super) started: Instant,
+    pub(super) started_at: Instant,
     pub(super) deadline: Instant,
     /// The probed member, as known when the probe started.
     pub(super) target: NodeState,
-    /// How many helpers were asked for an indirect ping, or `None` before that stage.
+    /// How many nodes were asked for an indirect ping, or `None` before that stage.
     pub(super) helper_count: Option<u32>,
-    pub(super) nacks: u32,
+    pub(super) nack_count: u32,
 }
 
 /// A ping on behalf of another node.
@@ -77,7 +79,7 @@ impl Memberlist {
             name,
             address,
             prng,
-            started: Instant::START,
+            started_at: Instant::START,
             prior_uptime: Duration::ZERO,
             members: MemberTable::default(),
             incarnation: 0,
@@ -87,15 +89,15 @@ impl Memberlist {
             probe: None,
             relays: Vec::new(),
             leave_state: LeaveState::NotLeaving,
-            targets: Vec::new(),
-            selection: ZoneSelection::default(),
+            peer_buffer: Vec::new(),
+            zone_selection: ZoneSelection::default(),
         }
     }
 
-    /// Adds the node to its own table and sets its timers (`setAlive`, `schedule`). Probes and gossip keep the phase
-    /// of this moment, because Go's tickers already run during their first random wait.
+    /// Adds the node to its own member table and sets its timers (`setAlive`, `schedule`). Probe and gossip
+    /// ticks are aligned to `now`, because Go's tickers already run during the initial random stagger.
     pub fn start<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
-        self.started = now;
+        self.started_at = now;
         self.incarnation = self.incarnation.wrapping_add(1);
         let (name, address, incarnation, meta) =
             (self.name, self.address, self.incarnation, self.config.meta());
@@ -117,9 +119,9 @@ impl Memberlist {
         }
     }
 
-    /// Creates a node that predates the run, in a cluster of `members` that includes it. No member is
-    /// suspect, and no member updates are in flight.
-    pub fn settled<D: Delegate>(
+    /// Creates a node that started before the simulation, in a stable cluster of `members` that includes it.
+    /// No member is suspect, and no member updates are in flight.
+    pub fn warm_start<D: Delegate>(
         config: Arc<Config>,
         name: NodeName,
         address: Address,
@@ -132,7 +134,7 @@ impl Memberlist {
         node.members = MemberTable::shuffled(members, &mut node.prng);
         node.probe_index = node.prng.index(members.len() + 1);
         let Config { probe_interval, gossip_interval, gossip_nodes, push_pull_interval, .. } = *node.config;
-        let now = node.started;
+        let now = node.started_at;
         if !probe_interval.is_zero() {
             node.seq_no = (prior_uptime.as_nanos() / probe_interval.as_nanos()) as u32;
             let at = tickers::next_tick(now, prior_uptime, now, probe_interval);
@@ -160,7 +162,7 @@ impl Memberlist {
         match timer {
             MemberlistTimer::Probe => self.probe_tick(now, delegate, out),
             MemberlistTimer::ProbeTimeout { seq_no } => self.probe_timeout(now, seq_no, delegate, out),
-            MemberlistTimer::ProbeVerdict { seq_no } => self.probe_verdict(now, seq_no, delegate, out),
+            MemberlistTimer::ProbeVerdict { seq_no } => self.probe_deadline(now, seq_no, delegate, out),
             MemberlistTimer::NackTimeout { seq_no } => self.nack_timeout(seq_no, delegate, out),
             MemberlistTimer::Gossip => self.gossip_tick(now, delegate, out),
             MemberlistTimer::PushPullStagger => self.schedule_push_pull(now, out),
@@ -170,8 +172,9 @@ impl Memberlist {
         self.check_leave_done(out);
     }
 
-    /// Handles a packet from the node at `from`. Probe messages are handled at once, then the rest in the order of
-    /// the library's queues: alive messages first, newest first.
+    /// Handles a packet from the node at `from`. The probe message is handled first. The other messages
+    /// follow in the order of memberlist's hand-off queues: alive messages before the rest, and newer ones
+    /// before older ones.
     pub fn handle_packet<D: Delegate>(
         &mut self,
         now: Instant,
@@ -180,19 +183,19 @@ impl Memberlist {
         delegate: &mut D,
         out: &mut Vec<NodeOutput<D>>,
     ) {
-        if let Some(head) = packet.head {
-            self.handle_probe_message(now, from, head, delegate, out);
+        if let Some(probe_message) = packet.head {
+            self.handle_probe_message(now, from, probe_message, delegate, out);
         }
         if !packet.rumours.is_empty() {
-            self.handle_rumours(now, packet, delegate, out);
-        } else if let Some(batch) = &packet.batch {
-            delegate.notify_msg(now, batch);
+            self.handle_member_updates(now, packet, delegate, out);
+        } else if let Some(user_messages) = &packet.batch {
+            delegate.notify_msg(now, user_messages);
         }
         self.check_leave_done(out);
     }
 
     #[inline(never)]
-    fn handle_rumours<D: Delegate>(
+    fn handle_member_updates<D: Delegate>(
         &mut self,
         now: Instant,
         packet: &Packet<D::Batch>,
@@ -201,28 +204,29 @@ impl Memberlist {
     ) {
         // While a large cluster joins, most of the time goes to cache misses on these entries, so prefetch
         // them all at once.
-        let entries = packet.rumours.iter().filter_map(|rumour| self.members.get(rumour.name()));
+        let entries = packet.rumours.iter().filter_map(|update| self.members.get(update.name()));
         std::hint::black_box(entries.fold(0, |sum, node| sum ^ node.incarnation));
-        for rumour in packet.rumours.iter().rev() {
-            if let Rumour::Alive { name, address, incarnation, meta } = *rumour {
+        for update in packet.rumours.iter().rev() {
+            if let MemberUpdate::Alive { name, address, incarnation, meta } = *update {
                 self.alive_node(now, AliveMessage { name, address, incarnation, meta }, out);
             }
         }
-        if let Some(batch) = &packet.batch {
-            delegate.notify_msg(now, batch);
+        if let Some(user_messages) = &packet.batch {
+            delegate.notify_msg(now, user_messages);
         }
-        for rumour in packet.rumours.iter().rev() {
-            match *rumour {
-                Rumour::Alive { .. } => {}
-                Rumour::Suspect { name, incarnation, from } => {
+        for update in packet.rumours.iter().rev() {
+            match *update {
+                MemberUpdate::Alive { .. } => {}
+                MemberUpdate::Suspect { name, incarnation, from } => {
                     self.suspect_node(now, name, incarnation, from, out);
                 }
-                Rumour::Dead { name, incarnation, from } => self.dead_node(now, name, incarnation, from, out),
+                MemberUpdate::Dead { name, incarnation, from } => self.dead_node(now, name, incarnation, from, out),
             }
         }
     }
 
-    /// The request of a full state exchange, from the node that opens the stream; `join` if it is joining.
+    /// Builds this node's side of a push/pull exchange. `join` says whether the initiator is joining the
+    /// cluster.
     pub fn local_push_pull<D: Delegate>(&mut self, delegate: &mut D, join: bool) -> PushPull<D::State> {
         let to_push_state = |node: &NodeState| {
             let NodeState { name, address, meta, incarnation, state, .. } = *node;
@@ -235,7 +239,7 @@ impl Memberlist {
         }
     }
 
-    /// Handles the request of an exchange. Returns this node's state from before the merge.
+    /// Handles a push/pull request. Returns this node's state from before the merge.
     pub fn handle_push_pull<D: Delegate>(
         &mut self,
         now: Instant,
@@ -248,7 +252,7 @@ impl Memberlist {
         local
     }
 
-    /// Handles the response of an exchange.
+    /// Merges the state that the peer sent in a push/pull exchange.
     pub fn handle_push_pull_reply<D: Delegate>(
         &mut self,
         now: Instant,
@@ -297,7 +301,7 @@ impl Memberlist {
         &self.config
     }
 
-    /// The whole table in probing order, including this node and members that are dead or have left.
+    /// The whole member table in probing order, including this node and members that are dead or have left.
     pub fn members(&self) -> &[NodeState] {
         self.members.as_slice()
     }
@@ -316,7 +320,7 @@ impl Memberlist {
         self.members.live_count()
     }
 
-    /// Size of the table. The library scales its timeouts and counts by it (`estNumNodes`).
+    /// The size of the member table, by which memberlist scales its timeouts and counts (`estNumNodes`).
     pub fn estimated_nodes(&self) -> usize {
         self.members.len()
     }
@@ -337,12 +341,11 @@ impl Memberlist {
     }
 
     /// The updates waiting to be sent, in sending order, with how often each has been sent.
-    pub fn queued_rumours(&self) -> impl Iterator<Item = (&Rumour, u32)> {
+    pub fn queued_updates(&self) -> impl Iterator<Item = (&MemberUpdate, u32)> {
         self.queue.iter()
     }
 
-    /// Whether any update waits to be sent.
-    pub(crate) fn has_rumours(&self) -> bool {
+    pub(crate) fn has_queued_updates(&self) -> bool {
         !self.queue.is_empty()
     }
 
@@ -354,12 +357,12 @@ impl Memberlist {
     /// Emits `LeaveDone` once, when the leave message has left the queue.
     #[inline]
     fn check_leave_done<D: Delegate>(&mut self, out: &mut Vec<NodeOutput<D>>) {
-        let is_leave_message = |rumour: &Rumour| match *rumour {
-            Rumour::Dead { name, from, .. } => name == self.name && from == self.name,
+        let is_leave_message = |update: &MemberUpdate| match *update {
+            MemberUpdate::Dead { name, from, .. } => name == self.name && from == self.name,
             _ => false,
         };
         if self.leave_state == LeaveState::Announcing
-            && !self.queued_rumours().any(|(rumour, _)| is_leave_message(rumour))
+            && !self.queued_updates().any(|(update, _)| is_leave_message(update))
         {
             self.leave_state = LeaveState::Announced;
             out.push(NodeOutput::LeaveDone);

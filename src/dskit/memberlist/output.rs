@@ -1,3 +1,5 @@
+//! The timers, actions and events that a memberlist node returns to its caller.
+
 use super::{Address, Delegate, MemberState, NodeName, Packet, Zone};
 use crate::base::time::Instant;
 
@@ -10,7 +12,7 @@ pub enum MemberlistTimer {
     ProbeTimeout {
         seq_no: u32,
     },
-    /// The whole probe took too long.
+    /// The probe's deadline has passed. Without an ack, the target becomes suspect.
     ProbeVerdict {
         seq_no: u32,
     },
@@ -32,7 +34,7 @@ pub enum MemberlistTimer {
     },
 }
 
-/// An action or event that a node hands to its process.
+/// An action that a node asks its process to take, or an event that it reports.
 pub enum NodeOutput<D: Delegate> {
     Packet {
         to: Address,
@@ -52,10 +54,11 @@ pub enum NodeOutput<D: Delegate> {
     },
     /// The leave message was sent, or there is no other node.
     LeaveDone,
+    /// An event to log or display. It requires no action.
     Note(NodeEvent),
 }
 
-/// The library's log lines, and state changes for diagrams.
+/// An event that memberlist logs, or a state change that diagrams show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NodeEvent {
     /// Logged as `Suspect {name} has failed, no acks received`.
@@ -84,9 +87,9 @@ pub enum NodeEvent {
     },
     /// A member's state changed; a new member has no `from`. Not logged.
     StateChanged { name: NodeName, from: Option<MemberState>, to: MemberState },
-    /// A dead member, or one that left, was dropped from the table. Not logged.
+    /// A dead member, or one that left, was dropped from the member table. Not logged.
     Reaped { name: NodeName },
-    /// `memberlist zone-aware routing is skipped because a zone has no alive bridge`.
+    /// Logged as `memberlist zone-aware routing is skipped because a zone has no alive bridge`.
     ZoneWithoutBridge {
         /// The first such zone.
         zone: Zone,
@@ -98,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timers_are_small_enough_to_be_kept_by_the_thousand() {
+    fn a_timer_takes_16_bytes() {
         assert_eq!(size_of::<MemberlistTimer>(), 16);
     }
 }

@@ -1,10 +1,10 @@
-//! Probes the members, one at a time (ml state.go:214-523, net.go:550-670).
+//! Failure detection: probes the members, one at a time (memberlist state.go:214-523, net.go:550-670).
 //!
 //! ```text
 //! 0 s   prober ── ping ──────────► target          an ack ends the probe, at any time
 //! 2 s   prober ── indirect ping ─► 3 helpers ── ping ──► target
 //! 4 s   prober ◄─ nack ─────────── helpers         no ack for them either, so the prober isn't at fault
-//! 5 s   verdict: suspect
+//! 5 s   the prober marks the target as suspect
 //! ```
 
 use std::time::Duration;
@@ -14,7 +14,7 @@ use super::node::{Probe, RelayedPing};
 use super::tickers::next_tick;
 use super::{
     Address, Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeOutput, NodeState,
-    ProbeMessage, Rumour,
+    ProbeMessage, MemberUpdate,
 };
 use crate::base::time::Instant;
 
@@ -30,7 +30,7 @@ impl Memberlist {
         }
     }
 
-    /// The direct ping timed out, so other nodes are asked to ping the target.
+    /// Handles the timeout of the direct ping by asking other nodes to ping the target.
     pub(super) fn probe_timeout<D: Delegate>(
         &mut self,
         now: Instant,
@@ -41,13 +41,13 @@ impl Memberlist {
         let is_current = |probe: &&mut Probe| probe.seq_no == seq_no && probe.helper_count.is_none();
         let Some(probe) = self.probe.as_mut().filter(is_current) else { return };
         let NodeState { name: target, address, .. } = probe.target;
-        // A process that was paused may get here late.
+        // If the process was paused, the deadline may already have passed.
         out.push(NodeOutput::Timer {
             at: probe.deadline.max(now),
             timer: MemberlistTimer::ProbeVerdict { seq_no },
         });
 
-        let mut helpers = std::mem::take(&mut self.targets);
+        let mut helpers = std::mem::take(&mut self.peer_buffer);
         helpers.clear();
         let nodes = self.members.as_slice();
         let is_excluded = |index| {
@@ -61,11 +61,11 @@ impl Memberlist {
             let to = self.members.as_slice()[index as usize].address;
             self.send(to, ProbeMessage::IndirectPing { seq_no, target, address }, delegate, out);
         }
-        self.targets = helpers;
+        self.peer_buffer = helpers;
     }
 
-    /// The whole probe took too long, so the target becomes suspect.
-    pub(super) fn probe_verdict<D: Delegate>(
+    /// Handles the deadline of the whole probe by marking the target as suspect.
+    pub(super) fn probe_deadline<D: Delegate>(
         &mut self,
         now: Instant,
         seq_no: u32,
@@ -73,18 +73,18 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         let Some(probe) = self.probe.take_if(|probe| probe.seq_no == seq_no) else { return };
-        let delta = match probe.helper_count {
+        let score_delta = match probe.helper_count {
             None | Some(0) => 1,
-            Some(helper_count) => helper_count.saturating_sub(probe.nacks) as i32,
+            Some(helper_count) => helper_count.saturating_sub(probe.nack_count) as i32,
         };
         let NodeState { name, incarnation, .. } = probe.target;
         out.push(NodeOutput::Note(NodeEvent::ProbeFailed { name }));
         self.suspect_node(now, name, incarnation, self.name, out);
-        self.awareness.apply_delta(delta);
+        self.awareness.apply_delta(score_delta);
         self.finish_probe(now, &probe, delegate, out);
     }
 
-    /// The ping on behalf of another node took too long.
+    /// Sends a nack to the requester of an indirect ping that wasn't acknowledged in time.
     pub(super) fn nack_timeout<D: Delegate>(
         &mut self,
         seq_no: u32,
@@ -129,7 +129,7 @@ impl Memberlist {
             }
             ProbeMessage::Nack { seq_no } => {
                 if let Some(probe) = self.probe.as_mut().filter(|probe| probe.seq_no == seq_no) {
-                    probe.nacks += 1;
+                    probe.nack_count += 1;
                 }
             }
         }
@@ -143,8 +143,8 @@ impl Memberlist {
         }
     }
 
-    /// Advances through the table. At its end, drops members that have long been dead or left, and shuffles
-    /// (`probe`).
+    /// Returns the next member to probe (`probe`). At the end of the member table, drops members that have
+    /// long been dead or left, and shuffles the rest.
     fn next_target<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) -> Option<NodeState> {
         let mut checked = 0;
         while checked < self.members.len() {
@@ -164,7 +164,7 @@ impl Memberlist {
         None
     }
 
-    /// `probeNode`, up to the wait.
+    /// The first half of Go's `probeNode`: sends the direct ping and sets its timeout.
     fn probe_node<D: Delegate>(
         &mut self,
         now: Instant,
@@ -176,7 +176,7 @@ impl Memberlist {
         let interval = self.awareness.scale_timeout(self.config.probe_interval);
         let timeout = self.config.probe_timeout.min(interval);
         let deadline = self.deadline_after(now, interval);
-        self.probe = Some(Probe { seq_no, started: now, deadline, target, helper_count: None, nacks: 0 });
+        self.probe = Some(Probe { seq_no, started_at: now, deadline, target, helper_count: None, nack_count: 0 });
 
         let NodeState { name, incarnation, .. } = target;
         let ping = ProbeMessage::Ping { seq_no, target: name };
@@ -184,8 +184,8 @@ impl Memberlist {
             self.send(target.address, ping, delegate, out);
         } else {
             // Tell the target about the suspicion at once, so that it can refute.
-            let suspect = Rumour::Suspect { name, incarnation, from: self.name };
-            out.push(NodeOutput::Packet { to: target.address, packet: self.compound(ping, suspect) });
+            let suspect = MemberUpdate::Suspect { name, incarnation, from: self.name };
+            out.push(NodeOutput::Packet { to: target.address, packet: self.compound_packet(ping, suspect) });
         }
         let at = self.deadline_after(now, timeout).min(deadline);
         out.push(NodeOutput::Timer { at, timer: MemberlistTimer::ProbeTimeout { seq_no } });
@@ -201,7 +201,7 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         let interval = self.config.probe_interval;
-        if next_tick(self.started, self.prior_uptime, probe.started, interval) <= now {
+        if next_tick(self.started_at, self.prior_uptime, probe.started_at, interval) <= now {
             self.probe_next(now, delegate, out);
         } else {
             self.schedule_probe(now, out);
@@ -210,7 +210,7 @@ impl Memberlist {
 
     fn schedule_probe<D: Delegate>(&self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
         out.push(NodeOutput::Timer {
-            at: next_tick(self.started, self.prior_uptime, now, self.config.probe_interval),
+            at: next_tick(self.started_at, self.prior_uptime, now, self.config.probe_interval),
             timer: MemberlistTimer::Probe,
         });
     }
@@ -226,7 +226,8 @@ impl Memberlist {
     }
 }
 
-/// A node's own health score (ml awareness.go): 0 is healthy, and each point gives its probes more time.
+/// A node's own health score (memberlist awareness.go): 0 is healthy, and each point gives its probes more
+/// time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Awareness {
     score: u32,

@@ -1,7 +1,7 @@
 //! Decides the sending order of messages that are each sent a limited number of times.
 //!
-//! Models ml queue.go. Differs: uses an unsorted list instead of a tree. A packet usually takes the whole
-//! queue, and then only a counter has to be incremented.
+//! Models memberlist queue.go, but with an unsorted list instead of a tree. A packet usually holds the whole
+//! queue, so sending usually only increments a counter.
 
 use std::cmp::Reverse;
 
@@ -15,10 +15,10 @@ use crate::base::sort;
 /// The queue doesn't store each message's size; the few methods that need sizes get them from the caller.
 #[derive(Debug, Clone)]
 pub(crate) struct RetransmitQueue<M> {
-    /// Of two messages of equal size, the older one comes first. The first `expired` messages are not in the
-    /// queue any more, and are removed lazily.
+    /// Among messages of equal size, older ones come first. The first `expired_count` messages have reached
+    /// the retransmit limit, and are removed lazily.
     messages: Vec<M>,
-    expired: usize,
+    expired_count: usize,
     /// Consecutive runs of `messages` that have the same number of transmissions.
     runs: Vec<Run>,
     /// How many times the whole queue has been sent. Runs store their count relative to this, so one
@@ -28,8 +28,10 @@ pub(crate) struct RetransmitQueue<M> {
     bytes: usize,
 }
 
+/// Consecutive messages that have been sent the same number of times.
 #[derive(Debug, Clone, Copy)]
 struct Run {
+    /// The run has been sent `rounds - base_round` times.
     base_round: u32,
     len: u32,
     bytes: usize,
@@ -39,13 +41,14 @@ impl<M: Clone> RetransmitQueue<M> {
     /// Creates an empty queue. The retransmit limit is `retransmit_mult` times the number of digits of the
     /// cluster's size.
     pub(crate) fn new(retransmit_mult: u32) -> Self {
-        Self { messages: Vec::new(), expired: 0, runs: Vec::new(), rounds: 0, retransmit_mult, bytes: 0 }
+        Self { messages: Vec::new(), expired_count: 0, runs: Vec::new(), rounds: 0, retransmit_mult, bytes: 0 }
     }
 
     /// Appends a message that has already been sent `transmits` times.
     #[inline]
     pub(crate) fn push(&mut self, message: M, bytes: usize, transmits: u32) {
-        // While a large cluster joins, these lists are a fifth of its memory, so they grow in small steps.
+        // While a large cluster joins, these lists take a fifth of the simulation's memory, so they grow in
+        // small steps.
         if self.messages.len() == self.messages.capacity() {
             self.messages.reserve_exact(self.messages.len() / 4 + 4);
         }
@@ -80,7 +83,7 @@ impl<M: Clone> RetransmitQueue<M> {
     pub(crate) fn remove(&mut self, is_obsolete: impl Fn(&M) -> bool, mut size: impl FnMut(&M) -> usize) {
         let mut end = self.len();
         while let Some(index) = self.messages()[..end].iter().rposition(&is_obsolete) {
-            let bytes = size(&self.messages.remove(self.expired + index));
+            let bytes = size(&self.messages.remove(self.expired_count + index));
             let mut run_end = 0;
             let contains_index = |run: &&mut Run| {
                 run_end += run.len as usize;
@@ -102,26 +105,27 @@ impl<M: Clone> RetransmitQueue<M> {
 
     #[inline]
     pub(crate) fn len(&self) -> usize {
-        self.messages.len() - self.expired
+        self.messages.len() - self.expired_count
     }
 
-    /// Total size of the waiting messages.
+    /// The total size of the queued messages.
     #[inline]
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// The waiting messages, in storage order rather than sending order.
+    /// The queued messages, in storage order rather than sending order.
     #[inline]
     pub(crate) fn messages(&self) -> &[M] {
-        &self.messages[self.expired..]
+        &self.messages[self.expired_count..]
     }
 
     pub(crate) fn messages_mut(&mut self) -> &mut [M] {
-        &mut self.messages[self.expired..]
+        &mut self.messages[self.expired_count..]
     }
 
-    /// Whether the next packet takes the whole queue, and a receiver handles the [`Self::runs`] in order.
+    /// Whether the whole queue fits into the next packet, and the runs are stored in the order in which a
+    /// receiver handles them.
     #[inline]
     pub(crate) fn can_send_all(&self, overhead: usize, limit: usize) -> bool {
         self.fits(overhead, limit) && self.are_runs_ordered()
@@ -159,8 +163,8 @@ impl<M: Clone> RetransmitQueue<M> {
     fn runs(&self) -> impl Iterator<Item = &[M]> {
         let mut rest = self.messages();
         self.runs.iter().map(move |run| {
-            let (messages, later) = rest.split_at(run.len as usize);
-            rest = later;
+            let (messages, remainder) = rest.split_at(run.len as usize);
+            rest = remainder;
             messages
         })
     }
@@ -168,81 +172,81 @@ impl<M: Clone> RetransmitQueue<M> {
     /// Sorts each run into the order in which a receiver handles it. Requires [`Self::can_send_all`].
     pub(crate) fn sort(&mut self, size: impl Fn(&M) -> usize) {
         if !self.runs().all(|run| run.is_sorted_by_key(&size)) {
-            self.messages = self.in_order(size).map(|(message, _)| message.clone()).collect();
+            self.messages = self.in_sending_order(size).map(|(message, _)| message.clone()).collect();
             self.messages.reverse();
-            self.expired = 0;
+            self.expired_count = 0;
         }
     }
 
     /// Counts one transmission for all messages. Drops those that reach the retransmit limit for a cluster of
-    /// `nodes`, and returns how many. Requires [`Self::can_send_all`].
+    /// `node_count` nodes, and returns how many were dropped. Requires [`Self::can_send_all`].
     #[inline]
-    pub(crate) fn send_all(&mut self, nodes: usize) -> usize {
-        let limit = retransmit_limit(self.retransmit_mult, nodes);
+    pub(crate) fn send_all(&mut self, node_count: usize) -> usize {
+        let limit = retransmit_limit(self.retransmit_mult, node_count);
         self.rounds = self.rounds.wrapping_add(1);
-        let mut dropped = 0;
+        let mut dropped_count = 0;
         while let [run, ..] = *self.runs.as_slice()
             && self.transmits_of(&run) >= limit
         {
-            dropped += run.len as usize;
+            dropped_count += run.len as usize;
             self.bytes -= run.bytes;
             self.runs.remove(0);
         }
-        self.expired += dropped;
-        if self.expired > self.messages.len() / 4 {
-            self.messages.drain(..self.expired);
-            self.expired = 0;
+        self.expired_count += dropped_count;
+        if self.expired_count > self.messages.len() / 4 {
+            self.messages.drain(..self.expired_count);
+            self.expired_count = 0;
         }
-        dropped
+        dropped_count
     }
 
-    /// Takes the messages that fit into `limit` bytes, at `overhead` extra bytes each, and counts one
-    /// transmission for them. Returns them in the order in which a receiver handles them. The free space only
-    /// shrinks, so a message that is too large once stays too large.
+    /// Selects the messages that fit into `limit` bytes, with `overhead` extra bytes each, and counts one
+    /// transmission for each. Returns them in the order in which a receiver handles them. One pass is enough,
+    /// because the free space only shrinks.
     pub(crate) fn send_fitting(
         &mut self,
-        nodes: usize,
+        node_count: usize,
         overhead: usize,
         limit: usize,
         size: impl Fn(&M) -> usize,
     ) -> Vec<M> {
-        let max_transmits = retransmit_limit(self.retransmit_mult, nodes);
+        let max_transmits = retransmit_limit(self.retransmit_mult, node_count);
         let mut counts: Vec<_> = self.transmit_counts().map(Some).collect();
-        let (mut taken, mut used) = (Vec::new(), 0);
-        for (transmits, bytes, index) in self.order(&size) {
-            let free = limit.saturating_sub(used + overhead);
-            if free == 0 {
+        let (mut selected, mut used_bytes) = (Vec::new(), 0);
+        for (transmits, bytes, index) in self.sending_order(&size) {
+            let free_bytes = limit.saturating_sub(used_bytes + overhead);
+            if free_bytes == 0 {
                 break;
             }
-            if bytes <= free {
-                used += overhead + bytes;
-                taken.push(self.messages()[index].clone());
+            if bytes <= free_bytes {
+                used_bytes += overhead + bytes;
+                selected.push(self.messages()[index].clone());
                 counts[index] =
                     Some(transmits.saturating_add(1)).filter(|transmits| *transmits < max_transmits);
             }
         }
         let old = std::mem::replace(self, Self::new(self.retransmit_mult));
-        for (message, transmits) in old.messages.into_iter().skip(old.expired).zip(counts) {
+        for (message, transmits) in old.messages.into_iter().skip(old.expired_count).zip(counts) {
             let bytes = size(&message);
             transmits.into_iter().for_each(|transmits| self.push(message.clone(), bytes, transmits));
         }
-        taken.reverse();
-        taken
+        selected.reverse();
+        selected
     }
 
-    /// The waiting messages in sending order, with how often each has been sent.
-    pub(crate) fn in_order<S: Fn(&M) -> usize>(
+    /// The queued messages in sending order, with how often each has been sent.
+    pub(crate) fn in_sending_order<S: Fn(&M) -> usize>(
         &self,
         size: S,
     ) -> impl Iterator<Item = (&M, u32)> + use<'_, M, S> {
-        self.order(size).map(|(transmits, _, index)| (&self.messages()[index], transmits))
+        self.sending_order(size).map(|(transmits, _, index)| (&self.messages()[index], transmits))
     }
 
     /// The transmissions, size and index of each message, in sending order.
-    fn order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
-        let all = self.transmit_counts().zip(self.messages()).enumerate();
+    fn sending_order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
+        let indexed = self.transmit_counts().zip(self.messages()).enumerate();
         let mut keys: Vec<_> =
-            all.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))).collect();
+            indexed.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))).collect();
         sort::by(&mut keys, Ord::cmp);
         keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
     }

@@ -1,44 +1,50 @@
+//! The timeout after which a suspect member is declared dead.
+
 use std::time::Duration;
 
 use super::NodeName;
 use super::formula::remaining_suspicion_time;
 use crate::base::time::Instant;
 
-/// The timeout of a suspect (ml suspicion.go). Each node that confirms the suspicion shortens it.
+/// The timeout of a suspect member (memberlist suspicion.go). Each node that confirms the suspicion shortens
+/// the timeout.
 #[derive(Debug, Clone)]
 pub(super) struct Suspicion {
     pub(super) name: NodeName,
     pub(super) start: Instant,
     pub(super) deadline: Instant,
-    k: u32,
-    min: Duration,
-    max: Duration,
+    expected_confirmations: u32,
+    min_timeout: Duration,
+    max_timeout: Duration,
+    /// The random delay of the timer; see `tickers`.
     lag: Duration,
     /// The nodes that suspect the member. The first one does not count as a confirmation.
     accusers: Vec<NodeName>,
 }
 
 impl Suspicion {
-    /// `from` suspects `name`. The timeout is `min` after `k` confirmations and `max` without any, plus `lag`.
+    /// Starts the timeout when `from` suspects `name`. It lasts `max_timeout` without confirmations and
+    /// `min_timeout` with `expected_confirmations`, plus `lag` in both cases.
     pub(super) fn new(
         name: NodeName,
         from: NodeName,
-        (k, min, max): (u32, Duration, Duration),
+        (expected_confirmations, min_timeout, max_timeout): (u32, Duration, Duration),
         start: Instant,
         lag: Duration,
     ) -> Self {
-        let timeout = if k < 1 { min } else { max };
-        Self { name, start, deadline: start + timeout + lag, k, min, max, lag, accusers: vec![from] }
+        let timeout = if expected_confirmations < 1 { min_timeout } else { max_timeout };
+        Self { name, start, deadline: start + timeout + lag, expected_confirmations, min_timeout, max_timeout, lag, accusers: vec![from] }
     }
 
-    /// Whether `from` is a new confirmation, which shortens the timeout.
+    /// Records that `from` also suspects the member. Returns whether this counts as a new confirmation, which
+    /// shortens the timeout.
     pub(super) fn confirm(&mut self, from: NodeName, now: Instant) -> bool {
-        if self.confirmations() >= self.k || self.accusers.contains(&from) {
+        if self.confirmations() >= self.expected_confirmations || self.accusers.contains(&from) {
             return false;
         }
         self.accusers.push(from);
         let elapsed = now.since(self.start);
-        let remaining = remaining_suspicion_time(self.confirmations(), self.k, elapsed, self.min, self.max);
+        let remaining = remaining_suspicion_time(self.confirmations(), self.expected_confirmations, elapsed, self.min_timeout, self.max_timeout);
         self.deadline = now + Duration::from_nanos(u64::try_from(remaining).unwrap_or(0)) + self.lag;
         true
     }

@@ -1,16 +1,16 @@
-//! Orders events that happen at almost the same time.
+//! The timing of tickers and timeouts, which decides the order of almost simultaneous events.
 //!
-//! Probes, gossip and timeouts are multiples of 200 ms from the same start, so they often coincide. Whether a
-//! gossip round already includes the result of a timeout at the same instant makes a difference of 200 ms. In
-//! Go, that depends on a race between goroutines: the gossip ticker is created slightly after the probe
-//! ticker, and a timeout is set slightly after the tick that causes it.
+//! Probes, gossip and timeouts fire at multiples of 200 ms from the same start, so they often coincide. If a
+//! gossip round runs just before such a timeout, the timeout's result is gossiped 200 ms later. In Go, the
+//! order depends on a race between goroutines: the gossip ticker is created slightly after the probe ticker,
+//! and a timeout is set slightly after the tick that causes it.
 
 use std::time::Duration;
 
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, saturating_nanos};
 
-/// How much later than the probe ticker the gossip ticker is created.
+/// The delay between the creation of the probe ticker and that of the gossip ticker.
 pub(super) const GOSSIP_TICKER_LAG: Duration = Duration::from_micros(10);
 
 /// A random delay between the cause of a timeout and the start of its timer.
@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ticker_that_predates_the_run_keeps_its_phase() {
+    fn a_ticker_created_before_the_simulation_keeps_its_phase() {
         let secs = Duration::from_secs;
         let at = |seconds| Instant::START + secs(seconds);
         assert_eq!(next_tick(at(3), Duration::ZERO, at(3), secs(5)), at(8));

@@ -1,23 +1,19 @@
-//! Applies messages about members to the table (ml state.go:925-1349).
+//! Applies alive, suspect and dead messages to the member table (memberlist state.go:925-1349).
 //!
-//! | at the same incarnation | wins over |
-//! | --- | --- |
-//! | dead, left | suspect, alive |
-//! | suspect | alive |
-//!
-//! An alive message of a higher incarnation wins over everything. Only the member itself announces one.
+//! At the same incarnation, dead and left override suspect and alive, and suspect overrides alive. An alive
+//! message with a higher incarnation overrides every state. Only the member itself raises its incarnation.
 
 use super::message::{AliveMessage, BroadcastKey};
 use super::node::LeaveState;
 use super::suspicion::Suspicion;
 use super::{
     Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeName, NodeOutput, NodeState,
-    PushNodeState, Rumour, formula, tickers,
+    PushNodeState, MemberUpdate, formula, tickers,
 };
 use crate::base::time::Instant;
 
 impl Memberlist {
-    /// The node's own first announcement.
+    /// Adds the local node to the member table and queues its first alive message.
     pub(super) fn bootstrap<D: Delegate>(
         &mut self,
         now: Instant,
@@ -28,7 +24,7 @@ impl Memberlist {
         self.accept_alive(now, index, alive, out);
     }
 
-    /// `aliveNode`.
+    /// Handles an alive message (`aliveNode`).
     pub(super) fn alive_node<D: Delegate>(
         &mut self,
         now: Instant,
@@ -60,7 +56,7 @@ impl Memberlist {
         }
     }
 
-    /// `suspectNode`.
+    /// Handles a suspect message (`suspectNode`).
     pub(super) fn suspect_node<D: Delegate>(
         &mut self,
         now: Instant,
@@ -74,11 +70,11 @@ impl Memberlist {
         if incarnation < member.incarnation {
             return;
         }
-        let rumour = Rumour::Suspect { name, incarnation, from };
+        let update = MemberUpdate::Suspect { name, incarnation, from };
         if let Some(suspicion) = self.suspicions.iter_mut().find(|suspicion| suspicion.name == name) {
             if suspicion.confirm(from, now) {
                 out.push(suspicion_timer(suspicion));
-                self.broadcast(rumour);
+                self.broadcast(update);
             }
             return;
         }
@@ -90,7 +86,7 @@ impl Memberlist {
             out.push(NodeOutput::Note(NodeEvent::RefutingSuspect { from }));
             return;
         }
-        self.broadcast(rumour);
+        self.broadcast(update);
         self.members.set_incarnation(index, incarnation);
         self.set_state(now, index, MemberState::Suspect, out);
 
@@ -100,7 +96,7 @@ impl Memberlist {
         self.suspicions.push(suspicion);
     }
 
-    /// `deadNode`.
+    /// Handles a dead message (`deadNode`).
     pub(super) fn dead_node<D: Delegate>(
         &mut self,
         now: Instant,
@@ -123,12 +119,13 @@ impl Memberlist {
             out.push(NodeOutput::Note(NodeEvent::RefutingDead { from }));
             return;
         }
-        self.broadcast(Rumour::Dead { name, incarnation, from });
+        self.broadcast(MemberUpdate::Dead { name, incarnation, from });
         self.members.set_incarnation(index, incarnation);
         self.set_state(now, index, if name == from { MemberState::Left } else { MemberState::Dead }, out);
     }
 
-    /// `mergeState`: a member that the other side considers dead only becomes suspect here, so that it can refute.
+    /// Merges a peer's member table (`mergeState`). A member that the peer considers dead only becomes
+    /// suspect, so that it can still refute.
     pub(super) fn merge_state<D: Delegate>(
         &mut self,
         now: Instant,
@@ -148,7 +145,8 @@ impl Memberlist {
         }
     }
 
-    /// A suspect's timeout may have expired.
+    /// Handles a suspicion timer: declares the member dead if that suspicion is still active and its deadline
+    /// has passed.
     pub(super) fn suspicion_timeout<D: Delegate>(
         &mut self,
         now: Instant,
@@ -176,19 +174,19 @@ impl Memberlist {
         self.members.set_incarnation(index, incarnation);
         self.awareness.apply_delta(1);
         let NodeState { name, address, meta, .. } = self.members.as_slice()[index];
-        // Not queued under the node's name, so a queued accusation is sent as well.
-        self.enqueue(BroadcastKey::Ip(address.ip), Rumour::Alive { name, address, incarnation, meta });
+        // The queue key isn't the node's name, so a queued accusation isn't replaced and is also sent.
+        self.enqueue(BroadcastKey::Ip(address.ip), MemberUpdate::Alive { name, address, incarnation, meta });
     }
 
-    fn broadcast(&mut self, rumour: Rumour) {
-        self.enqueue(BroadcastKey::Name(rumour.name()), rumour);
+    fn broadcast(&mut self, update: MemberUpdate) {
+        self.enqueue(BroadcastKey::Name(update.name()), update);
     }
 
-    fn enqueue(&mut self, key: BroadcastKey, rumour: Rumour) {
-        self.queue.push(rumour, rumour.size(), key.queue_name());
+    fn enqueue(&mut self, key: BroadcastKey, update: MemberUpdate) {
+        self.queue.push(update, update.size(), key.queue_name());
     }
 
-    /// Adds a node to the table as if it had always been dead.
+    /// Adds a node to the member table as if it had always been dead, and returns its index.
     fn insert_unknown(&mut self, alive: AliveMessage) -> usize {
         let node = NodeState {
             name: alive.name,
@@ -201,7 +199,7 @@ impl Memberlist {
         self.members.insert(node, &mut self.prng)
     }
 
-    /// Whether the message moves the member to another address. Fails if that move is not allowed.
+    /// Returns whether the message changes the member's address, or an error if that change isn't allowed.
     fn check_address<D: Delegate>(
         &self,
         now: Instant,
@@ -232,7 +230,7 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         let AliveMessage { name, address, incarnation, meta } = alive;
-        self.broadcast(Rumour::Alive { name, address, incarnation, meta });
+        self.broadcast(MemberUpdate::Alive { name, address, incarnation, meta });
         let is_new = self.members.as_slice()[index].incarnation == 0;
         self.members.update(index, incarnation, address, meta);
         if is_new {

@@ -6,15 +6,16 @@ use crate::base::prng::Prng;
 /// Selects the peers that a node may talk to.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ZoneSelection {
-    /// The indices of the candidates.
-    pub(super) selected: Vec<u32>,
+    /// The candidates' indices in the member table.
+    pub(super) candidates: Vec<u32>,
     /// A candidate that must be chosen, unless the caller excludes it.
     pub(super) preferred: Option<u32>,
     zones_with_members: Vec<Zone>,
     zones_with_alive_bridges: Vec<Zone>,
 }
 
-/// Selection by zone is off, because this zone would be cut off: it has members but no alive bridge.
+/// The error that disables zone-aware routing: this zone has members but no alive bridge, so it would be cut
+/// off.
 pub(super) struct ZoneWithoutBridge(pub(super) Zone);
 
 impl ZoneSelection {
@@ -25,11 +26,11 @@ impl ZoneSelection {
         nodes: &[NodeState],
         prng: &mut Prng,
     ) -> Result<(), ZoneWithoutBridge> {
-        self.selected.clear();
+        self.candidates.clear();
         self.preferred = None;
         self.zones_with_members.clear();
         self.zones_with_alive_bridges.clear();
-        let mut remote_bridges = 0;
+        let mut remote_bridge_count = 0;
         for (node, index) in nodes.iter().zip(0..) {
             let NodeMeta { zone, role } = node.meta;
             match role {
@@ -43,18 +44,18 @@ impl ZoneSelection {
             let is_remote_bridge =
                 zone != local.zone && local.role == NodeRole::Bridge && role == NodeRole::Bridge;
             if zone == Zone::default() || zone == local.zone {
-                self.selected.push(index);
+                self.candidates.push(index);
             } else if is_remote_bridge {
-                self.selected.push(index);
-                remote_bridges += 1;
-                if prng.below(remote_bridges) == 0 {
+                self.candidates.push(index);
+                remote_bridge_count += 1;
+                if prng.below(remote_bridge_count) == 0 {
                     self.preferred = Some(index);
                 }
             }
         }
-        let cut_off =
+        let unbridged_zone =
             self.zones_with_members.iter().filter(|zone| !self.zones_with_alive_bridges.contains(zone)).min();
-        cut_off.map_or(Ok(()), |&zone| Err(ZoneWithoutBridge(zone)))
+        unbridged_zone.map_or(Ok(()), |&zone| Err(ZoneWithoutBridge(zone)))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Decides when a write of several keys has succeeded or failed.
 //!
-//! Models dskit ring/batch.go (`DoBatch`). Kept for comparison: Loki counts differently, see
-//! [`crate::loki::PushTracker`].
+//! Models dskit ring/batch.go (`DoBatch`). Loki's distributor counts responses differently (see
+//! [`crate::loki::PushTracker`]), so this model only serves for comparison.
 
 /// One instance's response for all keys sent to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,19 +24,19 @@ pub enum ErrorFamily {
 pub enum BatchOutcome {
     /// Every key has reached its quorum.
     Success,
-    /// A key cannot reach its quorum any more. This instance's error is returned.
+    /// A key cannot reach its quorum any more. The batch fails with the error of `instance`.
     Failure {
         /// Index of the instance, as passed to `record`.
         instance: usize,
     },
 }
 
-/// Counts responses until the batch is decided.
+/// Counts responses until the batch has succeeded or failed.
 #[derive(Debug, Clone)]
 pub struct BatchTracker {
     items: Vec<ItemTracker>,
-    pending: usize,
-    decision: Option<BatchOutcome>,
+    pending_count: usize,
+    outcome: Option<BatchOutcome>,
 }
 
 #[derive(Debug, Clone)]
@@ -47,25 +47,25 @@ struct ItemTracker {
     client_errors: usize,
     server_errors: usize,
     remaining: usize,
-    last_error: Option<usize>,
+    last_failed_instance: Option<usize>,
 }
 
 impl BatchTracker {
-    /// A batch of keys, each with the size of its replica set and the number of errors it tolerates.
+    /// Creates a tracker from one `(replica count, tolerated errors)` pair per key.
     pub fn new(items: impl IntoIterator<Item = (usize, usize)>) -> Self {
         let items: Vec<ItemTracker> = items
             .into_iter()
-            .map(|(instances, max_errors)| ItemTracker {
-                min_success: instances.saturating_sub(max_errors),
+            .map(|(replica_count, max_errors)| ItemTracker {
+                min_success: replica_count.saturating_sub(max_errors),
                 max_failures: max_errors,
                 succeeded: 0,
                 client_errors: 0,
                 server_errors: 0,
-                remaining: instances,
-                last_error: None,
+                remaining: replica_count,
+                last_failed_instance: None,
             })
             .collect();
-        Self { pending: items.len(), items, decision: None }
+        Self { pending_count: items.len(), items, outcome: None }
     }
 
     /// Records an instance's response for the keys sent to it. Returns the outcome once there is one; later
@@ -78,9 +78,9 @@ impl BatchTracker {
     ) -> Option<BatchOutcome> {
         for &key in keys {
             let item = &mut self.items[key];
-            let failed_by = match response {
+            let failed_instance = match response {
                 InstanceResponse::Error(family) => {
-                    item.last_error = Some(instance);
+                    item.last_failed_instance = Some(instance);
                     let count = match family {
                         ErrorFamily::Client => &mut item.client_errors,
                         ErrorFamily::Server => &mut item.server_errors,
@@ -91,23 +91,23 @@ impl BatchTracker {
                 InstanceResponse::Ok => {
                     item.succeeded += 1;
                     if item.succeeded == item.min_success {
-                        self.pending -= 1;
-                        if self.pending == 0 {
-                            self.decision.get_or_insert(BatchOutcome::Success);
+                        self.pending_count -= 1;
+                        if self.pending_count == 0 {
+                            self.outcome.get_or_insert(BatchOutcome::Success);
                         }
                         None
                     } else if item.succeeded < item.min_success && item.count_response() {
-                        item.last_error
+                        item.last_failed_instance
                     } else {
                         None
                     }
                 }
             };
-            if let Some(instance) = failed_by {
-                self.decision.get_or_insert(BatchOutcome::Failure { instance });
+            if let Some(instance) = failed_instance {
+                self.outcome.get_or_insert(BatchOutcome::Failure { instance });
             }
         }
-        self.decision
+        self.outcome
     }
 }
 

@@ -1,7 +1,8 @@
 //! The ring as stored in the key-value store, and how copies are merged.
 //!
-//! Models dskit ring/model.go. Differs: token lists are sorted when they are created, not when they are merged (see
-//! [`super::Tokens`]); `is_ready` reports the first bad instance by ID, while Go picks one in map order.
+//! Models dskit ring/model.go, with two differences: token lists are sorted when they are created, not when
+//! they are merged (see [`super::Tokens`]); `is_ready` reports the first failing instance by ID, while Go
+//! picks one in map order.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +33,7 @@ pub struct TombstoneCounts {
 /// The result of a merge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MergeResult {
-    /// The entries that were new, in their merged form.
+    /// The entries that the merge added or replaced, in their merged form.
     pub change: Desc,
     /// Whether any instance, possibly outside `change`, lost tokens in a conflict.
     pub lost_tokens: bool,
@@ -59,33 +60,34 @@ pub enum NotReady {
 }
 
 impl Desc {
-    /// Merges `other` into this ring. Returns the new part, or `None` (`mergeWithTime`, dskit ring/model.go:228-305).
+    /// Merges `other` into this ring. Returns the entries that changed, or `None` if none did
+    /// (`mergeWithTime`, dskit ring/model.go:228-305).
     ///
-    /// The entry with the newer heartbeat replaces the other one completely; with equal heartbeats only LEFT wins.
-    /// With `local_cas` the other side counts as the complete ring, so instances missing there become LEFT at `now`.
-    /// Tokens claimed by two instances go to one of them.
+    /// The entry with the newer heartbeat replaces the other one completely; with equal heartbeats, only a
+    /// LEFT entry replaces the existing one. With `local_cas`, `other` counts as the complete ring, so
+    /// instances missing from it become LEFT at `now`. A token that two instances claim goes to one of them.
     pub fn merge(&mut self, other: Self, local_cas: bool, now: WallTime) -> Option<Self> {
-        let missing = if local_cas { self.live_ids_missing_from(&other) } else { Vec::new() };
-        self.merge_and_remove(other, &missing, None, now).map(|result| result.change)
+        let missing_ids = if local_cas { self.live_ids_missing_from(&other) } else { Vec::new() };
+        self.merge_and_remove(other, &missing_ids, None, now).map(|result| result.change)
     }
 
-    /// Equivalent to [`Self::merge`] with `local_cas` and a copy of this ring in which `written` was set and
-    /// `removed` were removed, but without making the copy. Removing an unknown instance or a tombstone
-    /// changes nothing.
+    /// Equivalent to [`Self::merge`] with `local_cas` and a copy of this ring in which the `upserts` were set
+    /// and the `removed_ids` were removed, but without making the copy. Removing an unknown instance or a
+    /// tombstone changes nothing.
     ///
-    /// `contested`, if known, lists all tokens that two instances may claim. Only those are then checked for
-    /// conflicts.
+    /// `contested_tokens`, if given, lists all tokens that two instances may claim. Only those are then
+    /// checked for conflicts.
     pub fn apply(
         &mut self,
-        written: Self,
-        removed: &[Arc<str>],
-        contested: Option<&[u32]>,
+        upserts: Self,
+        removed_ids: &[Arc<str>],
+        contested_tokens: Option<&[u32]>,
         now: WallTime,
     ) -> Option<MergeResult> {
         let is_live =
             |id: &Arc<str>| self.ingesters.get(id).is_some_and(|entry| entry.state != InstanceState::Left);
-        let missing: Vec<_> = removed.iter().filter(|id| is_live(id)).cloned().collect();
-        self.merge_and_remove(written, &missing, contested, now)
+        let missing_ids: Vec<_> = removed_ids.iter().filter(|id| is_live(id)).cloned().collect();
+        self.merge_and_remove(upserts, &missing_ids, contested_tokens, now)
     }
 
     /// The entries of `other` that a merge would accept. Merging only these has the same effect.
@@ -106,8 +108,8 @@ impl Desc {
     fn merge_and_remove(
         &mut self,
         other: Self,
-        missing: &[Arc<str>],
-        contested: Option<&[u32]>,
+        missing_ids: &[Arc<str>],
+        contested_tokens: Option<&[u32]>,
         now: WallTime,
     ) -> Option<MergeResult> {
         let mut change = Vec::new();
@@ -135,11 +137,12 @@ impl Desc {
         }
         self.ingesters.insert_new(added);
 
-        for id in missing {
+        for id in missing_ids {
             if let Some(ours) = self.ingesters.get_mut(id) {
                 ours.state = InstanceState::Left;
                 ours.tokens = Tokens::EMPTY;
-                // Set to now even if that is earlier, so that a gossip message still in flight cannot revive it.
+                // Use `now` even if it is before the last heartbeat. The tombstone is meant to override
+                // gossip messages that are still in flight.
                 ours.timestamp = now.unix_secs();
                 change.push((Arc::clone(id), ours.clone()));
             }
@@ -149,9 +152,9 @@ impl Desc {
             return None;
         }
         let lost_tokens = tokens_changed
-            && match contested {
+            && match contested_tokens {
                 None => self.resolve_conflicts(),
-                Some(tokens) => self.resolve_conflicts_over(tokens),
+                Some(tokens) => self.resolve_conflicts_for(tokens),
             };
         if lost_tokens {
             for (id, entry) in &mut change {
@@ -170,9 +173,9 @@ impl Desc {
             .collect()
     }
 
-    /// Assigns every token claimed by several instances to one of them: one that is not LEAVING before one that is,
-    /// then the smaller ID (dskit ring/model.go:368-456). Heartbeats do not change. Returns whether there was a
-    /// conflict.
+    /// Assigns each token that several instances claim to one of them. Instances that aren't LEAVING are
+    /// preferred, and the smaller ID breaks a tie (dskit ring/model.go:368-456). Heartbeats do not change.
+    /// Returns whether there was a conflict.
     fn resolve_conflicts(&mut self) -> bool {
         // IDs are sorted, so among equal tokens the first claim wins.
         let claims = SortedClaims::sorted(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
@@ -187,7 +190,7 @@ impl Desc {
     }
 
     /// Like `resolve_conflicts`, when only `tokens` can have conflicts.
-    fn resolve_conflicts_over(&mut self, tokens: &[u32]) -> bool {
+    fn resolve_conflicts_for(&mut self, tokens: &[u32]) -> bool {
         let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
         for token in tokens {
             let claims_token =
@@ -214,26 +217,26 @@ impl Desc {
 
     /// Removes each loser's sorted list of lost tokens from its entry. Returns whether there were any.
     fn remove_lost_tokens(&mut self, losers: &LiteMap<u32, Vec<u32>>) -> bool {
-        for (loser, lost) in losers {
+        for (loser, lost_tokens) in losers {
             let entry = self.ingesters.at_mut(*loser as usize);
-            let kept = entry.tokens.iter().filter(|token| lost.binary_search(token).is_err());
-            entry.tokens = kept.copied().collect();
+            let remaining = entry.tokens.iter().filter(|token| lost_tokens.binary_search(token).is_err());
+            entry.tokens = remaining.copied().collect();
         }
         !losers.is_empty()
     }
 
     /// Drops tombstones with a heartbeat before `limit`, or all of them without a limit (`RemoveTombstones`).
     pub fn remove_tombstones(&mut self, limit: Option<WallTime>) -> TombstoneCounts {
-        let mut count = TombstoneCounts { total: 0, removed: 0 };
+        let mut counts = TombstoneCounts { total: 0, removed: 0 };
         self.ingesters.retain(|_, entry| {
             if entry.state != InstanceState::Left {
                 return true;
             }
             let keep = limit.is_some_and(|limit| WallTime::from_unix_secs(entry.timestamp) >= limit);
-            *if keep { &mut count.total } else { &mut count.removed } += 1;
+            *if keep { &mut counts.total } else { &mut counts.removed } += 1;
             keep
         });
-        count
+        counts
     }
 
     /// The ring's part of an ingester's `/ready`: all instances are ACTIVE with a recent heartbeat, and there are

@@ -1,3 +1,5 @@
+//! One instance's entry in the ring, and the check of its heartbeat.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -6,7 +8,8 @@ use crate::base::time::WallTime;
 
 /// One entry of the ring (dskit ring/ring.proto, `InstanceDesc`), stored under its ID.
 ///
-/// Differs: has no `versions`, which Loki never sets; the copy of the ID inside the entry is added when encoding.
+/// Unlike dskit's, it has no `versions` field, which Loki never sets, and no copy of the ID, which is added
+/// when encoding.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct InstanceDesc {
     /// The gRPC address, as `host:port`.
@@ -51,18 +54,19 @@ impl InstanceDesc {
     }
 }
 
-/// Decides whether heartbeats are recent, for one reader's clock and timeout.
+/// Decides whether heartbeats are recent, by the clock and timeout of the process that reads the ring.
 ///
-/// A heartbeat is healthy if `now - timestamp <= timeout` (dskit ring/model.go:186-188). `now` has nanoseconds,
-/// timestamps whole seconds, and timestamps in the future are always healthy.
+/// A heartbeat is healthy if `now - timestamp <= timeout` (dskit ring/model.go:186-188). `now` has nanosecond
+/// precision, while timestamps are whole seconds. Timestamps in the future are always healthy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HeartbeatHealth {
+    /// The oldest heartbeat that is still healthy, in Unix seconds.
     oldest_healthy: i64,
 }
 
 impl HeartbeatHealth {
-    /// For a reader at `now` with `timeout`. A timeout of zero does not mean "never": only the current second and the
-    /// future stay healthy.
+    /// Creates the check for the time `now`. A timeout of zero doesn't disable the check: only heartbeats at
+    /// or after `now` are then healthy.
     pub fn at(now: WallTime, timeout: Duration) -> Self {
         let oldest_nanos = now.unix_nanos().saturating_sub_unsigned(timeout.as_nanos());
         let oldest_secs =
@@ -84,13 +88,13 @@ mod tests {
     const MINUTE: Duration = Duration::from_secs(60);
 
     #[test]
-    fn a_heartbeat_is_healthy_up_to_the_timeout_and_not_a_nanosecond_longer() {
-        let exactly = WallTime::from_unix_secs(1060);
-        assert!(HeartbeatHealth::at(exactly, MINUTE).is_recent(1000));
-        let later = WallTime::from_unix_nanos(1_060_000_000_001);
-        assert!(!HeartbeatHealth::at(later, MINUTE).is_recent(1000));
-        assert!(HeartbeatHealth::at(later, MINUTE).is_recent(1001));
-        assert!(HeartbeatHealth::at(later, MINUTE).is_recent(i64::MAX));
-        assert!(!HeartbeatHealth::at(later, Duration::ZERO).is_recent(1060));
+    fn a_heartbeat_is_healthy_up_to_and_including_the_timeout() {
+        let at_timeout = WallTime::from_unix_secs(1060);
+        assert!(HeartbeatHealth::at(at_timeout, MINUTE).is_recent(1000));
+        let after_timeout = WallTime::from_unix_nanos(1_060_000_000_001);
+        assert!(!HeartbeatHealth::at(after_timeout, MINUTE).is_recent(1000));
+        assert!(HeartbeatHealth::at(after_timeout, MINUTE).is_recent(1001));
+        assert!(HeartbeatHealth::at(after_timeout, MINUTE).is_recent(i64::MAX));
+        assert!(!HeartbeatHealth::at(after_timeout, Duration::ZERO).is_recent(1060));
     }
 }

@@ -1,3 +1,5 @@
+//! A copy-on-write map from instance ID to ring entry, and a cursor for looking up IDs in order.
+
 use std::cmp::Ordering;
 use std::ops::Index;
 use std::sync::Arc;
@@ -85,7 +87,7 @@ impl InstanceMap {
         self.0.binary_search_by(|(entry_id, _)| (**entry_id).cmp(id))
     }
 
-    /// The entry at a position that a [`Cursor`] found.
+    /// The entry at an index, such as one that a [`Cursor`] returned.
     pub(super) fn at_mut(&mut self, index: usize) -> &mut InstanceDesc {
         &mut self.entries_mut()[index].1
     }
@@ -94,11 +96,11 @@ impl InstanceMap {
         if !entries.is_sorted_by(|a, b| a.0 < b.0) {
             sort::by(&mut entries, by_id);
             entries.dedup_by(|later, earlier| {
-                let same = later.0 == earlier.0;
-                if same {
+                let is_duplicate = later.0 == earlier.0;
+                if is_duplicate {
                     std::mem::swap(later, earlier);
                 }
-                same
+                is_duplicate
             });
         }
         Self(Arc::new(entries))
@@ -125,13 +127,13 @@ impl InstanceMap {
     }
 }
 
-/// Finds ascending IDs one after another, starting from the last position. That takes one or two comparisons
-/// per entry for a full state, and a binary search for a single entry.
+/// Looks up IDs in ascending order, with a galloping search from the previous position. That takes one or two
+/// comparisons per entry when a whole ring is merged, and a binary search for a single entry.
 #[derive(Default)]
 pub(super) struct Cursor(usize);
 
 impl Cursor {
-    /// Position of `id` in `map`, if it is there.
+    /// Returns the index of `id` in `map`, if it is there.
     pub(super) fn find(&mut self, map: &InstanceMap, id: &str) -> Option<usize> {
         let rest = &map.0[self.0..];
         // Copies of a ring usually share the same ID string at the same index.
@@ -143,9 +145,9 @@ impl Cursor {
             step *= 2;
         }
         let window = &rest[step / 2..step.min(rest.len())];
-        let found = window.binary_search_by(|(entry_id, _)| (**entry_id).cmp(id));
-        self.0 += step / 2 + found.unwrap_or_else(|index| index);
-        found.is_ok().then_some(self.0)
+        let search_result = window.binary_search_by(|(entry_id, _)| (**entry_id).cmp(id));
+        self.0 += step / 2 + search_result.unwrap_or_else(|index| index);
+        search_result.is_ok().then_some(self.0)
     }
 }
 
@@ -193,13 +195,13 @@ impl IntoIterator for InstanceMap {
 mod tests {
     use super::*;
 
-    fn map(ids: impl IntoIterator<Item = u32>) -> InstanceMap {
+    fn map_with_ids(ids: impl IntoIterator<Item = u32>) -> InstanceMap {
         ids.into_iter().map(|id| (format!("{id:03}").into(), InstanceDesc::default())).collect()
     }
 
     #[test]
-    fn a_cursor_finds_what_a_search_finds() {
-        let map = map((0..200).filter(|id| id % 3 != 0));
+    fn cursor_matches_binary_search() {
+        let map = map_with_ids((0..200).filter(|id| id % 3 != 0));
         for stride in [1, 2, 7, 50, 199] {
             let mut cursor = Cursor::default();
             for id in (0..210).step_by(stride) {

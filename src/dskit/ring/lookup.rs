@@ -1,7 +1,7 @@
 //! Finds the instances for a key or for the whole ring.
 //!
-//! Models dskit ring/ring.go:411-792. Differs: results for the whole ring are sorted by ID, while Go returns them in
-//! map order.
+//! Models dskit ring/ring.go:411-792, except that results for the whole ring are sorted by ID, while Go
+//! returns them in map order.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use super::{
 use crate::base::time::WallTime;
 use crate::dskit::settings::{default_bool, default_count, default_duration};
 
-/// A ring reader's configuration. Defaults are Loki's for the ingester ring.
+/// A ring client's configuration. The defaults are Loki's for the ingester ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RingConfig {
     /// `common.replication_factor`; at least 1.
@@ -23,7 +23,7 @@ pub struct RingConfig {
     pub heartbeat_timeout: Duration,
     /// `excluded_zones`: instances in these zones are ignored.
     pub excluded_zones: Vec<Arc<str>>,
-    /// How many of a key's instances must be healthy.
+    /// Decides how many of a key's replicas must be healthy.
     pub strategy: ReplicationStrategy,
 }
 
@@ -39,7 +39,7 @@ impl Default for RingConfig {
     }
 }
 
-/// A reader's copy of the ring, prepared for lookups.
+/// A ring client's copy of the ring, prepared for lookups.
 #[derive(Debug, Clone)]
 pub struct Ring {
     pub(super) config: RingConfig,
@@ -63,24 +63,27 @@ pub enum RingUpdate {
 pub struct LookupBuffer {
     picked: Vec<u32>,
     /// For each instance, the ID of the last walk that picked it.
-    seen: Vec<u32>,
+    picked_in_walk: Vec<u32>,
     walk_id: u32,
-    zones: Vec<ZoneCount>,
+    zone_counts: Vec<ZoneCount>,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct ZoneCount {
+    /// The picked instances that count towards the zone's share of replicas.
     found: u32,
+    /// All picked instances of the zone, including those that extend the replica set.
     examined: u32,
 }
 
-/// One step of a walk: a token, and what happened to its owner.
+/// One step of a clockwise walk around the ring: a token, and whether its owner was picked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WalkStep {
     /// The token's position in [`Topology::tokens`].
     pub position: usize,
+    /// The index of the token's owner.
     pub instance: u32,
-    /// What the walk did with the owner.
+    /// Whether the owner was picked as a replica, or why it was skipped.
     pub outcome: Result<PickedOwner, SkipReason>,
 }
 
@@ -105,7 +108,7 @@ pub enum SkipReason {
 pub struct WalkTrace {
     /// The tokens visited, in order.
     pub steps: Vec<WalkStep>,
-    /// The instances chosen, in order, healthy or not.
+    /// The indices of the picked instances, in order, healthy or not.
     pub taken: Vec<u32>,
 }
 
@@ -163,7 +166,7 @@ impl Ring {
             .map(|index| index as u32)
     }
 
-    /// Decides which heartbeats are recent for this ring's timeout.
+    /// Returns the heartbeat check for the time `now` and this ring's timeout.
     pub fn health_at(&self, now: WallTime) -> HeartbeatHealth {
         HeartbeatHealth::at(now, self.config.heartbeat_timeout)
     }
@@ -192,10 +195,10 @@ impl Ring {
         if self.topology.tokens().is_empty() {
             return Err(RingError::EmptyRing);
         }
-        let configured = self.config.replication_factor;
-        let replication_factor = replication_factor.max(configured);
-        if replication_factor > configured && !self.config.strategy.supports_expanded_replication() {
-            return Err(RingError::ReplicationFactor { asked: replication_factor, configured });
+        let configured_factor = self.config.replication_factor;
+        let replication_factor = replication_factor.max(configured_factor);
+        if replication_factor > configured_factor && !self.config.strategy.supports_expanded_replication() {
+            return Err(RingError::ReplicationFactor { asked: replication_factor, configured: configured_factor });
         }
         self.walk(key, operation, replication_factor, buffer, |_| {});
         self.filter(operation, health, replication_factor, &mut buffer.picked)
@@ -225,40 +228,40 @@ impl Ring {
         let topology = &*self.topology;
         let zone_aware = self.config.zone_awareness_enabled;
         let target_per_zone = (replication_factor / self.config.replication_factor.max(1)).max(1) as u32;
-        let mut open_zones = topology.zones().len();
-        let mut wanted = replication_factor;
-        buffer.start(self.instances.len(), if zone_aware { open_zones } else { 0 });
+        let mut unfilled_zones = topology.zones().len();
+        let mut target_count = replication_factor;
+        buffer.start_walk(self.instances.len(), if zone_aware { unfilled_zones } else { 0 });
 
         let owners = topology.owners();
         let start = topology.search(key);
         for position in (start..owners.len()).chain(0..start) {
-            if buffer.picked.len() >= wanted.min(self.instances.len()) || zone_aware && open_zones == 0 {
+            if buffer.picked.len() >= target_count.min(self.instances.len()) || zone_aware && unfilled_zones == 0 {
                 break;
             }
             let instance = owners[position];
-            if buffer.was_seen(instance) {
+            if buffer.is_picked(instance) {
                 on_step(WalkStep { position, instance, outcome: Err(SkipReason::SameInstance) });
                 continue;
             }
             let InstanceDesc { zone, state, .. } = self.instance(instance);
             let extends = operation.extends_on(*state);
             if zone_aware && !zone.is_empty() {
-                let total = topology.instances_per_zone()[topology.zone_of(instance)];
-                let count = &mut buffer.zones[topology.zone_of(instance)];
+                let zone_size = topology.instances_per_zone()[topology.zone_of(instance)];
+                let count = &mut buffer.zone_counts[topology.zone_of(instance)];
                 if count.found >= target_per_zone {
                     on_step(WalkStep { position, instance, outcome: Err(SkipReason::ZoneHasReplica) });
                     continue;
                 }
                 count.examined += 1;
-                // An instance that adds a replica does not count for its zone, so another one of that zone may
-                // follow.
+                // An instance that extends the replica set doesn't count towards its zone's share, so another
+                // instance of that zone may be picked.
                 count.found += u32::from(!extends);
-                if count.found >= target_per_zone || count.examined >= total {
-                    open_zones -= 1;
+                if count.found >= target_per_zone || count.examined >= zone_size {
+                    unfilled_zones -= 1;
                 }
             }
-            wanted += usize::from(extends);
-            buffer.take(instance);
+            target_count += usize::from(extends);
+            buffer.pick(instance);
             on_step(WalkStep { position, instance, outcome: Ok(PickedOwner { extends }) });
         }
     }
@@ -275,23 +278,23 @@ impl Ring {
     ) -> Result<ReplicationSet<'b>, RingError> {
         let required = self.config.strategy.required(replication_factor, picked.len());
         let is_healthy = |&instance: &u32| self.instance(instance).is_healthy(operation, health);
-        let healthy = picked.iter().filter(|instance| is_healthy(instance)).count();
-        if healthy < required {
+        let healthy_count = picked.iter().filter(|instance| is_healthy(instance)).count();
+        if healthy_count < required {
             let unhealthy = picked.iter().filter(|instance| !is_healthy(instance));
             return Err(RingError::Quorum(QuorumError {
                 strategy: self.config.strategy,
                 zone_awareness_enabled: self.config.zone_awareness_enabled,
                 required,
-                found: healthy,
+                found: healthy_count,
                 unhealthy: unhealthy.map(|&instance| Arc::clone(&self.instance(instance).addr)).collect(),
             }));
         }
-        if healthy < picked.len() {
+        if healthy_count < picked.len() {
             picked.retain(is_healthy);
         }
         Ok(ReplicationSet {
             instances: picked,
-            max_errors: healthy - required,
+            max_errors: healthy_count - required,
             max_unavailable_zones: 0,
             zone_awareness_enabled: false,
         })
@@ -307,7 +310,7 @@ impl Ring {
         if self.instances.is_empty() {
             return Err(RingError::EmptyRing);
         }
-        buffer.pick(
+        buffer.set_picked(
             (0..self.instances.len() as u32).filter(|&i| self.instance(i).is_healthy(operation, health)),
         );
         Ok(ReplicationSet {
@@ -318,8 +321,8 @@ impl Ring {
         })
     }
 
-    /// The instances to ask for a read of the whole ring (`GetReplicationSetForOperation`). Every instance counts,
-    /// with or without tokens.
+    /// The instances to query for a read of the whole ring (`GetReplicationSetForOperation`). Every instance
+    /// counts, with or without tokens.
     pub fn replication_set_for_operation<'b>(
         &self,
         operation: Operation,
@@ -329,29 +332,29 @@ impl Ring {
         if self.topology.tokens().is_empty() {
             return Err(RingError::EmptyRing);
         }
-        let all = 0..self.instances.len() as u32;
+        let all_instances = 0..self.instances.len() as u32;
         let is_healthy = |instance: u32| self.instance(instance).is_healthy(operation, health);
         if self.config.zone_awareness_enabled {
             let zones = self.topology.zones();
             let mut is_zone_failing = vec![false; zones.len()];
-            for instance in all.clone().filter(|&instance| !is_healthy(instance)) {
+            for instance in all_instances.clone().filter(|&instance| !is_healthy(instance)) {
                 is_zone_failing[self.topology.zone_of(instance)] = true;
             }
-            let failing = is_zone_failing.iter().filter(|&&is_failing| is_failing).count();
-            let tolerated = query_spare_zones(zones.len(), self.config.replication_factor);
-            if failing > tolerated {
+            let failing_zones = is_zone_failing.iter().filter(|&&is_failing| is_failing).count();
+            let max_failing_zones = query_spare_zones(zones.len(), self.config.replication_factor);
+            if failing_zones > max_failing_zones {
                 return Err(RingError::TooManyUnhealthyInstances);
             }
-            buffer.pick(all.filter(|&instance| !is_zone_failing[self.topology.zone_of(instance)]));
+            buffer.set_picked(all_instances.filter(|&instance| !is_zone_failing[self.topology.zone_of(instance)]));
             return Ok(ReplicationSet {
                 instances: &buffer.picked,
                 max_errors: 0,
-                max_unavailable_zones: tolerated - failing,
+                max_unavailable_zones: max_failing_zones - failing_zones,
                 zone_awareness_enabled: true,
             });
         }
         let required = self.required_for_read_of_all();
-        buffer.pick(all.filter(|&instance| is_healthy(instance)));
+        buffer.set_picked(all_instances.filter(|&instance| is_healthy(instance)));
         match buffer.picked.len().checked_sub(required) {
             None => Err(RingError::TooManyUnhealthyInstances),
             Some(max_errors) => Ok(ReplicationSet {
@@ -377,11 +380,11 @@ fn visible_instances(desc: &Desc, config: &RingConfig) -> Vec<(Arc<str>, Instanc
         .collect()
 }
 
-fn compare(ours: &[(Arc<str>, InstanceDesc)], theirs: &[(Arc<str>, InstanceDesc)]) -> RingUpdate {
-    if ours.len() != theirs.len() {
+fn compare(old: &[(Arc<str>, InstanceDesc)], new: &[(Arc<str>, InstanceDesc)]) -> RingUpdate {
+    if old.len() != new.len() {
         return RingUpdate::Different;
     }
-    let compared = ours.iter().zip(theirs).try_fold(RingUpdate::Equal, |so_far, ((id, a), (other_id, b))| {
+    let comparison = old.iter().zip(new).try_fold(RingUpdate::Equal, |current, ((id, a), (other_id, b))| {
         let same_location = id == other_id && a.addr == b.addr && a.zone == b.zone;
         let same_metadata = a.registered_timestamp == b.registered_timestamp
             && a.read_only == b.read_only
@@ -389,7 +392,7 @@ fn compare(ours: &[(Arc<str>, InstanceDesc)], theirs: &[(Arc<str>, InstanceDesc)
         let same_tokens = a.tokens.shares_storage(&b.tokens) || a.tokens == b.tokens;
         if same_location && same_metadata && same_tokens {
             if a.timestamp == b.timestamp && a.state == b.state {
-                ControlFlow::Continue(so_far)
+                ControlFlow::Continue(current)
             } else {
                 ControlFlow::Continue(RingUpdate::EqualButStatesAndTimestamps)
             }
@@ -397,36 +400,36 @@ fn compare(ours: &[(Arc<str>, InstanceDesc)], theirs: &[(Arc<str>, InstanceDesc)
             ControlFlow::Break(RingUpdate::Different)
         }
     });
-    match compared {
+    match comparison {
         ControlFlow::Break(update) | ControlFlow::Continue(update) => update,
     }
 }
 
 impl LookupBuffer {
-    fn start(&mut self, instances: usize, zones: usize) {
+    fn start_walk(&mut self, instance_count: usize, zone_count: usize) {
         self.picked.clear();
-        self.zones.clear();
-        self.zones.resize(zones, ZoneCount { found: 0, examined: 0 });
+        self.zone_counts.clear();
+        self.zone_counts.resize(zone_count, ZoneCount { found: 0, examined: 0 });
         self.walk_id = self.walk_id.wrapping_add(1);
-        if self.seen.len() < instances || self.walk_id == 0 {
-            self.seen.clear();
-            self.seen.resize(instances.max(self.seen.capacity()), 0);
+        if self.picked_in_walk.len() < instance_count || self.walk_id == 0 {
+            self.picked_in_walk.clear();
+            self.picked_in_walk.resize(instance_count.max(self.picked_in_walk.capacity()), 0);
             self.walk_id = 1;
         }
     }
 
     #[inline]
-    fn was_seen(&self, instance: u32) -> bool {
-        self.seen[instance as usize] == self.walk_id
+    fn is_picked(&self, instance: u32) -> bool {
+        self.picked_in_walk[instance as usize] == self.walk_id
     }
 
     #[inline]
-    fn take(&mut self, instance: u32) {
-        self.seen[instance as usize] = self.walk_id;
+    fn pick(&mut self, instance: u32) {
+        self.picked_in_walk[instance as usize] = self.walk_id;
         self.picked.push(instance);
     }
 
-    fn pick(&mut self, instances: impl Iterator<Item = u32>) {
+    fn set_picked(&mut self, instances: impl Iterator<Item = u32>) {
         self.picked.clear();
         self.picked.extend(instances);
     }

@@ -1,8 +1,8 @@
 //! dskit's `ring`: which instances own which part of the 32-bit token space, and which are the replicas of a
 //! key.
 //!
-//! Models dskit `ring/` at v0.0.0-20260814134254-4a836a70f745. A [`Desc`] is what the key-value store holds
-//! and gossip merges. A [`Ring`] is a reader's copy of it, prepared for lookups.
+//! Models dskit `ring/` at v0.0.0-20260814134254-4a836a70f745. A [`Desc`] is the value that the key-value
+//! store holds and gossip merges. A [`Ring`] is a ring client's copy of that value, prepared for lookups.
 
 mod batch;
 mod desc;

@@ -1,3 +1,5 @@
+//! Ring operations, which decide how a lookup treats each instance state.
+
 use super::InstanceState;
 
 /// The purpose of a lookup: which states count as healthy, and which add one more replica.
@@ -20,7 +22,7 @@ impl Operation {
         &[InstanceState::Active, InstanceState::Leaving, InstanceState::Pending],
         &[InstanceState::Pending, InstanceState::Joining, InstanceState::Left],
     );
-    /// Every state is healthy, so only the heartbeat counts. The ring page uses this.
+    /// Every state is healthy, so only the heartbeat counts. The `/ring` endpoint uses this.
     pub const REPORTING: Self = Self(0xffff);
 
     /// An operation with these healthy states and these states that add a replica.
@@ -39,7 +41,7 @@ impl Operation {
         Self(mask)
     }
 
-    /// dskit's mask.
+    /// The operation as dskit's bit mask.
     pub const fn mask(self) -> u32 {
         self.0
     }
@@ -60,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn masks_are_dskits() {
+    fn masks_match_dskit() {
         assert_eq!(Operation::WRITE.mask(), 0x1e_0001);
         assert_eq!(Operation::WRITE_NO_EXTEND.mask(), 1);
         assert_eq!(Operation::READ.mask(), 0x1c_0007);

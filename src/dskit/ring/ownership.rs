@@ -4,7 +4,7 @@
 
 use super::{Desc, Ring, RingConfig, RingError, Topology};
 
-/// Why an instance has no token ranges. The text is dskit's.
+/// Why an instance has no token ranges. The error messages match dskit's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TokenRangesError {
     #[error(transparent)]
@@ -27,9 +27,9 @@ pub const fn token_distance(from: u32, to: u32) -> u64 {
     if distance == 0 { 1 << 32 } else { distance }
 }
 
-/// Ownership as shown on the ring page, in percent. The page divides by 2³² − 1.
-pub fn ownership_percent(owned: u64) -> f64 {
-    owned as f64 / f64::from(u32::MAX) * 100.0
+/// The ownership that `/ring` shows, in percent. Like dskit, this divides by 2³² − 1.
+pub fn ownership_percent(owned_keys: u64) -> f64 {
+    owned_keys as f64 / f64::from(u32::MAX) * 100.0
 }
 
 impl Topology {
@@ -40,8 +40,8 @@ impl Topology {
         let (tokens, owners) = (self.tokens(), self.owners());
         for zone in 0..self.zones().len() {
             let mut positions = self.positions_in_zone(zone);
-            let Some(last) = positions.next_back() else { continue };
-            let mut previous = tokens[last];
+            let Some(last_position) = positions.next_back() else { continue };
+            let mut previous = tokens[last_position];
             for position in self.positions_in_zone(zone) {
                 owned[owners[position] as usize] += token_distance(previous, tokens[position]);
                 previous = tokens[position];
@@ -71,7 +71,7 @@ impl Ring {
         }
         let (tokens, owners) = (topology.tokens(), topology.owners());
         let positions = || topology.positions_in_zone(topology.zone_of(index));
-        let Some(last) = positions().next_back() else { return Err(TokenRangesError::NoTokensForZone) };
+        let Some(last_position) = positions().next_back() else { return Err(TokenRangesError::NoTokensForZone) };
 
         // A token owns the keys from the previous token up to one less than itself.
         let mut ranges: Vec<(u32, u32)> = Vec::new();
@@ -90,7 +90,7 @@ impl Ring {
             previous = Some(token);
         }
         if positions().next().is_some_and(|first| owners[first] == index) {
-            add_range(tokens[last], u32::MAX);
+            add_range(tokens[last_position], u32::MAX);
         }
         Ok(ranges)
     }

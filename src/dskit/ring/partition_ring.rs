@@ -1,7 +1,7 @@
 //! The partition ring of Loki with Kafka: which partition a key is written to, and which partitions a tenant
 //! has.
 //!
-//! Models dskit ring/partition_ring.go and ring/partition_ring_model.go. Differs: does not cache anything.
+//! Models dskit ring/partition_ring.go and ring/partition_ring_model.go, without their caches.
 
 use std::fmt;
 use std::time::Duration;
@@ -14,7 +14,8 @@ use crate::base::time::WallTime;
 /// The state of a partition (dskit ring/partition_ring_desc.proto). The discriminant is the number on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum PartitionState {
-    /// Only appears on the ring page, when an owner names a partition that does not exist.
+    /// Only appears in the response of `/partition-ring`, when an owner refers to a partition that does not
+    /// exist.
     #[default]
     Unknown = 0,
     /// Waits for an owner, and is neither written nor read.
@@ -22,7 +23,7 @@ pub enum PartitionState {
     Active = 2,
     /// Gets no new logs. It is read for as long as ingesters are queried for its logs, and is deleted later.
     Inactive = 3,
-    /// A tombstone; readers of the ring never see it.
+    /// A tombstone; ring clients never see it.
     Deleted = 4,
 }
 
@@ -30,7 +31,7 @@ impl PartitionState {
     /// All states, in the order of their numbers.
     pub const ALL: [Self; 5] = [Self::Unknown, Self::Pending, Self::Active, Self::Inactive, Self::Deleted];
 
-    /// The name that the ring page prints.
+    /// The state's name as `/partition-ring` shows it.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Unknown => "Corrupt",
@@ -48,7 +49,7 @@ impl fmt::Display for PartitionState {
     }
 }
 
-/// A partition of the logs in Kafka.
+/// A Kafka partition's entry in the partition ring.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Partition {
     pub id: i32,
@@ -73,26 +74,27 @@ impl Partition {
         self.owner_ids.as_deref().unwrap_or_default()
     }
 
-    /// Whether the partition is in the ring, rather than deleted or only named by an owner.
+    /// Whether the partition is in the ring, rather than deleted or only referred to by an owner.
     pub fn exists(&self) -> bool {
         !matches!(self.state, PartitionState::Unknown | PartitionState::Deleted)
     }
 }
 
-/// Fills in the tokens, which the ring page omits before Loki 3.5. They are derived from each partition's ID.
+/// Fills in the tokens, which `/partition-ring` omits before Loki 3.5. They are derived from each partition's
+/// ID.
 pub fn add_missing_tokens(partitions: &mut [Partition]) {
     /// Partition IDs have few gaps. An ID far beyond the others is a mistake, and computing its tokens would
     /// take too long.
     const MAX_ID_GAP: usize = 1_000;
 
     let id_limit = partitions.len() * 4 + MAX_ID_GAP;
-    let number =
-        |partition: &Partition| usize::try_from(partition.id).ok().filter(|number| *number < id_limit);
+    let valid_id =
+        |partition: &Partition| usize::try_from(partition.id).ok().filter(|id| *id < id_limit);
     let lacks_tokens = |partition: &Partition| partition.exists() && partition.tokens.is_empty();
-    let last = partitions.iter().filter(|partition| lacks_tokens(partition)).filter_map(number).max();
-    let Some(mut tokens_by_id) = last.and_then(|last| tokens_of_all_instances(last, 0).ok()) else { return };
+    let max_id = partitions.iter().filter(|partition| lacks_tokens(partition)).filter_map(valid_id).max();
+    let Some(mut tokens_by_id) = max_id.and_then(|max_id| tokens_of_all_instances(max_id, 0).ok()) else { return };
     for partition in partitions.iter_mut().filter(|partition| lacks_tokens(partition)) {
-        if let Some(tokens) = number(partition).and_then(|number| tokens_by_id.get_mut(number)) {
+        if let Some(tokens) = valid_id(partition).and_then(|id| tokens_by_id.get_mut(id)) {
             partition.tokens = std::mem::take(tokens).into();
         }
     }
@@ -106,7 +108,7 @@ pub struct PartitionRing {
     tokens: Vec<(u32, u32)>,
 }
 
-/// Why a stream can't be written.
+/// The error for a write to a ring without an active partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("no active partition found")]
 pub struct NoActivePartition;
@@ -174,23 +176,24 @@ impl PartitionRing {
         lookback: Duration,
         now: WallTime,
     ) -> Self {
-        let since = WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
-        let has_changed = |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= since;
+        let lookback_start = WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
+        let has_changed = |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= lookback_start;
         let total = self.partitions.len();
-        let mut wanted = if size == 0 { total } else { size.min(total) };
+        let mut target_size = if size == 0 { total } else { size.min(total) };
         let mut rand = GoRand::new(shuffle_shard_seed(identifier, ""));
         let mut visited = vec![false; total];
         let mut shard = Vec::new();
-        while shard.len() < wanted {
+        while shard.len() < target_size {
             let is_found = self.indices_from(rand.uint32()).any(|index| {
                 let partition = &self.partitions[index];
                 if std::mem::replace(&mut visited[index], true) || partition.state == PartitionState::Pending
                 {
                     return false;
                 }
-                // Another partition owned this range before the change, so the walk continues.
+                // If the state changed within the lookback, another partition may have served this range, so
+                // the walk continues.
                 let has_changed = has_changed(partition);
-                wanted += usize::from(has_changed);
+                target_size += usize::from(has_changed);
                 if partition.is_active() || has_changed {
                     shard.push(partition.clone());
                 }
@@ -209,7 +212,7 @@ mod tests {
     use super::*;
 
     /// Partitions 0, 1, … with these states (`A`, `I`, `P`) and state timestamps.
-    fn ring(states: &str, since: &[i64]) -> PartitionRing {
+    fn ring_with_states(states: &str, state_timestamps: &[i64]) -> PartitionRing {
         let state = |letter| match letter {
             'A' => PartitionState::Active,
             'I' => PartitionState::Inactive,
@@ -218,7 +221,7 @@ mod tests {
         let partition = |(id, letter): (i32, char)| Partition {
             id,
             state: state(letter),
-            state_timestamp: since.get(id as usize).copied().unwrap_or(100),
+            state_timestamp: state_timestamps.get(id as usize).copied().unwrap_or(100),
             ..Partition::default()
         };
         let mut partitions: Vec<_> = (0..).zip(states.chars()).map(partition).collect();
@@ -230,18 +233,18 @@ mod tests {
         ring.partitions().iter().map(|partition| partition.id).collect()
     }
 
-    // The expected values in these tests were computed from dskit's rules by a separate program. The Go code
-    // itself was only run for tokens and random numbers, whose results are in tests/fixtures/vectors.
+    // The expected values in these tests were computed by a separate implementation of dskit's rules. The Go
+    // code itself was only run for tokens and random numbers, whose results are in tests/fixtures/vectors.
 
     #[test]
     fn tokens_are_derived_from_the_partition_id() {
-        let ring = ring("AAAAAA", &[]);
-        let ends = ring
+        let ring = ring_with_states("AAAAAA", &[]);
+        let samples = ring
             .partitions()
             .iter()
             .map(|partition| (partition.tokens.len(), partition.tokens[1], partition.tokens[511]));
         assert_eq!(
-            ends.into_iter().collect::<Vec<_>>(),
+            samples.into_iter().collect::<Vec<_>>(),
             [
                 (512, 8_388_608, 4_286_578_688),
                 (512, 12_582_912, 4_290_772_992),
@@ -259,27 +262,27 @@ mod tests {
 
     #[test]
     fn a_key_goes_to_the_first_active_partition_after_it() {
-        let all_active = ring("AAAAAA", &[]);
-        let mixed = ring("AAIAPA", &[]);
+        let all_active = ring_with_states("AAAAAA", &[]);
+        let mixed = ring_with_states("AAIAPA", &[]);
         for (key, expected_all_active, expected_mixed) in
             [(0, 4, 5), (8_388_607, 0, 0), (2_146_085_551, 2, 0), (2_146_085_552, 0, 0), (u32::MAX, 0, 0)]
         {
-            let found = [&all_active, &mixed].map(|ring| ring.active_for(key).unwrap().id);
-            assert_eq!(found, [expected_all_active, expected_mixed], "{key}");
+            let actual = [&all_active, &mixed].map(|ring| ring.active_for(key).unwrap().id);
+            assert_eq!(actual, [expected_all_active, expected_mixed], "{key}");
         }
         for states in ["", "P", "IIPI"] {
-            let error = ring(states, &[]).active_for(7).unwrap_err();
+            let error = ring_with_states(states, &[]).active_for(7).unwrap_err();
             assert_eq!(error.to_string(), "no active partition found", "{states}");
         }
     }
 
     #[test]
     fn a_tenants_shard_is_derived_from_its_name() {
-        let since = [100, 100, 900, 100, 900, 950];
-        let (all_active, mixed) = (ring("AAAAAA", &since), ring("AAIAPA", &since));
+        let state_timestamps = [100, 100, 900, 100, 900, 950];
+        let (all_active, mixed) = (ring_with_states("AAAAAA", &state_timestamps), ring_with_states("AAIAPA", &state_timestamps));
         let now = WallTime::from_unix_secs(1_000);
         let lookback = Duration::from_secs(200);
-        for (tenant, size, expected_all_active, expected_mixed, queried) in [
+        for (tenant, size, expected_all_active, expected_mixed, expected_with_lookback) in [
             ("tenant-1", 1, &[4][..], &[5][..], &[0, 5][..]),
             ("tenant-1", 2, &[1, 4], &[1, 5], &[0, 1, 5]),
             ("tenant-1", 3, &[1, 4, 5], &[1, 3, 5], &[0, 1, 3, 5]),
@@ -291,7 +294,7 @@ mod tests {
             assert_eq!(ids(&all_active.shuffle_shard(tenant, size)), expected_all_active, "{tenant}, {size}");
             assert_eq!(ids(&mixed.shuffle_shard(tenant, size)), expected_mixed, "{tenant}, {size}");
             let with_lookback = mixed.shuffle_shard_with_lookback(tenant, size, lookback, now);
-            assert_eq!(ids(&with_lookback), queried, "{tenant}, {size}, with those of before");
+            assert_eq!(ids(&with_lookback), expected_with_lookback, "{tenant}, {size}, with those of before");
         }
     }
 

@@ -1,3 +1,5 @@
+//! Replication sets, quorum rules, and the errors of ring lookups.
+
 use std::fmt;
 use std::sync::Arc;
 
@@ -6,27 +8,28 @@ use std::sync::Arc;
 /// Models dskit ring/replication_set.go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReplicationSet<'b> {
-    /// Instance indices; for a key, clockwise from it.
+    /// Instance indices. For a key, they are in clockwise order from the key.
     pub instances: &'b [u32],
     /// How many of the instances may fail.
     pub max_errors: usize,
-    /// How many zones may fail. Only for the whole ring.
+    /// How many zones may fail. Only set by lookups of the whole ring.
     pub max_unavailable_zones: usize,
-    /// Whether zones are counted instead of instances. Only for the whole ring.
+    /// Whether failures are counted by zone instead of by instance. Only set by lookups of the whole ring.
     pub zone_awareness_enabled: bool,
 }
 
 /// How many of a key's instances must be healthy (dskit ring/replication_strategy.go).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ReplicationStrategy {
-    /// A majority of max(RF, instances found): ingester, distributor, pattern ingester.
+    /// A majority of max(replication factor, instances found). The ingester, distributor and pattern ingester
+    /// rings use this.
     #[default]
     Default,
-    /// One healthy instance is enough: compactor, scheduler, index gateway, ruler.
+    /// One healthy instance is enough. The compactor, scheduler, index gateway and ruler rings use this.
     IgnoreUnhealthy,
 }
 
-/// Why a lookup failed. The text is dskit's.
+/// Why a lookup failed. The error messages match dskit's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RingError {
     /// There is no instance, or none with tokens.
@@ -52,7 +55,7 @@ pub enum RingError {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QuorumError {
     pub strategy: ReplicationStrategy,
-    /// Whether the message mentions zones.
+    /// Selects the wording of the error message, which mentions zones if this is set.
     pub zone_awareness_enabled: bool,
     pub required: usize,
     pub found: usize,
@@ -64,13 +67,13 @@ impl std::error::Error for QuorumError {}
 
 impl fmt::Display for QuorumError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (kind, zones) = match (self.strategy, self.zone_awareness_enabled) {
+        let (noun, zones_suffix) = match (self.strategy, self.zone_awareness_enabled) {
             (ReplicationStrategy::IgnoreUnhealthy, _) => ("healthy replica", ""),
             (ReplicationStrategy::Default, false) => ("live replicas", ""),
             (ReplicationStrategy::Default, true) => ("live replicas", " across different availability zones"),
         };
         let Self { required, found, .. } = self;
-        write!(f, "at least {required} {kind} required{zones}, could only find {found}")?;
+        write!(f, "at least {required} {noun} required{zones_suffix}, could only find {found}")?;
         for (i, addr) in self.unhealthy.iter().enumerate() {
             f.write_str(if i == 0 { " - unhealthy instances: " } else { "," })?;
             f.write_str(addr)?;
@@ -87,20 +90,20 @@ pub const fn push_quorum(replication_factor: usize) -> usize {
 
 /// How many instances must respond to a query without zone awareness. The query goes to all instances of the
 /// ring.
-pub fn query_quorum(instances: usize, replication_factor: usize) -> usize {
-    instances.max(replication_factor) - replication_factor / 2
+pub fn query_quorum(instance_count: usize, replication_factor: usize) -> usize {
+    instance_count.max(replication_factor) - replication_factor / 2
 }
 
 /// How many zones may fail during a query with zone awareness. The query goes to all zones of the ring.
-pub fn query_spare_zones(zones: usize, replication_factor: usize) -> usize {
-    zones.min(replication_factor) / 2
+pub fn query_spare_zones(zone_count: usize, replication_factor: usize) -> usize {
+    zone_count.min(replication_factor) / 2
 }
 
 impl ReplicationStrategy {
-    /// How many of the `found` instances must be healthy.
-    pub const fn required(self, replication_factor: usize, found: usize) -> usize {
+    /// How many of the `found_count` instances of a key must be healthy.
+    pub const fn required(self, replication_factor: usize, found_count: usize) -> usize {
         match self {
-            Self::Default => push_quorum(if found > replication_factor { found } else { replication_factor }),
+            Self::Default => push_quorum(if found_count > replication_factor { found_count } else { replication_factor }),
             Self::IgnoreUnhealthy => 1,
         }
     }
@@ -119,8 +122,8 @@ mod tests {
     fn quorums_match_dskit() {
         assert_eq!([1, 2, 3, 4, 5].map(push_quorum), [1, 2, 2, 3, 3]);
         let queries = [(1, 1), (3, 1), (1, 2), (1, 3), (2, 3), (3, 3), (50, 3), (4, 4), (50, 4)];
-        let needed = queries.map(|(instances, factor)| query_quorum(instances, factor));
-        assert_eq!(needed, [1, 3, 1, 2, 2, 2, 49, 2, 48]);
+        let quorums = queries.map(|(instances, factor)| query_quorum(instances, factor));
+        assert_eq!(quorums, [1, 3, 1, 2, 2, 2, 49, 2, 48]);
         let zones = [(3, 1), (1, 3), (2, 3), (3, 3), (5, 3), (5, 5)];
         assert_eq!(zones.map(|(zones, factor)| query_spare_zones(zones, factor)), [0, 0, 1, 1, 1, 2]);
     }

@@ -1,7 +1,7 @@
 //! Shuffle sharding: a stable subset of the ring for each tenant.
 //!
-//! Models dskit ring/ring.go:946-1203 and ring/shard/shard.go. Loki uses it for index gateways, rulers and limits,
-//! never for the classic ingester ring. Differs: does not cache anything.
+//! Models dskit ring/ring.go:946-1203 and ring/shard/shard.go, without their caches. Loki uses shuffle
+//! sharding for index gateways, rulers and limits, never for the classic ingester ring.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::base::time::WallTime;
 /// The subset of a ring for one tenant.
 #[derive(Debug, Clone)]
 pub enum Subring {
-    /// The ring itself, as nothing had to be left out.
+    /// The shard is the whole parent ring.
     Same,
     /// A smaller ring.
     Part(Ring),
@@ -27,21 +27,22 @@ pub fn shuffle_shard_seed(identifier: &str, zone: &str) -> i64 {
     if !zone.is_empty() {
         md5 = md5.chain_update([0]).chain_update(zone);
     }
-    let sum: [u8; 16] = md5.finalize().into();
-    (u128::from_be_bytes(sum) >> 64) as i64
+    let digest: [u8; 16] = md5.finalize().into();
+    (u128::from_be_bytes(digest) >> 64) as i64
 }
 
-/// How many instances a shard takes from each zone, rounded up. `usize::MAX` stays as it is.
-pub const fn shuffle_shard_expected_instances_per_zone(size: usize, zones: usize) -> usize {
-    if size == usize::MAX { size } else { size.div_ceil(if zones == 0 { 1 } else { zones }) }
+/// How many instances a shard takes from each zone, rounded up. A `size` of `usize::MAX` is returned
+/// unchanged.
+pub const fn shuffle_shard_expected_instances_per_zone(size: usize, zone_count: usize) -> usize {
+    if size == usize::MAX { size } else { size.div_ceil(if zone_count == 0 { 1 } else { zone_count }) }
 }
 
 /// Size of a shard if every zone has enough instances.
-pub const fn shuffle_shard_expected_instances(size: usize, zones: usize) -> usize {
-    shuffle_shard_expected_instances_per_zone(size, zones).wrapping_mul(zones)
+pub const fn shuffle_shard_expected_instances(size: usize, zone_count: usize) -> usize {
+    shuffle_shard_expected_instances_per_zone(size, zone_count).wrapping_mul(zone_count)
 }
 
-/// The start of the lookback period in Unix seconds, or `None` if only the present counts.
+/// The start of the lookback period in Unix seconds, or `None` if there is no lookback.
 #[derive(Clone, Copy)]
 struct Lookback(Option<i64>);
 
@@ -51,16 +52,19 @@ impl Lookback {
         Self((!period.is_zero()).then(|| WallTime::from_unix_nanos(period_start).unix_secs()))
     }
 
+    /// Whether `instance` may be in a shard. A read-only instance only may if it was possibly writable within
+    /// the period.
     fn includes(self, instance: &InstanceDesc) -> bool {
-        let updated = instance.read_only_updated_timestamp;
+        let read_only_since = instance.read_only_updated_timestamp;
         match self.0 {
             _ if !instance.read_only => true,
             None => false,
-            Some(period_start) => updated <= 0 || updated >= period_start,
+            Some(period_start) => read_only_since <= 0 || read_only_since >= period_start,
         }
     }
 
-    /// Whether another instance served this one's range within the period, so that the walk continues.
+    /// Whether another instance may have served the range of `instance` within the period, in which case the
+    /// walk continues.
     fn extends_shard(self, instance: &InstanceDesc) -> bool {
         self.0.is_some_and(|period_start| {
             instance.registered_timestamp >= period_start
@@ -91,12 +95,12 @@ impl Ring {
             return self.without_read_only(lookback);
         }
         // If every instance registered within the period, all of them are in the shard.
-        let registered = self.instances.iter().map(|(_, instance)| instance.registered_timestamp);
+        let registration_times = self.instances.iter().map(|(_, instance)| instance.registered_timestamp);
         let oldest_registered =
             if self.instances.iter().any(|(_, instance)| instance.registered_timestamp == 0) {
                 0
             } else {
-                registered.min().unwrap_or(0)
+                registration_times.min().unwrap_or(0)
             };
         if lookback.0.is_some_and(|period_start| oldest_registered > 0 && oldest_registered >= period_start) {
             return Subring::Same;
@@ -105,14 +109,14 @@ impl Ring {
         let mut shard = vec![false; self.instances.len()];
         if !self.config.zone_awareness_enabled {
             let token_count = self.topology.tokens().len();
-            let start = |key| self.topology.search(key);
-            self.pick(
+            let find_start = |key| self.topology.search(key);
+            self.pick_instances(
                 &mut shard,
                 shuffle_shard_seed(identifier, ""),
                 size,
                 lookback,
                 token_count,
-                start,
+                find_start,
                 |i| i,
             );
             return self.subring(&shard);
@@ -128,15 +132,15 @@ impl Ring {
                 continue;
             }
             let token_count = self.topology.positions_in_zone(zone).len();
-            let start = |key| self.topology.search_in_zone(zone, key);
+            let find_start = |key| self.topology.search_in_zone(zone, key);
             let position = |i| self.topology.zone_position(zone, i);
-            self.pick(
+            self.pick_instances(
                 &mut shard,
                 shuffle_shard_seed(identifier, name),
                 per_zone,
                 lookback,
                 token_count,
-                start,
+                find_start,
                 position,
             );
         }
@@ -146,19 +150,19 @@ impl Ring {
     /// Adds up to `count` instances to `shard`. Each is found by walking clockwise from a random start
     /// through the `token_count` tokens of a zone or of the whole ring.
     #[expect(clippy::too_many_arguments, reason = "one loop for zones and for the whole ring")]
-    fn pick(
+    fn pick_instances(
         &self,
         shard: &mut [bool],
         seed: i64,
         count: usize,
         lookback: Lookback,
         token_count: usize,
-        start: impl Fn(u32) -> usize,
+        find_start: impl Fn(u32) -> usize,
         position: impl Fn(usize) -> usize,
     ) {
         let mut rand = GoRand::new(seed);
         for _ in 0..count {
-            let start = start(rand.uint32());
+            let start = find_start(rand.uint32());
             let found = (start..token_count).chain(0..start.min(token_count)).any(|i| {
                 let index = self.topology.owners()[position(i)];
                 let instance = self.instance(index);
@@ -187,12 +191,12 @@ impl Ring {
         self.subring(&included.collect::<Vec<bool>>())
     }
 
-    fn subring(&self, kept: &[bool]) -> Subring {
+    fn subring(&self, is_included: &[bool]) -> Subring {
         let mut instances = Vec::new();
-        let mut new_index = Vec::with_capacity(kept.len());
-        for (instance, &kept) in self.instances.iter().zip(kept) {
-            new_index.push(kept.then_some(instances.len() as u32));
-            if kept {
+        let mut new_index = Vec::with_capacity(is_included.len());
+        for (instance, &is_included) in self.instances.iter().zip(is_included) {
+            new_index.push(is_included.then_some(instances.len() as u32));
+            if is_included {
                 instances.push(instance.clone());
             }
         }

@@ -18,12 +18,12 @@ const MAX_TOKEN: u32 = ((TOTAL_TOKENS / MAX_ZONES as u64) - 1) as u32 * MAX_ZONE
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpreadMinimizingTokenGenerator {
     prefix: String,
-    instance: usize,
-    zone: u32,
+    instance_number: usize,
+    zone_index: u32,
     can_join_enabled: bool,
 }
 
-/// Why tokens could not be generated. The text is dskit's.
+/// Why tokens could not be generated. The error messages match dskit's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SpreadMinimizingError {
     /// No zones, or more than eight.
@@ -43,7 +43,7 @@ pub enum SpreadMinimizingError {
     /// The previous instance has to join first.
     #[error("the instance {} has not been registered to the ring or has no tokens yet", strconv::quote(.0))]
     MissingPreviousInstance(String),
-    /// The previous instances leave no room.
+    /// The earlier instances' ranges are too small to split off another token.
     #[error("it was impossible to add token {token} for instance with id {instance} in zone id {zone}")]
     NoRoom {
         /// The one-based number of the token, out of 512.
@@ -76,7 +76,7 @@ impl SpreadMinimizingTokenGenerator {
         }
         let number = digits.parse::<i64>().ok().and_then(|number| usize::try_from(number).ok());
         let number = number.ok_or_else(|| SpreadMinimizingError::InstanceNumber(digits.to_owned()))?;
-        Ok(Self { prefix: prefix.to_owned(), instance: number, zone: zone_index, can_join_enabled })
+        Ok(Self { prefix: prefix.to_owned(), instance_number: number, zone_index: zone_index, can_join_enabled })
     }
 
     /// The first `count` of the instance's 512 tokens that are not `taken`. Takes time proportional to the square of
@@ -86,14 +86,14 @@ impl SpreadMinimizingTokenGenerator {
         count: usize,
         taken: &BTreeSet<u32>,
     ) -> Result<Tokens, SpreadMinimizingError> {
-        let mut tokens = tokens_of_all_instances(self.instance, self.zone)?.pop().unwrap_or_default();
+        let mut tokens = tokens_of_all_instances(self.instance_number, self.zone_index)?.pop().unwrap_or_default();
         tokens.sort_unstable();
         Ok(tokens.into_iter().filter(|token| !taken.contains(token)).take(count).collect())
     }
 
     /// Whether the instance may join, which requires that its predecessor has tokens.
     pub fn can_join(&self, ring: &Desc) -> Result<(), SpreadMinimizingError> {
-        let Some(previous) = self.instance.checked_sub(1).filter(|_| self.can_join_enabled) else {
+        let Some(previous) = self.instance_number.checked_sub(1).filter(|_| self.can_join_enabled) else {
             return Ok(());
         };
         let id = format!("{}{previous}", self.prefix);
@@ -105,66 +105,66 @@ impl SpreadMinimizingTokenGenerator {
     }
 }
 
-/// The unsorted tokens of instances 0 to `last`. Each instance takes its share from those before it.
+/// The unsorted tokens of instances 0 to `last_instance`. Each instance takes its share from those before it.
 pub(super) fn tokens_of_all_instances(
-    last: usize,
+    last_instance: usize,
     zone: u32,
 ) -> Result<Vec<Vec<u32>>, SpreadMinimizingError> {
     let distance = (TOTAL_TOKENS / TOKENS_PER_INSTANCE as u64) as u32 / MAX_ZONES * MAX_ZONES;
-    let first: Vec<u32> = (0..TOKENS_PER_INSTANCE as u32).map(|i| i * distance + zone).collect();
-    let mut previous = first[first.len() - 1];
-    let first_heap = first.iter().map(|&token| {
-        let owned = OwnershipItem::new(token_distance(previous, token), TokenRange { token, previous });
+    let first_tokens: Vec<u32> = (0..TOKENS_PER_INSTANCE as u32).map(|i| i * distance + zone).collect();
+    let mut previous = first_tokens[first_tokens.len() - 1];
+    let first_heap = first_tokens.iter().map(|&token| {
+        let range = OwnershipItem::new(token_distance(previous, token), TokenRange { token, previous });
         previous = token;
-        owned
+        range
     });
     let mut ranges: Vec<BinaryHeap<OwnershipItem<TokenRange>>> = vec![first_heap.collect()];
     let mut instances = BinaryHeap::from([OwnershipItem::new(TOTAL_TOKENS, 0usize)]);
 
-    for instance in 1..=last {
-        let optimal = TOTAL_TOKENS as f64 / (instance + 1) as f64;
+    for instance in 1..=last_instance {
+        let optimal_ownership = TOTAL_TOKENS as f64 / (instance + 1) as f64;
         let mut owned = 0u64;
         let mut own_ranges = Vec::with_capacity(TOKENS_PER_INSTANCE);
-        let mut set_aside = Vec::new();
+        let mut skipped_owners = Vec::new();
         while own_ranges.len() < TOKENS_PER_INSTANCE {
             let remaining = (TOKENS_PER_INSTANCE - own_ranges.len()) as u32;
-            let share = ((optimal - owned as f64) as u32 / remaining) / MAX_ZONES * MAX_ZONES;
+            let share = ((optimal_ownership - owned as f64) as u32 / remaining) / MAX_ZONES * MAX_ZONES;
             let no_room = || SpreadMinimizingError::NoRoom { token: own_ranges.len() + 1, instance, zone };
             let mut largest_owner = match instances.peek_mut() {
                 Some(largest_owner) if largest_owner.ownership > u64::from(share) => largest_owner,
                 _ => return Err(no_room()),
             };
-            let Some(mut widest) = ranges[largest_owner.item].peek_mut() else { return Err(no_room()) };
-            if widest.ownership <= u64::from(share) {
-                drop(widest);
-                set_aside.push(std::collections::binary_heap::PeekMut::pop(largest_owner));
+            let Some(mut widest_range) = ranges[largest_owner.item].peek_mut() else { return Err(no_room()) };
+            if widest_range.ownership <= u64::from(share) {
+                drop(widest_range);
+                skipped_owners.push(std::collections::binary_heap::PeekMut::pop(largest_owner));
                 continue;
             }
-            let TokenRange { token, previous } = widest.item;
-            let new_token = split(previous, share).ok_or_else(no_room)?;
+            let TokenRange { token, previous } = widest_range.item;
+            let new_token = split_range(previous, share).ok_or_else(no_room)?;
             own_ranges.push(OwnershipItem::new(
                 token_distance(previous, new_token),
                 TokenRange { token: new_token, previous },
             ));
             let remainder = token_distance(new_token, token);
-            let transferred = widest.ownership - remainder;
+            let transferred = widest_range.ownership - remainder;
             owned += transferred;
-            *widest = OwnershipItem::new(remainder, TokenRange { token, previous: new_token });
+            *widest_range = OwnershipItem::new(remainder, TokenRange { token, previous: new_token });
             largest_owner.ownership -= transferred;
         }
-        instances.extend(set_aside);
+        instances.extend(skipped_owners);
         instances.push(OwnershipItem::new(owned, instance));
         ranges.push(own_ranges.into());
     }
-    let tokens = |own: BinaryHeap<OwnershipItem<TokenRange>>| {
-        own.into_iter().map(|own| own.item.token).collect::<Vec<_>>()
+    let into_tokens = |heap: BinaryHeap<OwnershipItem<TokenRange>>| {
+        heap.into_iter().map(|range| range.item.token).collect::<Vec<_>>()
     };
-    Ok(ranges.into_iter().map(tokens).collect())
+    Ok(ranges.into_iter().map(into_tokens).collect())
 }
 
-/// Position of a new token that should own `share` keys after `previous`. Near the top it must leave room for its
-/// copies in the other zones.
-fn split(previous: u32, share: u32) -> Option<u32> {
+/// Returns a new token that owns `share` keys after `previous`. Near the end of the token space, the token
+/// wraps around early to leave room for its copies in the other zones.
+fn split_range(previous: u32, share: u32) -> Option<u32> {
     if share < MAX_ZONES {
         return None;
     }

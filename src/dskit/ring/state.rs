@@ -1,3 +1,5 @@
+//! Instance states, both as stored in the ring and as `/ring` displays them.
+
 use std::borrow::Cow;
 use std::fmt;
 use std::str::FromStr;
@@ -7,8 +9,8 @@ use serde::ser::{Serialize, Serializer};
 
 use super::{HeartbeatHealth, InstanceDesc};
 
-/// The state an instance writes about itself (dskit ring/ring.proto:64-75). The discriminant is the number on the
-/// wire. UNHEALTHY is not among them: readers derive it from the age of the heartbeat.
+/// The state an instance writes about itself (dskit ring/ring.proto:64-75). The discriminant is the number on
+/// the wire. UNHEALTHY is not a stored state: ring clients derive it from the age of the heartbeat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum InstanceState {
     /// Serves reads and writes.
@@ -20,7 +22,7 @@ pub enum InstanceState {
     Pending = 2,
     /// Has tokens and checks for conflicts.
     Joining = 3,
-    /// A tombstone; readers of the ring never see it.
+    /// A tombstone; ring clients never see it.
     Left = 4,
 }
 
@@ -28,7 +30,7 @@ impl InstanceState {
     /// All states, in the order of their numbers.
     pub const ALL: [Self; 5] = [Self::Active, Self::Leaving, Self::Pending, Self::Joining, Self::Left];
 
-    /// The name that the ring page prints.
+    /// The state's name as `/ring` shows it.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Active => "ACTIVE",
@@ -54,7 +56,7 @@ impl FromStr for InstanceState {
     }
 }
 
-/// An instance's state as a reader sees it.
+/// An instance's state as `/ring` displays it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DisplayedState {
     /// The state that the instance wrote, with a recent heartbeat.
@@ -74,19 +76,19 @@ impl DisplayedState {
     pub const PENDING: Self = Self::Stated(InstanceState::Pending);
     /// JOINING with a recent heartbeat.
     pub const JOINING: Self = Self::Stated(InstanceState::Joining);
-    /// LEFT: a tombstone, which no reader of the ring sees.
+    /// LEFT: a tombstone, which ring clients never see.
     pub const LEFT: Self = Self::Stated(InstanceState::Left);
 
-    /// All states, in the order of a legend.
+    /// All states, in the order in which legends list them.
     pub const ALL: [Self; 6] =
         [Self::ACTIVE, Self::PENDING, Self::JOINING, Self::LEAVING, Self::LEFT, Self::Unhealthy];
 
-    /// The state that the ring page would show for `instance`.
+    /// The state that `/ring` would show for `instance`.
     pub fn from_instance(instance: &InstanceDesc, health: HeartbeatHealth) -> Self {
         if health.is_recent(instance.timestamp) { Self::Stated(instance.state) } else { Self::Unhealthy }
     }
 
-    /// The name that the ring page prints.
+    /// The state's name as `/ring` shows it.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Stated(state) => state.name(),

@@ -1,3 +1,5 @@
+//! An instance's list of tokens, and the random token generator.
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -5,8 +7,8 @@ use crate::base::go::rand::GoRand;
 
 /// An instance's tokens: sorted, distinct, and shared between copies.
 ///
-/// Models dskit ring/tokens.go and the normalisation in ring/model.go:320-351. Differs: dskit sorts a list when it is
-/// merged, so the first value of a key may stay unsorted. Here a list is always sorted.
+/// Models dskit ring/tokens.go and the normalisation in ring/model.go:320-351. dskit only sorts a list when
+/// it is merged, so the first value written to a key may stay unsorted. This list is always sorted.
 #[derive(Clone, Eq, Default)]
 pub struct Tokens(Option<Arc<[u32]>>);
 
@@ -32,7 +34,7 @@ impl Tokens {
         self.0.as_deref().unwrap_or_default()
     }
 
-    /// Whether both share the same memory. If so, they are equal; if not, they may still be.
+    /// Whether both lists share one allocation. Lists that don't may still be equal.
     pub(crate) fn shares_storage(&self, other: &Self) -> bool {
         match (&self.0, &other.0) {
             (Some(a), Some(b)) => Arc::ptr_eq(a, b),

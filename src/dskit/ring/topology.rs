@@ -1,38 +1,40 @@
+//! The sorted tokens of a ring with their owners and zones, indexed for fast lookups.
+
 use std::sync::Arc;
 
 use super::InstanceDesc;
 
-/// The parts of a ring that only change with its membership: sorted tokens with their owners, the zones, and an index
-/// over the tokens. It has no heartbeats or states.
+/// The parts of a ring that only change with its membership: sorted tokens with their owners, the zones, and
+/// an index over the tokens. It has no heartbeats or states.
 ///
 /// Instances are identified by their index in the ring, which is sorted by ID.
 ///
-/// Models the derived fields of dskit's `Ring` (ring/ring.go:440-505). Differs: if two instances claim the same
-/// token, dskit's owner depends on Go's map order. Here the smaller ID owns it.
+/// Models the derived fields of dskit's `Ring` (ring/ring.go:440-505). If two instances claim the same token,
+/// dskit's owner depends on Go's map order; here the smaller ID owns it.
 #[derive(Debug)]
 pub struct Topology {
     claims: SortedClaims,
     zones: Vec<Arc<str>>,
-    zone_of: Vec<u32>,
+    zone_by_instance: Vec<u32>,
     instances_per_zone: Vec<u32>,
     /// For each zone the positions of its tokens; empty if there is only one zone.
     positions_by_zone: Vec<Vec<u32>>,
 }
 
-/// All tokens with their owners, sorted by token and then by owner.
+/// All claims, which are pairs of a token and its owner, sorted by token and then by owner.
 #[derive(Debug)]
 pub(super) struct SortedClaims {
     pub(super) tokens: Vec<u32>,
     pub(super) owners: Vec<u32>,
     /// The token space is divided into 2^k slots with about one token each. This holds the position of the
     /// first token in each slot, followed by the number of tokens.
-    starts: Vec<u32>,
+    slot_starts: Vec<u32>,
     /// A token is in slot `token >> shift`.
     shift: u32,
 }
 
 /// How many tokens a lookup compares at once.
-const WINDOW: usize = 8;
+const SEARCH_WINDOW: usize = 8;
 
 impl SortedClaims {
     /// Sorts the claims of all `lists`. The owner is the index of the list.
@@ -74,15 +76,14 @@ impl SortedClaims {
         Self::from_sorted(tokens, owners)
     }
 
-    /// Claims that are already sorted.
     fn from_sorted(tokens: Vec<u32>, owners: Vec<u32>) -> Self {
         let shift = u32::BITS - tokens.len().max(2).ilog2();
-        let mut starts = vec![0; (1 << (u32::BITS - shift)) + 1];
+        let mut slot_starts = vec![0; (1 << (u32::BITS - shift)) + 1];
         for token in &tokens {
-            starts[(token >> shift) as usize + 1] += 1;
+            slot_starts[(token >> shift) as usize + 1] += 1;
         }
-        prefix_sum(&mut starts);
-        Self { tokens, owners, starts, shift }
+        prefix_sum(&mut slot_starts);
+        Self { tokens, owners, slot_starts, shift }
     }
 
     /// Keeps only the first owner of each token.
@@ -103,20 +104,21 @@ const FINE_BITS: u32 = 8;
 /// Sorts claims that are equal in the bits above `shift` + [`FINE_BITS`].
 fn sort_bucket(bucket: &mut [u64], shift: u32, scratch: &mut [u64]) {
     let Some(scratch) = scratch.get_mut(..bucket.len()) else { return bucket.sort_unstable() };
-    let fine = |claim: u64| (claim >> shift) as usize & ((1 << FINE_BITS) - 1);
+    let fine_index = |claim: u64| (claim >> shift) as usize & ((1 << FINE_BITS) - 1);
     let mut offsets = [0; (1 << FINE_BITS) + 1];
     for &claim in &*bucket {
-        offsets[fine(claim) + 1] += 1;
+        offsets[fine_index(claim) + 1] += 1;
     }
     prefix_sum(&mut offsets);
     for &claim in &*bucket {
-        let offset = &mut offsets[fine(claim)];
+        let offset = &mut offsets[fine_index(claim)];
         scratch[*offset as usize] = claim;
         *offset += 1;
     }
-    // Claims with the same upper bits are already together, so few moves are left.
-    for (next, &claim) in scratch.iter().enumerate() {
-        let mut index = next;
+    // Insertion sort, which has little left to move because claims with the same upper bits are already
+    // adjacent.
+    for (sorted_len, &claim) in scratch.iter().enumerate() {
+        let mut index = sorted_len;
         while index > 0 && bucket[index - 1] > claim {
             bucket[index] = bucket[index - 1];
             index -= 1;
@@ -140,7 +142,8 @@ impl Topology {
         Self::from_claims(instances, claims.deduplicated())
     }
 
-    /// The part of `parent` owned by the kept instances. `new_index` has the index of each in `instances`.
+    /// The subset of `parent` that `instances` own. `new_index` maps an instance's index in `parent` to its
+    /// index in `instances`, or to `None` if it is left out.
     pub(super) fn restricted(
         parent: &Self,
         instances: &[(Arc<str>, InstanceDesc)],
@@ -159,19 +162,19 @@ impl Topology {
             }
         }
         let zone_index = |zone| zones.binary_search(zone).unwrap_or_default() as u32;
-        let zone_of: Vec<u32> = instances.iter().map(|(_, instance)| zone_index(&instance.zone)).collect();
+        let zone_by_instance: Vec<u32> = instances.iter().map(|(_, instance)| zone_index(&instance.zone)).collect();
         let mut instances_per_zone = vec![0; zones.len()];
-        for &zone in &zone_of {
+        for &zone in &zone_by_instance {
             instances_per_zone[zone as usize] += 1;
         }
         let mut positions_by_zone = Vec::new();
         if zones.len() > 1 {
             positions_by_zone = vec![Vec::new(); zones.len()];
             for (position, &owner) in claims.owners.iter().enumerate() {
-                positions_by_zone[zone_of[owner as usize] as usize].push(position as u32);
+                positions_by_zone[zone_by_instance[owner as usize] as usize].push(position as u32);
             }
         }
-        Self { claims, zones, zone_of, instances_per_zone, positions_by_zone }
+        Self { claims, zones, zone_by_instance, instances_per_zone, positions_by_zone }
     }
 
     /// All tokens, sorted and without duplicates.
@@ -191,13 +194,13 @@ impl Topology {
 
     /// Number of instances, with or without tokens.
     pub fn instance_count(&self) -> usize {
-        self.zone_of.len()
+        self.zone_by_instance.len()
     }
 
     /// The index in [`Self::zones`] of an instance's zone.
     #[inline]
     pub fn zone_of(&self, instance: u32) -> usize {
-        self.zone_of[instance as usize] as usize
+        self.zone_by_instance[instance as usize] as usize
     }
 
     /// Number of instances in each zone, with or without tokens.
@@ -224,17 +227,17 @@ impl Topology {
     /// ring/util.go:130-140). Returns 0 without tokens.
     #[inline]
     pub fn search(&self, key: u32) -> usize {
-        let SortedClaims { tokens, starts, shift, .. } = &self.claims;
+        let SortedClaims { tokens, slot_starts: starts, shift, .. } = &self.claims;
         let slot = (key >> shift) as usize;
-        let (from, to) = (starts[slot] as usize, starts[slot + 1] as usize);
-        let below = match tokens.get(from..from + WINDOW) {
+        let (slot_start, slot_end) = (starts[slot] as usize, starts[slot + 1] as usize);
+        let offset_in_slot = match tokens.get(slot_start..slot_start + SEARCH_WINDOW) {
             // Tokens after this slot are above the key, so the whole window can be counted without a branch.
-            Some(window) if to - from <= WINDOW => {
+            Some(window) if slot_end - slot_start <= SEARCH_WINDOW => {
                 window.iter().map(|&token| usize::from(token <= key)).sum()
             }
-            _ => tokens[from..to].partition_point(|&token| token <= key),
+            _ => tokens[slot_start..slot_end].partition_point(|&token| token <= key),
         };
-        let position = from + below;
+        let position = slot_start + offset_in_slot;
         if position < tokens.len() { position } else { 0 }
     }
 
@@ -244,8 +247,8 @@ impl Topology {
             return self.search(key);
         }
         let positions = &self.positions_by_zone[zone];
-        let found = positions.partition_point(|&position| self.tokens()[position as usize] <= key);
-        if found < positions.len() { found } else { 0 }
+        let index = positions.partition_point(|&position| self.tokens()[position as usize] <= key);
+        if index < positions.len() { index } else { 0 }
     }
 }
 
@@ -253,15 +256,15 @@ impl Topology {
 mod tests {
     use super::*;
 
-    fn topology(tokens: &[u32]) -> Topology {
+    fn topology_with(tokens: &[u32]) -> Topology {
         let instance = InstanceDesc { tokens: tokens.to_vec().into(), ..Default::default() };
         Topology::new(&[("i".into(), instance)])
     }
 
     #[test]
-    fn a_key_falls_to_the_first_token_strictly_above_it() {
+    fn a_key_belongs_to_the_first_token_strictly_above_it() {
         for tokens in [&[0, 5, u32::MAX][..], &[7], &[0], &[u32::MAX], &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]] {
-            let topology = topology(tokens);
+            let topology = topology_with(tokens);
             for key in [0, 1, 4, 5, 6, 7, 10, 11, u32::MAX - 1, u32::MAX] {
                 let expected = tokens.iter().position(|&token| token > key).unwrap_or(0);
                 assert_eq!(topology.search(key), expected, "{key} in {tokens:?}");
@@ -270,11 +273,11 @@ mod tests {
     }
 
     #[test]
-    fn claims_come_out_sorted_and_equal_tokens_in_owner_order() {
+    fn claims_are_sorted_by_token_and_then_by_owner() {
         let scattered =
             |owner: u32| (0..400u32).map(|i| i.wrapping_mul(2_654_435_761) ^ (owner & 1)).collect();
-        let crowded = |owner: u32| (0..400u32).map(|i| (i * 7 + owner * 3) % 900).collect();
-        for lists in [(0..40).map(scattered).collect::<Vec<Vec<u32>>>(), (0..40).map(crowded).collect()] {
+        let clustered = |owner: u32| (0..400u32).map(|i| (i * 7 + owner * 3) % 900).collect();
+        for lists in [(0..40).map(scattered).collect::<Vec<Vec<u32>>>(), (0..40).map(clustered).collect()] {
             let claims = SortedClaims::sorted(lists.iter().map(|list| &list[..]));
             let mut expected: Vec<(u32, u32)> = Vec::new();
             for (owner, list) in lists.iter().enumerate() {

@@ -1,7 +1,7 @@
 //! The binary format of a ring in the key-value store and in gossip: protobuf inside a snappy block.
 //!
-//! Models dskit ring/ring.proto and the `ringDesc` codec (ring/model.go:41-43). Differs: entries are written in order
-//! of their IDs, while Go uses map order; `versions` is dropped.
+//! Models dskit ring/ring.proto and the `ringDesc` codec (ring/model.go:41-43), with two differences: entries
+//! are written in order of their IDs, while Go uses map order; `versions` is dropped.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use prost::Message as _;
 
 use super::{Desc, InstanceDesc, InstanceState};
 
-/// The bytes are not a ring.
+/// An error in encoding or decoding a ring.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WireError {
     #[error("not a snappy block: {0}")]
@@ -17,7 +17,7 @@ pub enum WireError {
     /// The bytes are not a valid protobuf message.
     #[error("not a ring.Desc message: {0}")]
     Protobuf(#[from] prost::DecodeError),
-    /// An unknown state.
+    /// An instance has an unknown state number.
     #[error("instance {id:?} has state {state}, which is none of 0 to 4")]
     State { id: String, state: i32 },
 }
@@ -28,7 +28,7 @@ struct WireDesc {
     ingesters: Vec<WireEntry>,
 }
 
-/// An entry of the map. Go always writes both fields.
+/// An entry of the protobuf map `ingesters`. Go always writes both fields.
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireEntry {
     #[prost(string, optional, tag = "1")]
@@ -77,7 +77,7 @@ pub fn encode_proto(desc: &Desc) -> Vec<u8> {
     WireDesc { ingesters: entries.collect() }.encode_to_vec()
 }
 
-/// The value as the `ringDesc` codec writes it: the message in a snappy block.
+/// Encodes a ring as the `ringDesc` codec does: the protobuf message in a snappy block.
 pub fn encode(desc: &Desc) -> Result<Vec<u8>, WireError> {
     Ok(snap::raw::Encoder::new().compress_vec(&encode_proto(desc))?)
 }

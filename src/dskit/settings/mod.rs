@@ -1,33 +1,34 @@
 //! Loki's ring settings, each with its key, allowed values, default and description.
 //!
-//! This is the single source for them: lifecyclers, gossip and the simulator read their defaults here, the
-//! simulator also its form and the YAML that it writes, and the doctor the keys that it recognizes. Values
-//! that differ between rings are in [`RingKind::preset`](super::lifecycle::RingKind::preset) and [`RINGS`].
+//! This module is their single source. Lifecyclers, gossip and the simulator read their defaults here. The
+//! simulator also builds its settings form and its YAML output from them, and the doctor uses them to
+//! recognize keys. Values that differ between rings are in
+//! [`RingKind::preset`](super::lifecycle::RingKind::preset) and [`RINGS`].
 
 mod rings;
 mod table;
 
 use std::time::Duration;
 
-pub use rings::{RINGS, RingForm, RingSection, RingSwitch};
-pub use table::{COMMON, LIFECYCLER, MEMBERLIST, OTHERS, RING};
+pub use rings::{RINGS, RingSchema, RingSection, RingToggle};
+pub use table::{COMMON, LIFECYCLER, MEMBERLIST, OTHER_SETTINGS, RING};
 
 /// One key of Loki's configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Setting {
     /// The key, as a path within its section.
     pub name: &'static str,
-    /// The allowed values.
+    /// The value's type and bounds.
     pub kind: ValueKind,
     /// Loki's default as Go prints it. Empty for an empty string or list.
     pub default: &'static str,
-    /// What the setting does, or what breaks when it is wrong.
+    /// The description: what the setting does, or what breaks when it is wrong.
     pub meaning: &'static str,
     /// The first Loki version with this setting, or `None` if Loki 3.0 already has it.
     pub since: Option<(u32, u32)>,
 }
 
-/// The kinds of values. The bounds are those of a simulated cluster; Loki itself allows more.
+/// The type of a setting's value. The bounds are those of a simulated cluster; Loki itself allows more.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ValueKind {
     /// `true` or `false`.
@@ -50,13 +51,13 @@ pub enum ValueKind {
 /// The stores that can hold a ring (`kvstore.store`).
 pub const STORES: [&str; 5] = ["memberlist", "consul", "etcd", "inmemory", "multi"];
 
-/// A YAML mapping whose keys are all known.
+/// A YAML mapping in Loki's configuration, with the complete list of its keys.
 #[derive(Debug, Clone, Copy)]
 pub struct ConfigSection {
     pub path: &'static str,
     /// The settings that affect rings.
     pub settings: &'static [Setting],
-    /// The names of the section's other keys.
+    /// The names of the section's other keys, which have no entry in `settings`.
     pub more: &'static [&'static str],
 }
 
@@ -102,22 +103,21 @@ pub const KVSTORE_KEYS: [&str; 5] = ["store", "prefix", "consul", "etcd", "multi
 
 impl ConfigSection {
     /// The names of the section's keys. A nested section appears once for each of its settings.
-    fn all_names(&self) -> impl Iterator<Item = &'static str> {
+    fn iter_key_names(&self) -> impl Iterator<Item = &'static str> {
         let first_segment = |path: &'static str| path.split('.').next().unwrap_or(path);
         let ring = RINGS.iter().find(|ring| ring.path == self.path);
         let applicable =
-            self.settings.iter().filter(move |setting| ring.is_none_or(|ring| ring.has(setting.name)));
+            self.settings.iter().filter(move |setting| ring.is_none_or(|ring| ring.has_setting(setting.name)));
         applicable.map(move |setting| first_segment(setting.name)).chain(self.more.iter().copied())
     }
 
-    /// Whether the section has a key with this name.
-    pub fn has(&self, name: &str) -> bool {
-        self.all_names().any(|key| key == name)
+    pub fn has_key(&self, name: &str) -> bool {
+        self.iter_key_names().any(|key| key == name)
     }
 
     /// The names of the section's keys, sorted and without duplicates.
-    pub fn names(&self) -> Vec<&'static str> {
-        let mut names: Vec<_> = self.all_names().collect();
+    pub fn key_names(&self) -> Vec<&'static str> {
+        let mut names: Vec<_> = self.iter_key_names().collect();
         names.sort_unstable();
         names.dedup();
         names
@@ -132,16 +132,16 @@ pub const fn find(key: &str) -> Option<&'static Setting> {
     let mut index = 0;
     while index < SECTIONS.len() {
         let ConfigSection { path, settings, .. } = &SECTIONS[index];
-        if let Some((start, [b'.', name @ ..])) = key.split_at_checked(path.len())
-            && bytes_eq(start, path.as_bytes())
-            && let Some(found) = find_by_name(settings, name)
+        if let Some((prefix, [b'.', name @ ..])) = key.split_at_checked(path.len())
+            && bytes_eq(prefix, path.as_bytes())
+            && let Some(setting) = find_by_name(settings, name)
         {
-            return Some(found);
+            return Some(setting);
         }
         index += 1;
     }
-    match find_by_name(OTHERS, key) {
-        None => find_by_name(table::PUSHES, key),
+    match find_by_name(OTHER_SETTINGS, key) {
+        None => find_by_name(table::PUSH_SETTINGS, key),
         found => found,
     }
 }
@@ -222,9 +222,9 @@ mod tests {
     use crate::base::go::duration;
 
     #[test]
-    fn every_default_is_written_as_loki_prints_it() {
-        let all = [MEMBERLIST, COMMON, RING, LIFECYCLER, OTHERS, table::PUSHES].concat();
-        for Setting { name, kind, default, .. } in all {
+    fn every_default_is_in_canonical_form_and_within_bounds() {
+        let all_settings = [MEMBERLIST, COMMON, RING, LIFECYCLER, OTHER_SETTINGS, table::PUSH_SETTINGS].concat();
+        for Setting { name, kind, default, .. } in all_settings {
             match kind {
                 ValueKind::Bool => assert!(["true", "false"].contains(&default), "{name}"),
                 ValueKind::Count { min, max } => {
@@ -242,8 +242,8 @@ mod tests {
     }
 
     #[test]
-    fn a_ring_has_only_the_keys_that_its_part_of_loki_reads() {
-        let names = |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().names();
+    fn a_ring_section_has_only_the_keys_that_its_component_reads() {
+        let names = |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().key_names();
         for key in ["instance_availability_zone", "replication_factor", "tokens_file_path"] {
             assert!(
                 !names("distributor.ring").contains(&key) && !names("ruler.ring").contains(&key),

@@ -9,27 +9,27 @@ pub struct RingSection {
     pub kind: RingKind,
     /// The path of the ring's own keys.
     pub path: &'static str,
-    /// Which keys the section has.
-    pub form: RingForm,
+    /// The section's schema, which determines its keys.
+    pub form: RingSchema,
     /// The setting that enables the ring, or `None` if the ring always exists.
-    pub switch: Option<RingSwitch>,
+    pub switch: Option<RingToggle>,
 }
 
-/// Which keys a ring's section has.
+/// The schema of a ring's section, which determines its keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RingForm {
+pub enum RingSchema {
     /// The keys in [`LIFECYCLER`].
     Lifecycler,
-    /// All keys in [`RING`].
+    /// The full schema: all keys in [`RING`].
     Whole,
-    /// The keys in [`RING`], except those for zones, replication and the tokens file. Only rulers can set
-    /// `num_tokens`.
+    /// The minimal schema: the keys in [`RING`], except those for zones, replication and the tokens file.
+    /// Only rulers can set `num_tokens`.
     Bare,
 }
 
 /// A setting that enables or disables a ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RingSwitch {
+pub struct RingToggle {
     pub key: &'static str,
     /// The value that enables the ring.
     pub on: &'static str,
@@ -37,7 +37,7 @@ pub struct RingSwitch {
     pub off: &'static str,
 }
 
-/// The settings of [`RING`] that a bare ring has.
+/// The settings of [`RING`] that a section with the `Bare` schema has.
 const BARE_KEYS: [&str; 9] = [
     "kvstore.store",
     "kvstore.prefix",
@@ -52,41 +52,41 @@ const BARE_KEYS: [&str; 9] = [
 
 /// The rings that can be configured. The ingester ring comes first.
 pub const RINGS: [RingSection; 7] = [
-    ring(RingKind::Ingester, "ingester.lifecycler", RingForm::Lifecycler, None),
+    ring(RingKind::Ingester, "ingester.lifecycler", RingSchema::Lifecycler, None),
     ring(
         RingKind::PatternIngester,
         "pattern_ingester.lifecycler",
-        RingForm::Lifecycler,
-        switch("pattern_ingester.enabled", "true", "false"),
+        RingSchema::Lifecycler,
+        toggle("pattern_ingester.enabled", "true", "false"),
     ),
     ring(
         RingKind::Distributor,
         "distributor.ring",
-        RingForm::Bare,
-        switch("limits_config.ingestion_rate_strategy", "global", "local"),
+        RingSchema::Bare,
+        toggle("limits_config.ingestion_rate_strategy", "global", "local"),
     ),
-    ring(RingKind::Compactor, "compactor.compactor_ring", RingForm::Whole, None),
+    ring(RingKind::Compactor, "compactor.compactor_ring", RingSchema::Whole, None),
     ring(
         RingKind::Scheduler,
         "query_scheduler.scheduler_ring",
-        RingForm::Whole,
-        switch("query_scheduler.use_scheduler_ring", "true", "false"),
+        RingSchema::Whole,
+        toggle("query_scheduler.use_scheduler_ring", "true", "false"),
     ),
     ring(
         RingKind::IndexGateway,
         "index_gateway.ring",
-        RingForm::Whole,
-        switch("index_gateway.mode", "ring", "simple"),
+        RingSchema::Whole,
+        toggle("index_gateway.mode", "ring", "simple"),
     ),
-    ring(RingKind::Ruler, "ruler.ring", RingForm::Bare, switch("ruler.enable_sharding", "true", "false")),
+    ring(RingKind::Ruler, "ruler.ring", RingSchema::Bare, toggle("ruler.enable_sharding", "true", "false")),
 ];
 
-const fn ring(kind: RingKind, path: &'static str, form: RingForm, switch: Option<RingSwitch>) -> RingSection {
-    RingSection { kind, path, form, switch }
+const fn ring(kind: RingKind, path: &'static str, schema: RingSchema, enabled_by: Option<RingToggle>) -> RingSection {
+    RingSection { kind, path, form: schema, switch: enabled_by }
 }
 
-const fn switch(key: &'static str, on: &'static str, off: &'static str) -> Option<RingSwitch> {
-    Some(RingSwitch { key, on, off })
+const fn toggle(key: &'static str, on_value: &'static str, off_value: &'static str) -> Option<RingToggle> {
+    Some(RingToggle { key, on: on_value, off: off_value })
 }
 
 impl RingSection {
@@ -97,26 +97,27 @@ impl RingSection {
 
     /// Whether the section is a `lifecycler:` block.
     pub fn has_lifecycler(&self) -> bool {
-        self.form == RingForm::Lifecycler
+        self.form == RingSchema::Lifecycler
     }
 
     /// The section's settings. For the heartbeat period, use the default in the ring's preset rather than the
     /// one listed here.
     pub fn settings(&self) -> impl Iterator<Item = &'static Setting> + use<> {
         let section = *self;
-        let all = if section.has_lifecycler() { LIFECYCLER } else { RING };
-        all.iter().filter(move |setting| section.has(setting.name))
+        let schema_settings = if section.has_lifecycler() { LIFECYCLER } else { RING };
+        schema_settings.iter().filter(move |setting| section.has_setting(setting.name))
     }
 
-    /// Whether the section has this setting, which must be one of those of its form.
-    pub(super) fn has(&self, name: &str) -> bool {
+    /// Whether the section has this setting. `name` must be in `LIFECYCLER` for a lifecycler section, and in
+    /// `RING` otherwise.
+    pub(super) fn has_setting(&self, name: &str) -> bool {
         let is_ruler_num_tokens = self.kind == RingKind::Ruler && name == "num_tokens";
-        self.form != RingForm::Bare || BARE_KEYS.contains(&name) || is_ruler_num_tokens
+        self.form != RingSchema::Bare || BARE_KEYS.contains(&name) || is_ruler_num_tokens
     }
 
     /// The full path of a [`RING`] field in this ring. A `lifecycler:` block uses different names for some
     /// fields.
-    pub fn key(&self, field: &str) -> String {
+    pub fn key_path(&self, field: &str) -> String {
         let field = match (self.has_lifecycler(), field) {
             (
                 true,

@@ -10,15 +10,15 @@ use super::ValueKind::{self, Bool, List, Store, Text};
 
 const ANY_DURATION: ValueKind = ValueKind::Span { min: Duration::ZERO };
 const AT_LEAST_1MS: ValueKind = ValueKind::Span { min: Duration::from_millis(1) };
-/// A number that the simulator doesn't use, and that therefore has no bounds.
+/// The kind of a numeric setting that the simulator doesn't use, and that therefore needs no bounds.
 const ANY_NUMBER: ValueKind = count(0, u64::MAX);
 
 const fn count(min: u64, max: u64) -> ValueKind {
     ValueKind::Count { min, max }
 }
 
-const fn row(name: &'static str, kind: ValueKind, default: &'static str, meaning: &'static str) -> Setting {
-    Setting { name, kind, default, meaning, since: None }
+const fn row(name: &'static str, kind: ValueKind, default: &'static str, description: &'static str) -> Setting {
+    Setting { name, kind, default, meaning: description, since: None }
 }
 
 impl Setting {
@@ -27,7 +27,7 @@ impl Setting {
     }
 }
 
-/// `memberlist:`.
+/// The settings under `memberlist:`.
 #[rustfmt::skip]
 pub const MEMBERLIST: &[Setting] = &[
     row("join_members", List, "",
@@ -119,7 +119,7 @@ pub const MEMBERLIST: &[Setting] = &[
         "Whether this node is a member of its zone or a bridge to others.").since(3, 7),
 ];
 
-/// `common:`.
+/// The settings under `common:`.
 #[rustfmt::skip]
 pub const COMMON: &[Setting] = &[
     row("replication_factor", count(1, 100), "3",
@@ -135,7 +135,7 @@ pub const COMMON: &[Setting] = &[
         "The network interfaces that an instance can take its address from, in all rings."),
 ];
 
-/// `common.ring:`, and the rings with the same keys.
+/// The settings under `common.ring:`, which the sections of several other rings share.
 #[rustfmt::skip]
 pub const RING: &[Setting] = &[
     row("kvstore.store", Store, "consul",
@@ -169,7 +169,7 @@ pub const RING: &[Setting] = &[
         "An instance may have an IPv6 address."),
 ];
 
-/// `ingester.lifecycler:` and `pattern_ingester.lifecycler:`.
+/// The settings under `ingester.lifecycler:` and `pattern_ingester.lifecycler:`.
 #[rustfmt::skip]
 pub const LIFECYCLER: &[Setting] = &[
     row("ring.kvstore.store", Store, "consul",
@@ -221,7 +221,7 @@ pub const LIFECYCLER: &[Setting] = &[
 
 /// Other keys that affect rings, by their full paths.
 #[rustfmt::skip]
-pub const OTHERS: &[Setting] = &[
+pub const OTHER_SETTINGS: &[Setting] = &[
     row("target", Text, "all",
         "The components that a process runs."),
     row("server.grpc_listen_address", Text, "",
@@ -262,7 +262,7 @@ pub const OTHERS: &[Setting] = &[
 
 /// Keys that affect pushes, by their full paths.
 #[rustfmt::skip]
-pub(super) const PUSHES: &[Setting] = &[
+pub(super) const PUSH_SETTINGS: &[Setting] = &[
     row("ingester_client.remote_timeout", ANY_DURATION, "5s",
         "How long a distributor waits for an ingester. A push that needs an ingester on a dead machine takes \
          this long."),

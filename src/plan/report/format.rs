@@ -26,14 +26,14 @@ pub(crate) fn describe_share(share: f64, noun: &str) -> String {
 
 /// The requests that fail, as the object of a sentence: `all queries and pushes of half of the streams`.
 pub(crate) fn describe_failing_requests(
-    LossImpact { unwritable_share: streams, queries_fail: queries }: LossImpact,
+    LossImpact { unwritable_share: unwritable_share, queries_fail: queries_fail }: LossImpact,
 ) -> String {
-    match (queries, streams) {
+    match (queries_fail, unwritable_share) {
         (true, 0.99..) => "all pushes and queries".to_owned(),
         (true, 0.0) => "all queries".to_owned(),
-        (true, streams) => format!("all queries and pushes of {}", describe_share(streams, "streams")),
+        (true, share) => format!("all queries and pushes of {}", describe_share(share, "streams")),
         (false, 0.99..) => "all pushes".to_owned(),
-        (false, streams) => format!("pushes of {}", describe_share(streams, "streams")),
+        (false, share) => format!("pushes of {}", describe_share(share, "streams")),
     }
 }
 

@@ -1,5 +1,5 @@
-//! Renders a plan as HTML fragments for the web UI. The site build renders the example with this code and the
-//! worker renders every other plan, so that both look the same.
+//! Renders a plan as HTML fragments for the web UI. The site build uses this code for the example plan and
+//! the web worker uses it for all other plans, so that they look the same.
 
 use std::time::Duration;
 
@@ -175,9 +175,10 @@ fn timeline(rollout: &RolloutSummary) -> Markup {
     }
 }
 
-/// The bar is as wide as the page, so positions are in percent.
+/// Renders the rollout's timeline as an SVG bar with the failure periods marked. The bar fills its container,
+/// so positions are in percent.
 fn bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
-    // Even one second of an hour must be visible.
+    // A minimum width keeps a one-second failure visible in a rollout of an hour.
     const MIN_WIDTH: f64 = 0.6;
 
     let percent = |seconds: u64| seconds.min(total_secs) as f64 / total_secs as f64 * 100.0;
@@ -194,12 +195,12 @@ fn bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
 }
 
 /// How often and for how long one kind of request fails. The table gives the share that fails.
-fn describe_failures(requests: &str, failing: &[&PlanFailurePeriod]) -> String {
+fn describe_failures(request_kind: &str, failing: &[&PlanFailurePeriod]) -> String {
     let seconds: u64 = failing.iter().map(|period| period.to.saturating_sub(period.from)).sum();
-    let subject = capitalize(requests);
+    let subject = capitalize(request_kind);
     match failing.len() {
         1 => format!("{subject} fail for {seconds}\u{a0}s."),
-        times => format!("{subject} fail {times} times, {seconds}\u{a0}s in all."),
+        count => format!("{subject} fail {count} times, {seconds}\u{a0}s in all."),
     }
 }
 
@@ -286,7 +287,7 @@ fn assumption_field(assumption: &Assumption) -> Option<Markup> {
         input name=(key) id={ "assume-" (key) } value=(value) size=(value.chars().count().max(1))
             placeholder="?" autocomplete="off";
     };
-    // A number goes before its label (30 seconds), and anything else after it (release 18.11.0).
+    // A number goes before its label ("30 seconds"), and any other value after it ("release 18.11.0").
     let is_number = value.chars().all(|c| c.is_ascii_digit());
     Some(html! {
         label { @if is_number { (input) " " (assumption.label) } @else { (assumption.label) " " (input) } }
@@ -435,7 +436,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_that_awaits_the_simulation_gets_a_placeholder() {
+    fn pending_row_of_a_preliminary_plan_gets_a_placeholder() {
         let mut plan = sample_plan();
         plan.rows[0].after = None;
         assert!(!findings_of(&plan).contains("<th scope=\"row\">Failing during"));
@@ -445,7 +446,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rollout_without_failures_says_so() {
+    fn rollout_without_failures_renders_a_note() {
         let html = timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }).0;
         assert!(html.contains("Nothing fails") && html.contains(">1:01:40<"), "{html}");
     }

@@ -4,19 +4,19 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::doctor::config::{changes, examine, redact_config};
+use crate::doctor::config::{diff_configs, examine, redact_config};
 use crate::plan::PlanRequest;
 use crate::simulator::share::{LinkError, MAX_LINK_BYTES, pack, unpack};
 
 impl PlanRequest {
-    /// The fragment of a link, after its `#`. `None` if the link would be too long, or if the plan depends on
-    /// data that must not be in a link.
+    /// Encodes the request as the fragment of a URL, after the `#`. `None` if the link would be too long, or
+    /// if the plan depends on data that is left out of links: secrets and the `/ring` response.
     pub fn to_link(&self) -> Option<String> {
         let (old, new) = self.resolve_texts().ok()?;
         let mut changed_lines = BTreeSet::new();
         if !old.trim().is_empty() {
             let reports = (examine(&old).ok()?, examine(&new).ok()?);
-            let changed = changes((&old, &reports.0), (&new, &reports.1));
+            let changed = diff_configs((&old, &reports.0), (&new, &reports.1));
             changed_lines.extend(changed.into_iter().filter_map(|change| change.line));
         }
         let redacted = Self {
@@ -37,8 +37,8 @@ impl PlanRequest {
     /// Decodes the request from a link's fragment.
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let text = unpack(link)?.text;
-        let damaged = |error: serde_json::Error| LinkError::Packed { reason: error.to_string() };
-        let value: Value = serde_json::from_str(&text).map_err(damaged)?;
-        serde_json::from_value(value).map_err(damaged)
+        let to_link_error = |error: serde_json::Error| LinkError::Packed { reason: error.to_string() };
+        let value: Value = serde_json::from_str(&text).map_err(to_link_error)?;
+        serde_json::from_value(value).map_err(to_link_error)
     }
 }

@@ -1,4 +1,4 @@
-//! The plan as the user reads it: verdict, table, text, JSON, Markdown and HTML.
+//! The presentation of a plan: its verdict and table, and its rendering as text, JSON, Markdown and HTML.
 
 pub(super) mod format;
 pub(super) mod html;

@@ -32,26 +32,30 @@ pub struct Plan {
     pub order: Vec<String>,
     pub rollout: Option<RolloutSummary>,
     pub rows: Vec<PlanRow>,
+    /// The assumptions that the plan makes.
     pub assumed: Vec<Assumption>,
-    /// Things that the files can't show.
+    /// Caveats: factors that can't be determined from the files.
     pub unknown: Vec<String>,
     /// The fragment of a link that reproduces the request; see `PlanRequest::to_link`.
     pub link: Option<String>,
 }
 
-/// An input file: its name, a summary of what it deploys (`what`), and its changes.
+/// An input file of a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct PlanFile {
     pub name: String,
+    /// A summary of the cluster that the file deploys.
     pub what: String,
     pub changes: Vec<ValueChange>,
 }
 
-/// A value that differs between the files (`was` and `is`), or an important value of a single file.
+/// A value that differs between the files, or an important value of a single file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ValueChange {
     pub key: String,
+    /// The old value; `None` if the key was added.
     pub was: Option<String>,
+    /// The new value; `None` if the key was removed.
     pub is: Option<String>,
     pub line: Option<usize>,
 }
@@ -59,6 +63,7 @@ pub struct ValueChange {
 /// The simulated upgrade.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct RolloutSummary {
+    /// The duration of the rollout.
     pub seconds: u64,
     pub failing: Vec<PlanFailurePeriod>,
     /// The query string of a link that opens the run in the simulator.
@@ -68,7 +73,7 @@ pub struct RolloutSummary {
 /// A period in which requests fail, in seconds since the first restart.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct PlanFailurePeriod {
-    /// `queries` or `pushes`.
+    /// The kind of request: `queries` or `pushes`.
     pub what: &'static str,
     pub from: u64,
     pub to: u64,
@@ -92,22 +97,22 @@ impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
         let (verdict, headline, reason) = evaluate(comparison, &concerns);
-        let top_concern = concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
-        let order = match &fix {
+        let top_concern_steps = concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
+        let manual_steps = match &fix {
             Some(fix) => fix.order.clone(),
             None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
                 manual_restart_steps(comparison)
             }
-            None => top_concern,
+            None => top_concern_steps,
         };
         let template_notes =
             comparison.templated_keys().into_iter().map(|key| format!("{key} is a template."));
-        let unread = comparison.unread.iter().map(|part| format!("The change in {part} wasn’t read."));
-        let restarts =
+        let unanalyzed_note = comparison.unanalyzed_change.iter().map(|part| format!("The change in {part} wasn’t read."));
+        let restarts_pods =
             matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
         let simulation_failed =
-            !is_preliminary && restarts && can_simulate && comparison.simulation.is_none();
+            !is_preliminary && restarts_pods && can_simulate && comparison.simulation.is_none();
         let simulation_note =
             "The simulator can’t run this cluster, so nothing tells how long the upgrade takes.";
         let simulation_note = simulation_failed.then(|| simulation_note.to_owned());
@@ -118,12 +123,12 @@ impl Plan {
             reason,
             files: plan_files(comparison),
             fix,
-            order,
+            order: manual_steps,
             rollout: rollout_summary(comparison),
             rows: build_rows(comparison),
             assumed: collect_assumptions(comparison),
             unknown: template_notes
-                .chain(unread)
+                .chain(unanalyzed_note)
                 .chain(simulation_note)
                 .chain([LIMITS_NOTE.to_owned()])
                 .collect(),
@@ -198,9 +203,9 @@ impl Plan {
             let line = row.line.map_or_else(String::new, |line| format!(", line {line}"));
             // Only this row gets a link, because more links would make the comment too long for some sites.
             let link = if row.key == "failing" { watch_link(&row.watch) } else { String::new() };
-            let because =
+            let cause =
                 if row.because.is_empty() { "–".to_owned() } else { markdown::escape(&row.because) };
-            let _ = writeln!(text, "| {} | {values} | {because}{line}{link} |", row.what);
+            let _ = writeln!(text, "| {} | {values} | {cause}{line}{link} |", row.what);
         }
         text
     }
@@ -281,11 +286,11 @@ impl Plan {
 impl ValueChange {
     /// For example, `loki.image.tag: 3.7.6 (was 3.7.2)`.
     fn describe(&self) -> String {
-        let Self { key, was, is, .. } = self;
-        match (was, is) {
-            (Some(was), Some(is)) if was == is => format!("{key}: changed"),
-            (Some(was), Some(is)) => format!("{key}: {is} (was {was})"),
-            (None, Some(is)) => format!("{key}: {is}"),
+        let Self { key, was: old_value, is: new_value, .. } = self;
+        match (old_value, new_value) {
+            (Some(old_value), Some(new_value)) if old_value == new_value => format!("{key}: changed"),
+            (Some(old_value), Some(new_value)) => format!("{key}: {new_value} (was {old_value})"),
+            (None, Some(new_value)) => format!("{key}: {new_value}"),
             (_, None) => format!("{key}: removed"),
         }
     }
@@ -308,10 +313,10 @@ fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
         what: cluster.summary(),
         changes,
     };
-    let to_value_change = |Change { key, was, is, line }: &Change| ValueChange {
+    let to_value_change = |Change { key, was: old_value, is: new_value, line }: &Change| ValueChange {
         key: key.clone(),
-        was: was.clone(),
-        is: is.clone(),
+        was: old_value.clone(),
+        is: new_value.clone(),
         line: *line,
     };
     match &comparison.old {
@@ -323,7 +328,7 @@ fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
     }
 }
 
-/// The settings that define a cluster, each with its line, or without one if it is a default.
+/// The settings that define a cluster, each with its line number unless it has the default value.
 fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
     const KEYS: [&str; 9] = [
         "deploymentMode",
@@ -337,9 +342,9 @@ fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
         "ingester.wal.flush_on_shutdown",
     ];
     let loki_values = KEYS.iter().filter_map(|key| cluster.get(key));
-    let chart_values = cluster.updates().into_iter();
+    let chart_values = cluster.rollout_settings().into_iter();
     let chart_values =
-        chart_values.flat_map(|updates| [&updates.strategy, &updates.operator, &updates.persistence]);
+        chart_values.flat_map(|rollout_settings| [&rollout_settings.strategy, &rollout_settings.operator, &rollout_settings.persistence]);
     let values = loki_values.chain(chart_values.filter(|value| !value.key.is_empty()));
     let entries = values.map(|value| ValueChange {
         key: value.key.clone(),
@@ -391,22 +396,22 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         value: megabytes,
     });
     if !new.has_replica_count || !current.has_replica_count {
-        assumptions.push(overridable("ingesters", "ingesters", new.ingesters().to_string()));
+        assumptions.push(overridable("ingesters", "ingesters", new.ingester_count().to_string()));
     }
     let chart_versions = [
         ("old_chart", "release of the chart now", comparison.old.as_ref()),
         ("chart", "release of the chart", Some(new)),
     ];
     for (key, label, cluster) in chart_versions {
-        let unnamed = cluster.and_then(DeployedCluster::updates).filter(|updates| !updates.is_named);
-        assumptions.extend(unnamed.map(|updates| overridable(key, label, updates.release.clone())));
+        let unnamed = cluster.and_then(DeployedCluster::rollout_settings).filter(|rollout_settings| !rollout_settings.is_named);
+        assumptions.extend(unnamed.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())));
     }
-    let sentence = |label: &str| Assumption { key: None, label: label.into(), value: None };
-    if comparison.page.is_none() {
-        assumptions.push(sentence("The cluster is healthy now."));
+    let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };
+    if comparison.ring_page.is_none() {
+        assumptions.push(fixed_assumption("The cluster is healthy now."));
     }
-    if new.updates().is_none() {
-        assumptions.push(sentence("Pods restart one at a time, each when the one before is Ready."));
+    if new.rollout_settings().is_none() {
+        assumptions.push(fixed_assumption("Pods restart one at a time, each when the one before is Ready."));
     }
     assumptions
 }

@@ -1,5 +1,5 @@
-//! Builds the plan's table: each property of the cluster before and after the change, with the line that
-//! decides it.
+//! Builds the plan's table: each property of the cluster before and after the change, with the line of the
+//! file that determines it.
 
 use std::time::Duration;
 
@@ -19,17 +19,19 @@ use crate::plan::rollout::RolloutStrategy;
 use crate::plan::tolerance::{LossImpact, Rings};
 use crate::sim::experiment::rolling_update::RequestKind;
 
-/// A row of the plan's table. `what` is its label.
+/// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct PlanRow {
     pub key: &'static str,
+    /// The row's label.
     pub what: &'static str,
+    /// The value before the change.
     pub now: Option<String>,
     pub after: Option<String>,
     pub is_worse: bool,
     /// The line of the new file that decides the value, if there is one.
     pub line: Option<usize>,
-    /// The setting on that line, or the default that applies.
+    /// The cause of the value: the setting on `line`, or the default that applies.
     pub because: String,
     /// Whether `because` names a default.
     #[serde(skip)]
@@ -46,19 +48,19 @@ impl PlanRow {
     }
 }
 
-/// Orders tolerances: the more may be lost, the higher the rank.
-pub(crate) fn tolerance_rank(spare: Option<usize>, cluster: &DeployedCluster) -> usize {
-    match spare {
+/// A sort key for fault tolerances: the more losses are tolerated, the higher the rank.
+pub(crate) fn tolerance_rank(tolerance: Option<usize>, cluster: &DeployedCluster) -> usize {
+    match tolerance {
         None => 0,
         Some(0) => 1,
         // Tolerating a zone ranks above tolerating an ingester.
-        Some(spare) => 2 * spare + usize::from(cluster.is_zoned()),
+        Some(count) => 2 * count + usize::from(cluster.is_zoned()),
     }
 }
 
-fn tolerance(tolerance: Option<usize>, cluster: &DeployedCluster, requests: &str) -> String {
-    match tolerance {
-        None => format!("none: {requests} fail"),
+fn format_tolerance(spare: Option<usize>, cluster: &DeployedCluster, request_kind: &str) -> String {
+    match spare {
+        None => format!("none: {request_kind} fail"),
         Some(0) => "none".to_owned(),
         Some(1) if cluster.is_zoned() => "a whole zone".to_owned(),
         Some(zones) if cluster.is_zoned() => format!("{zones} zones"),
@@ -68,11 +70,11 @@ fn tolerance(tolerance: Option<usize>, cluster: &DeployedCluster, requests: &str
 
 /// Describes what fails: `all queries, half of the streams`. `None` if nothing does.
 pub(crate) fn describe_loss(
-    LossImpact { unwritable_share: streams, queries_fail: queries }: LossImpact,
+    LossImpact { unwritable_share: unwritable_share, queries_fail: queries_fail }: LossImpact,
 ) -> Option<String> {
-    let queries = queries.then(|| "all queries".to_owned());
+    let queries_text = queries_fail.then(|| "all queries".to_owned());
     let parts: Vec<_> =
-        queries.into_iter().chain((streams > 0.0).then(|| describe_share(streams, "streams"))).collect();
+        queries_text.into_iter().chain((unwritable_share > 0.0).then(|| describe_share(unwritable_share, "streams"))).collect();
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
@@ -95,17 +97,17 @@ pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
 
 fn new_row(
     key: &'static str,
-    what: &'static str,
+    label: &'static str,
     values: (Option<String>, Option<String>),
     cause: Option<&EffectiveValue>,
 ) -> PlanRow {
-    let (line, because) = cause.map(describe_origin).unwrap_or_default();
+    let (line, cause_text) = cause.map(describe_origin).unwrap_or_default();
     let is_default = cause.is_some_and(|cause| cause.origin == ValueOrigin::Default);
     let (now, after) = values;
-    PlanRow { key, what, now, after, is_worse: false, line, because, is_default, watch: None }
+    PlanRow { key, what: label, now, after, is_worse: false, line, because: cause_text, is_default, watch: None }
 }
 
-/// Appended to failures that the entries of removed ingesters cause.
+/// A suffix for failures that are caused by the stale entries of removed ingesters.
 const UNTIL_FORGOTTEN: &str = " until you forget the removed ingesters";
 
 fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
@@ -115,21 +117,21 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     } else {
         comparison.tolerance_setting()
     };
-    let tolerance_row = |key, what, requests: &str, count: fn(&Rings) -> Option<usize>| {
-        let (before, after) = (count(&comparison.before), count(comparison.right_after()));
+    let tolerance_row = |key, label, request_kind: &str, count: fn(&Rings) -> Option<usize>| {
+        let (before, after) = (count(&comparison.rings_before), count(comparison.rings_right_after()));
         let text = |count, ring: &Rings, cluster| match ring.impact_of_losing(|_, _| false).unwritable_share {
-            0.99.. => tolerance(count, cluster, requests),
-            _ if requests == "pushes" => tolerance(count, cluster, "some pushes"),
-            _ => tolerance(count, cluster, requests),
+            0.99.. => format_tolerance(count, cluster, request_kind),
+            _ if request_kind == "pushes" => format_tolerance(count, cluster, "some pushes"),
+            _ => format_tolerance(count, cluster, request_kind),
         };
-        let after_text = text(after, comparison.right_after(), new);
+        let after_text = text(after, comparison.rings_right_after(), new);
         let suffix =
             if after.is_none() && comparison.with_stale_entries.is_some() { UNTIL_FORGOTTEN } else { "" };
-        let before_text = comparison.old.as_ref().map(|old| text(before, &comparison.before, old));
+        let before_text = comparison.old.as_ref().map(|old| text(before, &comparison.rings_before, old));
         let values = (before_text, Some(after_text + suffix));
         let is_worse = tolerance_rank(after, new) < tolerance_rank(before, current);
-        let watch = after.and_then(|spare| example_runs::loss_link(new, spare + 1));
-        PlanRow { is_worse, watch, ..new_row(key, what, values, cause) }
+        let simulator_link = after.and_then(|tolerated| example_runs::loss_link(new, tolerated + 1));
+        PlanRow { is_worse, watch: simulator_link, ..new_row(key, label, values, cause) }
     };
     let describe_zone_loss = |ring: &Rings, cluster: &DeployedCluster| match zone_loss_impact(ring, cluster) {
         Some(loss) => describe_loss(loss).unwrap_or_else(|| "nothing".to_owned()),
@@ -139,11 +141,11 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         zone_loss_impact(ring, cluster).is_some_and(|loss| describe_loss(loss).is_none())
     };
     let values = (
-        comparison.old.as_ref().map(|old| describe_zone_loss(&comparison.before, old)),
-        Some(describe_zone_loss(comparison.right_after(), new)),
+        comparison.old.as_ref().map(|old| describe_zone_loss(&comparison.rings_before, old)),
+        Some(describe_zone_loss(comparison.rings_right_after(), new)),
     );
     let is_worse =
-        survives_zone_loss(&comparison.before, current) && !survives_zone_loss(comparison.right_after(), new);
+        survives_zone_loss(&comparison.rings_before, current) && !survives_zone_loss(comparison.rings_right_after(), new);
     vec![
         tolerance_row("lose_pushes", "Ingesters you may lose for pushes", "pushes", Rings::push_tolerance),
         tolerance_row(
@@ -161,13 +163,13 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
 }
 
 fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let updates = comparison.new.updates();
-    let cause = updates.map(|updates| match comparison.upgrade.strategy {
-        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() && !updates.operator.is_explicit() => {
-            &updates.strategy
+    let rollout_settings = comparison.new.rollout_settings();
+    let cause = rollout_settings.map(|rollout| match comparison.upgrade.strategy {
+        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() && !rollout.operator.is_explicit() => {
+            &rollout.strategy
         }
-        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() => &updates.operator,
-        _ => &updates.strategy,
+        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() => &rollout.operator,
+        _ => &rollout.strategy,
     });
     let cause = match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart
@@ -205,16 +207,16 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     });
     let failing =
         match comparison.upgrade.strategy {
-            RolloutStrategy::Replaced if comparison.after.push_tolerance().is_none() => {
+            RolloutStrategy::Replaced if comparison.rings_after.push_tolerance().is_none() => {
                 Some("all pushes, from then on".to_owned())
             }
             RolloutStrategy::Replaced => Some("pushes, until the new ingesters run".to_owned()),
             _ if failing.is_none() && comparison.with_stale_entries.is_some() => {
-                describe_loss(comparison.right_after().impact_of_losing(|_, _| false))
+                describe_loss(comparison.rings_right_after().impact_of_losing(|_, _| false))
                     .map(|description| description + UNTIL_FORGOTTEN)
             }
             _ if failing.as_deref() == Some("nothing") => {
-                let at_start = fails_at_start(comparison).and_then(describe_loss);
+                let at_start = initial_loss_impact(comparison).and_then(describe_loss);
                 Some(at_start.map_or_else(
                     || "nothing".to_owned(),
                     |description| format!("at the start: {description}"),
@@ -222,18 +224,18 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
             }
             _ => failing,
         };
-    let watch = simulated.and_then(|run| run.simulator_link.clone());
+    let simulator_link = simulated.and_then(|run| run.simulator_link.clone());
     let is_worse = failing.as_ref().is_some_and(|failing| failing != "nothing");
     let is_stuck = simulated.is_some_and(|run| !run.outcome.finished);
     vec![
         PlanRow {
             is_worse: is_stuck,
-            watch: watch.clone(),
+            watch: simulator_link.clone(),
             ..new_row("rollout", "Duration of the rollout", (None, duration), cause)
         },
         PlanRow {
             is_worse,
-            watch,
+            watch: simulator_link,
             ..new_row("failing", "Failing during the rollout", (None, failing), cause)
         },
     ]
@@ -255,31 +257,32 @@ pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKi
     }
 }
 
-/// What fails only until all distributors and queriers have the new replication factor or zone awareness.
-pub(crate) fn fails_at_start(comparison: &ClusterComparison) -> Option<LossImpact> {
+/// The requests that fail only until all distributors and queriers have the new replication factor or zone
+/// awareness.
+pub(crate) fn initial_loss_impact(comparison: &ClusterComparison) -> Option<LossImpact> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
     let value = |cluster: &DeployedCluster, key| cluster.get(key).map(|effective| effective.value.clone());
     let is_changed = [REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY]
         .into_iter()
         .any(|key| value(old, key) != value(new, key));
-    let restarts =
+    let restarts_pods =
         matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
     let loss = Some(comparison.worst_loss_during(old))
-        .filter(|loss| restarts && is_changed && describe_loss(*loss).is_some())?;
+        .filter(|loss| restarts_pods && is_changed && describe_loss(*loss).is_some())?;
     describe_loss(comparison.worst_loss_during(new)).is_none().then_some(loss)
 }
 
 fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let (before, after) = (comparison.before.busiest_share(), comparison.after.busiest_share());
-    let text = |share: f64| match comparison.settings.number("megabytes") {
+    let (before, after) = (comparison.rings_before.busiest_share(), comparison.rings_after.busiest_share());
+    let format_load = |share: f64| match comparison.settings.number("megabytes") {
         Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
         None => format!("{} of all logs", format_whole_percent(share * 100.0)),
     };
-    let moved = comparison.after.moved_share(&comparison.before);
+    let moved = comparison.rings_after.moved_share(&comparison.rings_before);
     let cause = comparison.deciding_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
     let nothing_moves = comparison.old.is_none() || moved < 0.005;
     let moved = if nothing_moves { "none".to_owned() } else { format_whole_percent(moved * 100.0) };
-    let now = comparison.old.as_ref().map(|_| text(before));
+    let now = comparison.old.as_ref().map(|_| format_load(before));
     let mut moved_row = new_row("moved", "New logs that go to other ingesters", (None, Some(moved)), cause);
     if !nothing_moves
         && comparison.regenerates_tokens
@@ -292,7 +295,7 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         moved_row,
         PlanRow {
             is_worse: after > before * LOAD_WARNING_FACTOR,
-            ..new_row("load", "Load on the busiest ingester", (now, Some(text(after))), cause)
+            ..new_row("load", "Load on the busiest ingester", (now, Some(format_load(after))), cause)
         },
     ]
 }
@@ -308,22 +311,22 @@ pub(crate) fn too_short_pause(cluster: &DeployedCluster) -> Option<Duration> {
 
 /// How long an ingester may hang before the others mark it as UNHEALTHY.
 pub(crate) fn tolerated_pause(cluster: &DeployedCluster) -> Option<Duration> {
-    let span = |key| match cluster.get(key)?.value {
-        ConfigValue::Span(span) => Some(span),
+    let duration_of = |key| match cluster.get(key)?.value {
+        ConfigValue::Span(duration) => Some(duration),
         _ => None,
     };
-    let (period, timeout) = (span(HEARTBEAT_PERIOD_KEY)?, span(HEARTBEAT_TIMEOUT_KEY)?);
+    let (period, timeout) = (duration_of(HEARTBEAT_PERIOD_KEY)?, duration_of(HEARTBEAT_TIMEOUT_KEY)?);
     (!period.is_zero()).then(|| timeout.saturating_sub(period))
 }
 
 fn detection_time_row(comparison: &ClusterComparison) -> PlanRow {
-    let text = |cluster: &DeployedCluster| {
+    let format_timeout = |cluster: &DeployedCluster| {
         let timeout = cluster.options.lifecycler.heartbeat_timeout.0.as_secs();
         DurationStyle::Short.format(Duration::from_secs(timeout))
     };
     let (current, new) = (comparison.current(), &comparison.new);
     let is_worse = too_short_pause(new).is_some() && too_short_pause(current).is_none();
-    let values = (comparison.old.as_ref().map(text), Some(text(new)));
+    let values = (comparison.old.as_ref().map(format_timeout), Some(format_timeout(new)));
     let timeout = new.options.lifecycler.heartbeat_timeout.0;
     PlanRow {
         is_worse,

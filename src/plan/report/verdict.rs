@@ -39,8 +39,8 @@ pub(crate) fn evaluate(
     (main_concern.verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
 }
 
-/// Joins the two parts of a headline. A finding is a whole sentence and follows a period; any other summary
-/// follows a colon.
+/// Joins the two parts of a headline. A summary that is a whole sentence, as those of configuration findings
+/// are, follows a period; any other summary follows a colon.
 fn join_headline(prefix: &str, summary: &str) -> String {
     let summary = summary.trim_end_matches('.');
     let is_sentence = summary.starts_with(char::is_uppercase) && !summary.starts_with("Helm")
@@ -55,11 +55,11 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let tolerance_note = describe_improvement(comparison);
     match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart if to > from => {
-            let moved = format_whole_percent(comparison.after.moved_share(&comparison.before) * 100.0);
-            let (new_ingesters, gets) =
+            let moved = format_whole_percent(comparison.rings_after.moved_share(&comparison.rings_before) * 100.0);
+            let (new_ingesters, verb) =
                 (plain_plural(to - from, "new ingester"), if to - from == 1 { "gets" } else { "get" });
             (
-                format!("Safe to merge: {new_ingesters} {gets} {moved} of all new logs."),
+                format!("Safe to merge: {new_ingesters} {verb} {moved} of all new logs."),
                 format!("No {} restarts. {tolerance_note}", unaffected_noun(comparison))
                     .trim_end()
                     .to_owned(),
@@ -95,7 +95,7 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
 
 /// The noun for "No … restarts": `ingester` if other pods restart, and `pod` if none does.
 fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
-    let mut effects = comparison.changes.iter().map(|change| restarts::for_key(&change.key));
+    let mut effects = comparison.changes.iter().map(|change| restarts::effect_of_key(&change.key));
     if effects.any(|effect| matches!(effect, RestartEffect::Restarts(_))) { "ingester" } else { "pod" }
 }
 
@@ -122,7 +122,7 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.
 fn describe_improvement(comparison: &ClusterComparison) -> String {
     let (current, new) = (comparison.current(), &comparison.new);
-    let (before, after) = (comparison.before.query_tolerance(), comparison.after.query_tolerance());
+    let (before, after) = (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
     if table::tolerance_rank(after, new) > table::tolerance_rank(before, current) {
         if new.is_zoned() {
             "Afterwards, you may lose a whole zone and nothing fails.".into()
@@ -143,9 +143,9 @@ fn evaluate_single_file(
     concerns: &[Concern],
 ) -> (PlanVerdict, String, String) {
     let new = &comparison.new;
-    let ingesters = plain_plural(new.ingesters(), "ingester");
+    let ingesters = plain_plural(new.ingester_count(), "ingester");
     let zones = if new.is_zoned() { " in 3 zones" } else { "" };
-    let tolerances = comparison.after.push_tolerance().zip(comparison.after.query_tolerance());
+    let tolerances = comparison.rings_after.push_tolerance().zip(comparison.rings_after.query_tolerance());
     let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {
         None => "Every push or query fails".to_owned(),
         Some(0) => "Losing 1 of them makes requests fail".to_owned(),

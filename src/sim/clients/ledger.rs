@@ -1,3 +1,5 @@
+//! Tracks every pushed log line and the outcome of every request, to detect data loss.
+
 use std::collections::BTreeMap;
 
 use crate::base::time::Instant;
@@ -12,7 +14,7 @@ pub struct Ledger {
     pub errors: BTreeMap<String, u64>,
 }
 
-/// One stream of one push.
+/// The log lines of one stream in one push.
 #[derive(Debug, Clone, Copy)]
 struct Record {
     lines: u32,
@@ -25,7 +27,7 @@ struct Record {
     lost: bool,
 }
 
-/// Totals since the start.
+/// Counts of requests and log lines since the start of the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize)]
 pub struct RequestTotals {
     pub pushes_ok: u64,
@@ -57,6 +59,7 @@ impl Ledger {
         self.records.len()
     }
 
+    /// Adds a record with `lines` log lines, and returns its index.
     pub(crate) fn add(&mut self, lines: u32) -> u32 {
         self.records.push(Record { lines, copies: 0, flushed: false, accepted: false, lost: false });
         self.records.len() as u32 - 1
@@ -104,13 +107,13 @@ impl Ledger {
     pub(crate) fn check_accounting(&self, stored: impl Iterator<Item = u32>) -> Result<(), String> {
         let mut copies = vec![0; self.records.len()];
         stored.for_each(|record| copies[record as usize] += 1);
-        let counted = self.records.iter().map(|entry| entry.copies);
+        let recorded_copies = self.records.iter().map(|entry| entry.copies);
         // Flushed records leave memory without their copy count being updated.
-        let differs = |(index, (counted, found)): &(usize, (u16, u16))| {
-            !self.records[*index].flushed && counted != found
+        let differs = |(index, (recorded, actual)): &(usize, (u16, u16))| {
+            !self.records[*index].flushed && recorded != actual
         };
-        if let Some((index, (counted, found))) = counted.zip(copies).enumerate().find(differs) {
-            return Err(format!("record {index} has {counted} copies by the books, and {found} are found"));
+        if let Some((index, (recorded, actual))) = recorded_copies.zip(copies).enumerate().find(differs) {
+            return Err(format!("record {index} has {recorded} copies by the books, and {actual} are found"));
         }
         let is_unaccounted =
             |entry: &Record| entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost;

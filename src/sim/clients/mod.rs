@@ -1,4 +1,4 @@
-//! Loki's clients: their pushes and queries, and which log lines get lost.
+//! Simulates Loki's clients: their pushes and queries, and the accounting of lost log lines.
 
 pub(super) mod ledger;
 pub(super) mod requests;

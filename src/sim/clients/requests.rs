@@ -1,3 +1,6 @@
+//! The per-process state of the write and read paths: pushes and queries in flight, and an ingester's
+//! unflushed records.
+
 use std::sync::Arc;
 
 use crate::base::time::Instant;
@@ -11,7 +14,8 @@ pub struct Requests {
     pub(crate) pushes: Vec<PendingPush>,
     pub(crate) queries: Vec<PendingQuery>,
     pub(crate) next_id: u32,
-    /// The records that this ingester holds in memory, oldest first.
+    /// The records that this ingester holds in memory, oldest first, each with its arrival time and its index
+    /// in the `Ledger`.
     pub(crate) memory: Vec<(Instant, u32)>,
     pub(crate) shards: ShardTracker,
     pub(crate) buffer: LookupBuffer,
@@ -23,7 +27,8 @@ pub(crate) struct PendingPush {
     pub(crate) started_at: Instant,
     pub(crate) tracker: PushTracker,
     pub(crate) records: Vec<u32>,
-    pub(crate) instances: Vec<PushTarget>,
+    pub(crate) targets: Vec<PushTarget>,
+    /// The IDs of the ingesters that have accepted the push.
     pub(crate) written: Vec<Arc<str>>,
 }
 
@@ -37,8 +42,8 @@ pub(crate) struct PushTarget {
 #[derive(Debug, Clone)]
 pub(crate) struct PendingQuery {
     pub(crate) id: u32,
-    /// The quorum group and the result of each queried ingester. The group is the zone with zone awareness,
-    /// and otherwise the ingester itself.
+    /// The quorum group of each queried ingester, and whether its request succeeded (`None` while pending).
+    /// The group is the zone with zone awareness, and otherwise the ingester itself.
     pub(crate) responses: Vec<(usize, Option<bool>)>,
     pub(crate) group_count: usize,
     /// How many groups may fail.
@@ -47,7 +52,7 @@ pub(crate) struct PendingQuery {
 
 impl Requests {
     /// How many records this ingester holds in memory.
-    pub fn in_memory(&self) -> usize {
+    pub fn in_memory_count(&self) -> usize {
         self.memory.len()
     }
 

@@ -1,8 +1,9 @@
-//! Client traffic: pushes, queries, and which log lines get lost.
+//! Client traffic: generates pushes and queries, and routes them through distributors and queriers to
+//! ingesters.
 //!
 //! Models loki pkg/distributor/distributor.go:968-1079,1497-1563 and pkg/querier/ingester_querier.go:196-218:
-//! each process uses its own copy of the ring. Differs: a running ingester accepts every push; lines are only
-//! counted; gRPC connections are already open.
+//! each process uses its own copy of the ring. Differences from Loki: a running ingester accepts every push,
+//! log lines are counted but have no content, and gRPC connections are already open.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -44,9 +45,9 @@ impl Process {
         !self.stop_received && self.is_module_running("distributor")
     }
 
-    /// Whether the process responds to queries as an ingester. It does while it flushes before leaving. It
-    /// doesn't while it replays its write-ahead log, because in Kubernetes a new pod has a new address, which
-    /// the ring only learns when the ingester joins.
+    /// Whether the process responds to queries as an ingester. It still responds while it flushes before
+    /// leaving. It doesn't respond while it replays its write-ahead log, because in Kubernetes a new pod has
+    /// a new address, which the ring only learns when the ingester joins.
     pub fn serves_ingester_queries(&self) -> bool {
         let ingester = self.modules.iter().find(|module_instance| module_instance.work == RingRole::Ingester);
         ingester.is_some_and(|module_instance| {
@@ -78,7 +79,7 @@ impl Process {
             Some((host, latency)) if world.hosts[host as usize].serves => {
                 let epoch = world.hosts[host as usize].epoch;
                 world.schedule(world.now + latency, host, epoch, request);
-                // A process that dies or is paused before it responds never will.
+                // If the receiver dies or is paused before it responds, the request times out.
                 (timeout, DEADLINE_ERROR.into())
             }
             Some((_, latency)) => (latency * 2, connection_refused(addr)),
@@ -90,12 +91,12 @@ impl Process {
     /// Handles a push from a client.
     pub(crate) fn push(&mut self, streams: &[PushStream], world: &mut World) {
         let options = Arc::clone(&world.options);
-        let mut keyed: Vec<KeyedStream> = Vec::new();
+        let mut keyed_streams: Vec<KeyedStream> = Vec::new();
         for stream in streams {
             let labels = with_service_name(&stream.labels);
             let shards = u64::from(options.workload.shards);
             let lines = stream.lines as usize;
-            keyed.extend(shard_stream(
+            keyed_streams.extend(shard_stream(
                 &options.workload.tenant,
                 &labels,
                 shards,
@@ -112,15 +113,15 @@ impl Process {
             .is_some_and(|module_instance| module_instance.state > ServiceState::Running)
         {
             // The workers that send to ingesters have already stopped, so the push hangs without a response.
-            return self.send_push(&keyed, Vec::new(), Vec::new(), world);
+            return self.send_push(&keyed_streams, Vec::new(), Vec::new(), world);
         }
         let health = self.health(world);
         let mut buffer = std::mem::take(&mut self.requests.buffer);
-        let routes = self.route_push(&keyed, health, &mut buffer, world);
+        let routes = self.route_push(&keyed_streams, health, &mut buffer, world);
         self.requests.buffer = buffer;
         match routes {
             Err(error) => self.finish_push(world.now, Some(error), Vec::new(), world),
-            Ok((sets, targets)) => self.send_push(&keyed, sets, targets, world),
+            Ok((sets, targets)) => self.send_push(&keyed_streams, sets, targets, world),
         }
     }
 
@@ -129,7 +130,7 @@ impl Process {
     #[expect(clippy::type_complexity, reason = "two lists that live for one call")]
     fn route_push(
         &mut self,
-        keyed: &[KeyedStream],
+        keyed_streams: &[KeyedStream],
         health: HeartbeatHealth,
         buffer: &mut LookupBuffer,
         world: &World,
@@ -137,7 +138,7 @@ impl Process {
         let Some(ring) = self.ring(RingKind::Ingester, world) else { return Err("empty ring".into()) };
         let mut sets = Vec::new();
         let mut targets: Vec<(PushTarget, Arc<str>)> = Vec::new();
-        for (stream, key) in keyed.iter().enumerate() {
+        for (stream, key) in keyed_streams.iter().enumerate() {
             let set = ring
                 .get(key.hash_key, Operation::WRITE_NO_EXTEND, health, buffer)
                 .map_err(|error| error.to_string())?;
@@ -162,20 +163,20 @@ impl Process {
 
     fn send_push(
         &mut self,
-        keyed: &[KeyedStream],
+        keyed_streams: &[KeyedStream],
         sets: Vec<(usize, usize)>,
         targets: Vec<(PushTarget, Arc<str>)>,
         world: &mut World,
     ) {
         let id = self.requests.next_id;
         self.requests.next_id += 1;
-        let records: Vec<u32> = keyed.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
+        let records: Vec<u32> = keyed_streams.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
         let timeout = world.options.workload.push_timeout.0;
         for (index, (target, addr)) in targets.iter().enumerate() {
             let instance = index as u32;
-            let sent: Arc<[u32]> = target.streams.iter().map(|stream| records[*stream]).collect();
+            let target_records: Arc<[u32]> = target.streams.iter().map(|stream| records[*stream]).collect();
             let push =
-                IngesterPush { push: id, from: self.pod, from_epoch: self.epoch, instance, records: sent };
+                IngesterPush { push: id, from: self.pod, from_epoch: self.epoch, instance, records: target_records };
             let on_error =
                 |error: String| EventKind::PushBack { push: id, instance, error: Some(error.into()) };
             self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);
@@ -186,7 +187,7 @@ impl Process {
             started_at: world.now,
             tracker: PushTracker::new(sets),
             records,
-            instances,
+            targets: instances,
             written: Vec::new(),
         });
     }
@@ -217,7 +218,7 @@ impl Process {
     ) {
         let Some(index) = self.requests.pushes.iter().position(|push| push.id == id) else { return };
         let push = &mut self.requests.pushes[index];
-        let target = &mut push.instances[instance as usize];
+        let target = &mut push.targets[instance as usize];
         if std::mem::replace(&mut target.has_responded, true) {
             return;
         }
@@ -347,7 +348,7 @@ fn failed_push_line(tenant: &str, elapsed: Duration, error: &str) -> LogLine {
     LogLine::new(Level::Warn, "logging.go:144", message).with_context("orgID", tenant.to_owned())
 }
 
-/// Picks the streams that the workload's clients push.
+/// Picks the streams that the simulated clients push.
 #[derive(Debug, Clone)]
 pub(crate) struct Clients {
     /// The cumulative weights of the streams.

@@ -6,7 +6,7 @@ use std::fmt;
 
 pub(super) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-/// Metrics with their samples.
+/// A set of metrics with their samples, which `Display` renders in the Prometheus text format.
 #[derive(Debug, Default)]
 pub(super) struct Exposition {
     families: BTreeMap<String, MetricFamily>,
@@ -89,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_written_as_go_does() {
+    fn floats_are_formatted_as_in_go() {
         let cases = [
             (0.0, "0"),
             (3.0, "3"),

@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn indented_json_has_four_spaces_a_level_and_short_empty_lists() {
+    fn pretty_json_indents_by_four_spaces_and_keeps_empty_lists_inline() {
         let value = serde_json::json!({"a": [1, {}], "b": []});
         let text = encode(&value, true).unwrap();
         assert_eq!(text, "{\n    \"a\": [\n        1,\n        {}\n    ],\n    \"b\": []\n}\n");

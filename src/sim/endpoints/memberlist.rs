@@ -1,3 +1,5 @@
+//! The `/memberlist` endpoint of a simulated process, in dskit's JSON format.
+
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
@@ -14,12 +16,13 @@ use crate::sim::process::Process;
 use crate::sim::process::modules::ServiceState;
 use crate::sim::{StoreKind, World};
 
-/// dskit kv/memberlist/http_status_handler.go, `StatusPageData`.
+/// The JSON response of `/memberlist`. Mirrors `StatusPageData` in dskit
+/// kv/memberlist/http_status_handler.go.
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
 struct StatusPageData<'a> {
     now: String,
-    /// memberlist's node has no field that appears in JSON.
+    /// Always empty, because Go's `Memberlist` struct has no field that is serialized.
     memberlist: EmptyObject,
     sorted_members: Vec<MemberJson<'a>>,
     store: BTreeMap<&'static str, StoreValueJson>,
@@ -77,7 +80,8 @@ struct ZoneRoutingJson<'a> {
     role: &'static str,
 }
 
-/// A key's value, including tombstones. Fields that protobuf omits are omitted (dskit ring/ring.proto).
+/// The value of a KV key, including tombstones. Fields with default values are omitted, as in protobuf (dskit
+/// ring/ring.proto).
 #[derive(Serialize)]
 struct RawDesc<'a> {
     ingesters: BTreeMap<&'a str, RawInstance<'a>>,
@@ -114,11 +118,11 @@ impl Process {
     }
 
     /// Whether the memberlist client has a running node.
-    pub(super) fn has_node(&self) -> bool {
+    pub(super) fn is_memberlist_running(&self) -> bool {
         matches!(self.kv_state, ServiceState::Running | ServiceState::Stopping)
     }
 
-    pub(super) fn memberlist_page(&self, query: &str, pod: &Pod, world: &World) -> Response {
+    pub(super) fn memberlist_response(&self, query: &str, pod: &Pod, world: &World) -> Response {
         if !self.uses_memberlist(world) {
             return Response::ok("text/plain", "This instance doesn't use memberlist.".into());
         }
@@ -132,9 +136,10 @@ impl Process {
         if let Some(key) = query_parameter(query, "viewKey") {
             return self.view_key(&key, &query_parameter(query, "format").unwrap_or_default(), world);
         }
-        // The handler dereferences a node that doesn't exist yet or has failed, and Go closes the connection.
-        let Some(swim) = &self.swim else { return Response::no_response("memberlist has no node".into()) };
-        match json::encode(&self.status_page_data(swim, pod, world), false) {
+        // dskit's handler dereferences a node that doesn't exist yet or has failed, so Go closes the
+        // connection.
+        let Some(memberlist) = &self.swim else { return Response::no_response("memberlist has no node".into()) };
+        match json::encode(&self.status_page_data(memberlist, pod, world), false) {
             Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
             Err(error) => Response::error(500, error),
         }
@@ -142,12 +147,12 @@ impl Process {
 
     fn status_page_data<'a>(
         &'a self,
-        swim: &'a Memberlist,
+        memberlist: &'a Memberlist,
         pod: &'a Pod,
         world: &'a World,
     ) -> StatusPageData<'a> {
-        let routing = swim.config().zone_aware_routing;
-        let live_nodes = swim.members().iter().filter(|node| !node.dead_or_left());
+        let routing = memberlist.config().zone_aware_routing;
+        let live_nodes = memberlist.members().iter().filter(|node| !node.dead_or_left());
         let mut sorted_members: Vec<_> =
             live_nodes.map(|node| member_json(node, routing.is_some(), world)).collect();
         sorted_members.sort_by_key(|member| member.name);
@@ -218,7 +223,7 @@ fn member_json<'a>(node: &NodeState, has_meta: bool, world: &'a World) -> Member
     }
 }
 
-/// dskit kv/memberlist/node_meta.go: version, role, the zone's length, the zone.
+/// Encodes a node's metadata as version, role, zone length and zone (dskit kv/memberlist/node_meta.go).
 fn encode_meta(meta: NodeMeta, world: &World) -> Vec<u8> {
     let zone = &world.zones[usize::from(meta.zone.0)];
     let role = match meta.role {

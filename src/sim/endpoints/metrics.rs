@@ -1,9 +1,9 @@
-//! The metrics of rings and memberlist that the simulation can compute.
+//! The `/metrics` endpoint: the ring and memberlist metrics that the simulation can compute.
 //!
-//! Models dskit ring/{ring,lifecycler_metrics,basic_lifecycler_metrics}.go and kv/memberlist/{metrics,
-//! tcp_transport}.go, with Loki's prefixes. Differs: leaves out what the simulation cannot count, such as durations,
-//! invalid messages, full queues, pending notifications and the size of streams; the metric of a zone disappears with
-//! the zone.
+//! Models dskit ring/{ring,lifecycler_metrics,basic_lifecycler_metrics}.go and
+//! kv/memberlist/{metrics,tcp_transport}.go, with Loki's prefixes. Differences from dskit: metrics that the
+//! simulation cannot count are omitted (durations, invalid messages, full queues, pending notifications and
+//! stream sizes), and a zone's metrics disappear when the zone does.
 
 use std::collections::BTreeMap;
 
@@ -35,9 +35,9 @@ impl Process {
     pub(super) fn metrics(&self, world: &World) -> Exposition {
         let mut out = Exposition::default();
         for slot in &self.rings {
-            self.client_metrics(slot, world, &mut out);
+            self.add_client_metrics(slot, world, &mut out);
             if let Some(lifecycler) = &slot.lifecycler {
-                self.lifecycler_metrics(slot.kind, lifecycler, &mut out);
+                self.add_lifecycler_metrics(slot.kind, lifecycler, &mut out);
             }
         }
         if self.has_module("distributor") {
@@ -46,18 +46,18 @@ impl Process {
             out.add(Gauge, "loki_distributor_replication_factor", help, &[], factor);
         }
         if self.uses_memberlist(world) {
-            self.store_metrics(world, &mut out);
-            self.transport_metrics(&mut out);
+            self.add_store_metrics(world, &mut out);
+            self.add_transport_metrics(&mut out);
         }
         out
     }
 
-    /// dskit ring/ring.go:351-372, 868-920.
-    fn client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
+    /// Adds the metrics of a ring client (dskit ring/ring.go:351-372, 868-920).
+    fn add_client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
         let name = slot.kind.name();
         let empty = Desc::default();
-        let has_begun = self.client_state(slot.kind) != Some(ServiceState::Waiting);
-        let view = DescView::new(self.desc(slot.kind).filter(|_| has_begun).unwrap_or(&empty));
+        let has_started = self.client_state(slot.kind) != Some(ServiceState::Waiting);
+        let view = DescView::new(self.desc(slot.kind).filter(|_| has_started).unwrap_or(&empty));
         let tokens: usize = view.iter().map(|(_, instance)| instance.tokens.len()).sum();
         out.add(
             Gauge,
@@ -66,7 +66,7 @@ impl Process {
             &[("name", name)],
             tokens as f64,
         );
-        if !has_begun {
+        if !has_started {
             return;
         }
         // A ring client only updates its counts when the ring changes. An instance that stops sending
@@ -75,26 +75,26 @@ impl Process {
         let health = HeartbeatHealth::at(counted_at, self.heartbeat_timeout);
         let mut states = BTreeMap::from(STATES.map(|state| (state, (0_usize, 0_i64))));
         for (_, instance) in view.iter() {
-            let (members, oldest) = states.entry(state_name(instance, health)).or_default();
+            let (members, oldest_timestamp) = states.entry(state_name(instance, health)).or_default();
             *members += 1;
-            if *oldest == 0 || instance.timestamp < *oldest {
-                *oldest = instance.timestamp;
+            if *oldest_timestamp == 0 || instance.timestamp < *oldest_timestamp {
+                *oldest_timestamp = instance.timestamp;
             }
         }
-        for (state, (members, oldest)) in states {
+        for (state, (members, oldest_timestamp)) in states {
             let labels = [("name", name), ("state", state)];
             out.add(Gauge, "loki_ring_members", "Number of members in the ring", &labels, members as f64);
             let help = "Timestamp of the oldest member in the ring.";
-            out.add(Gauge, "loki_ring_oldest_member_timestamp", help, &labels, oldest as f64);
+            out.add(Gauge, "loki_ring_oldest_member_timestamp", help, &labels, oldest_timestamp as f64);
         }
         if slot.kind == RingKind::Ingester && self.zone_awareness_enabled {
-            zone_metrics(name, view, health, out);
+            add_zone_metrics(name, view, health, out);
         }
     }
 
     /// The state of the module that watches a ring.
     fn client_state(&self, kind: RingKind) -> Option<ServiceState> {
-        let watches = |work: RingRole| matches!(work, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
+        let watches = |role: RingRole| matches!(role, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
         self.modules.iter().find(|instance| watches(instance.work)).map(|instance| instance.state)
     }
 
@@ -103,8 +103,8 @@ impl Process {
         world.clock(self.clock_offset).at(at)
     }
 
-    fn lifecycler_metrics(&self, kind: RingKind, lifecycler: &Lifecycler, out: &mut Exposition) {
-        // The registerers of ring managers and of the compactor have no prefix.
+    fn add_lifecycler_metrics(&self, kind: RingKind, lifecycler: &Lifecycler, out: &mut Exposition) {
+        // Ring managers and the compactor register their Prometheus metrics without a prefix.
         let prefix = match (lifecycler, kind) {
             (Lifecycler::Ingester(_), _) | (_, RingKind::Distributor | RingKind::Ruler) => "loki_",
             _ => "",
@@ -140,7 +140,7 @@ impl Process {
         }
     }
 
-    fn store_metrics(&self, world: &World, out: &mut Exposition) {
+    fn add_store_metrics(&self, world: &World, out: &mut Exposition) {
         let counters = &self.kv.counters;
         let counter_values = [
             ("cas_attempt_total", "Attempted CAS operations", counters.cas_attempts),
@@ -172,7 +172,7 @@ impl Process {
         for (name, help, value) in counter_values {
             out.add(Counter, client_metric_name(name), help, &[], value as f64);
         }
-        let node = self.swim.as_ref().filter(|_| self.has_node());
+        let node = self.swim.as_ref().filter(|_| self.is_memberlist_running());
         let members = node.map_or(0, |node| node.num_members());
         let help = "Number of members in memberlist cluster";
         out.add(Gauge, client_metric_name("cluster_members_count"), help, &[], members as f64);
@@ -184,8 +184,8 @@ impl Process {
         for (key, value) in self.kv.store.keys() {
             let labels = [("key", world.key_name(key))];
             let help = "Number of tombstones currently present in KV store values";
-            let present = count_tombstones(value.desc()) as f64;
-            out.add(Gauge, client_metric_name("kv_store_value_tombstones"), help, &labels, present);
+            let tombstones = count_tombstones(value.desc()) as f64;
+            out.add(Gauge, client_metric_name("kv_store_value_tombstones"), help, &labels, tombstones);
             let help = "Total number of tombstones which have been removed from KV store values";
             let removed = value.tombstones_removed as f64;
             out.add(
@@ -213,7 +213,7 @@ impl Process {
         out.add(Gauge, client_metric_name("messages_in_broadcast_queue_bytes"), help, &[], bytes);
     }
 
-    fn transport_metrics(&self, out: &mut Exposition) {
+    fn add_transport_metrics(&self, out: &mut Exposition) {
         let counters = &self.writers.counters;
         let counter_values = [
             ("incoming_streams_total", "Number of incoming memberlist streams", counters.incoming_streams),
@@ -264,7 +264,7 @@ fn state_name(instance: &InstanceDesc, health: HeartbeatHealth) -> &'static str 
 }
 
 /// Adds the member counts of each zone that owns tokens, for up to 32 zones.
-fn zone_metrics(name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
+fn add_zone_metrics(name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
     const MAX_ZONES: usize = 32;
 
     let mut zones = BTreeMap::new();

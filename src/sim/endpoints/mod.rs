@@ -2,8 +2,8 @@
 //!
 //! Models loki pkg/loki/{loki,modules,status}.go, dskit ring/ring_http.go,
 //! kv/memberlist/http_status_handler.go and the metrics of both. Every request is a GET with
-//! `Accept: application/json`. Differs: only ring-related paths exist; the process's local time is UTC; ring
-//! endpoints stay up to date while the process stops.
+//! `Accept: application/json`. Differences from Loki: only ring-related paths exist, the process's local time
+//! is UTC, and ring endpoints stay up to date while the process stops.
 
 mod exposition;
 mod json;
@@ -31,7 +31,8 @@ pub struct Response {
 const TEXT_CONTENT_TYPE: &str = "text/plain; charset=utf-8";
 const JSON_CONTENT_TYPE: &str = "application/json";
 
-/// The response of a pod's process to `GET path` at this instant. The path may include a query.
+/// The response of a pod's process to `GET path` at the current simulation time. The path may include a query
+/// string.
 ///
 /// A request to `/ready` can make an ingester ready, so it changes the simulation as it would change the
 /// process. To make it part of the run's record, use the command [`super::Command::Ready`] instead. All other
@@ -56,8 +57,8 @@ pub fn http_get(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
 }
 
 impl Process {
-    /// Routes exist once all modules are built and the server module runs. The server keeps running while the
-    /// other modules stop.
+    /// Whether the process serves HTTP. Routes exist once all modules are built and the server module runs.
+    /// The server keeps running while the other modules stop.
     pub(crate) fn serves_http(&self) -> bool {
         let is_serving = |state| matches!(state, ServiceState::Running | ServiceState::Lingering);
         self.modules.iter().any(|instance| instance.module.name == "server" && is_serving(instance.state))
@@ -71,13 +72,13 @@ impl Process {
                 Response { status, content_type: TEXT_CONTENT_TYPE, body }
             }
             "/services" => Response::ok(TEXT_CONTENT_TYPE, self.services()),
-            "/memberlist" => self.memberlist_page(query, pod, world),
+            "/memberlist" => self.memberlist_response(query, pod, world),
             "/metrics" => Response::ok(exposition::CONTENT_TYPE, self.metrics(world).to_string()),
-            _ => self.ring_page(path, world).unwrap_or_else(Response::not_found),
+            _ => self.ring_response(path, world).unwrap_or_else(Response::not_found),
         }
     }
 
-    /// The body of `/services`. Real Loki lists the modules in map order.
+    /// The body of `/services`. Real Loki lists the modules in Go's unspecified map order.
     fn services(&self) -> String {
         let line = |instance: &super::ModuleInstance| {
             format!("{} => {}\n", instance.module.name, instance.state.name())
@@ -91,7 +92,7 @@ impl Response {
         Self { status: 200, content_type, body }
     }
 
-    /// Go's `http.Error`.
+    /// An error response, formatted like Go's `http.Error`.
     fn error(status: u16, text: impl fmt::Display) -> Self {
         Self { status, content_type: TEXT_CONTENT_TYPE, body: format!("{text}\n") }
     }

@@ -1,3 +1,5 @@
+//! The ring status endpoints of a simulated process, such as `/ring`, in dskit's JSON format.
+
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -11,7 +13,7 @@ use crate::sim::process::Process;
 use crate::sim::process::modules::{RingRole, ServiceState};
 use crate::sim::{StoreKind, World};
 
-/// dskit ring/ring_http.go, `httpResponse`.
+/// The JSON response of a ring endpoint. Mirrors `httpResponse` in dskit ring/ring_http.go.
 #[derive(Serialize)]
 struct RingResponse<'a> {
     /// An empty ring's list is null.
@@ -32,15 +34,15 @@ struct Shard<'a> {
     tokens: Option<&'a [u32]>,
 }
 
-/// Go's `time.Time{}`.
+/// The JSON form of Go's zero `time.Time{}`.
 pub(super) const ZERO_TIME: &str = "0001-01-01T00:00:00Z";
 
 impl Process {
     /// The response of a ring's endpoint, if this process serves `path`.
-    pub(super) fn ring_page(&self, path: &str, world: &World) -> Option<Response> {
+    pub(super) fn ring_response(&self, path: &str, world: &World) -> Option<Response> {
         let kind = RingKind::ALL.into_iter().find(|kind| kind.preset(false).page == path)?;
-        if let Some(page) = self.disabled_ring_page(kind) {
-            return Some(page);
+        if let Some(response) = self.disabled_ring_response(kind) {
+            return Some(response);
         }
         let server_state = self.serving_module_state(kind)?;
         let desc = if reads_store(kind) {
@@ -59,7 +61,7 @@ impl Process {
 
     /// The state of the module that serves a ring's endpoint.
     fn serving_module_state(&self, kind: RingKind) -> Option<ServiceState> {
-        let is_server = |work: RingRole| match work {
+        let is_server = |role: RingRole| match role {
             // The ring client serves the ingester ring's endpoint. Other endpoints are served by the module
             // that owns the ring.
             RingRole::Client(RingKind::Ingester) => kind == RingKind::Ingester,
@@ -73,7 +75,7 @@ impl Process {
 
     /// Distributors and rulers whose ring is disabled say so in HTML, regardless of the `Accept` header (loki
     /// pkg/distributor/http.go:231-250, pkg/ruler/base/ruler.go:515-533).
-    fn disabled_ring_page(&self, kind: RingKind) -> Option<Response> {
+    fn disabled_ring_response(&self, kind: RingKind) -> Option<Response> {
         let (module, title, text) = match kind {
             RingKind::Distributor => (
                 "distributor",
@@ -118,16 +120,16 @@ const fn reads_store(kind: RingKind) -> bool {
 }
 
 fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
-    let shard = |(id, instance): (_, _)| shard(id, instance, health);
+    let shard = |(id, instance): (_, _)| to_shard(id, instance, health);
     let shards: Vec<_> = DescView::new(desc).iter().map(shard).collect();
-    let page = RingResponse { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
-    match json::encode(&page, false) {
+    let response = RingResponse { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
+    match json::encode(&response, false) {
         Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
         Err(error) => Response::error(500, error),
     }
 }
 
-fn shard<'a>(id: &'a Arc<str>, instance: &'a InstanceDesc, health: HeartbeatHealth) -> Shard<'a> {
+fn to_shard<'a>(id: &'a Arc<str>, instance: &'a InstanceDesc, health: HeartbeatHealth) -> Shard<'a> {
     Shard {
         id,
         state: DisplayedState::from_instance(instance, health).name(),

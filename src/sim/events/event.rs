@@ -1,3 +1,5 @@
+//! The events that the scheduler delivers to pods and processes, and their payloads.
+
 use std::sync::Arc;
 
 use crate::dskit::kv::MemberlistKv;
@@ -13,6 +15,7 @@ pub struct Event {
     /// Identifies the pod's process, so that a restarted process does not get its predecessor's events. 0
     /// addresses the pod itself, whichever process runs in it.
     pub epoch: u32,
+    /// The kind of event, with its payload.
     pub what: EventKind,
 }
 
@@ -26,14 +29,15 @@ pub enum EventKind {
     Begin,
     /// The process has built its modules.
     Modules,
+    /// The process receives SIGTERM.
     Terminate,
     /// A memberlist timer fires.
     Swim(memberlist::MemberlistTimer),
     /// A packet arrives.
     Packet(Box<PacketArrival>),
-    /// Another process opens a stream.
+    /// A push/pull request arrives on a TCP stream that another process opened.
     StreamIn(Box<StreamRequest>),
-    /// The reply arrives on a stream that this process opened.
+    /// The push/pull response arrives on a TCP stream that this process opened.
     StreamBack(Box<StreamReply>),
     /// A stream that this process opened fails.
     StreamFailed {
@@ -44,6 +48,7 @@ pub enum EventKind {
     WriteFailed {
         to: Address,
     },
+    /// A lifecycler's timer fires.
     Lifecycler {
         /// The index of the ring in the process.
         ring: u8,
@@ -51,16 +56,19 @@ pub enum EventKind {
     },
     /// The next attempt of a compare-and-swap.
     Cas {
+        /// The ID of the compare-and-swap operation.
         run: u32,
     },
     /// The central store's response to a read.
     CentralRead {
+        /// The ID of the compare-and-swap operation.
         run: u32,
         /// The version and the ring, or `None` if the store did not respond.
         answer: Option<Box<(u64, Option<Arc<Desc>>)>>,
     },
     /// The central store's response to a write.
     CentralWritten {
+        /// The ID of the compare-and-swap operation.
         run: u32,
         /// Whether the write succeeded, or `None` if the store did not respond.
         written: Option<bool>,
@@ -94,7 +102,7 @@ pub enum EventKind {
     LeaveTimeout,
     /// The write-ahead log has been replayed.
     WalReplayed,
-    /// A push arrives at an ingester.
+    /// A push request arrives at an ingester.
     PushIn(Box<IngesterPush>),
     /// An ingester's response to a push.
     PushBack {
@@ -154,6 +162,7 @@ pub struct StreamRequest {
     pub sender: u32,
     /// The sender's epoch, so that a restarted process does not get the reply.
     pub epoch: u32,
+    /// The ID that matches the reply to this request.
     pub exchange: u32,
     /// The full state of the sender.
     pub state: PushPull<<MemberlistKv as Delegate>::State>,
@@ -165,7 +174,7 @@ pub struct StreamReply {
     pub id: u64,
     /// The exchange ID from the request.
     pub exchange: u32,
-    /// The full state of the other side before the merge.
+    /// The full state of the responder, from before it merged the request.
     pub state: PushPull<<MemberlistKv as Delegate>::State>,
 }
 
@@ -209,7 +218,7 @@ impl EventKind {
 
 impl StreamError {
     /// The error message that Go produces.
-    pub fn text(self, to: Address) -> String {
+    pub fn go_message(self, to: Address) -> String {
         match self {
             Self::Refused => format!("dial tcp {to}: connect: connection refused"),
             Self::DialTimeout => format!("dial tcp {to}: i/o timeout"),

@@ -1,4 +1,5 @@
-//! Traces how one heartbeat spreads: which pod received it from which.
+//! Traces how one heartbeat spreads through the cluster, by recording the sender from which each pod received
+//! it.
 
 use super::journal::TracedHeartbeat;
 use crate::base::time::Instant;
@@ -28,16 +29,16 @@ pub(crate) type FullState = PushPull<<MemberlistKv as Delegate>::State>;
 
 impl GossipPayload<'_> {
     /// Whether the payload contains this heartbeat or a later one.
-    pub(crate) fn contains(self, heartbeat: &TracedHeartbeat, updates: &MessageRegistry) -> bool {
+    pub(crate) fn contains(self, heartbeat: &TracedHeartbeat, registry: &MessageRegistry) -> bool {
         match self {
             Self::Packet(batch) => batch.is_some_and(|batch| {
-                batch.messages_about(&heartbeat.id, updates).any(|message| heartbeat.is_in(message))
+                batch.messages_about(&heartbeat.id, registry).any(|message| heartbeat.is_contained_in(message))
             }),
             Self::Exchange(state) => state
                 .user_state
                 .iter()
                 .flat_map(|messages| messages.iter())
-                .any(|message| heartbeat.is_in(message)),
+                .any(|message| heartbeat.is_contained_in(message)),
         }
     }
 }

@@ -1,3 +1,6 @@
+//! The journal: a bounded log of what happened in a simulation, such as log lines, state changes and
+//! messages.
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -10,7 +13,8 @@ use crate::sim::MessageKind;
 
 /// A bounded log of simulation events, oldest first.
 ///
-/// Clones share their full pages, so a checkpoint costs at most one page.
+/// Entries are stored in fixed-size pages. Clones share the full pages, so a checkpoint copies at most one
+/// page.
 #[derive(Debug, Clone)]
 pub struct Journal {
     full_pages: VecDeque<Arc<[JournalEntry]>>,
@@ -29,6 +33,7 @@ pub struct JournalEntry {
     pub at: Instant,
     /// The pod; `None` for events that concern no single pod.
     pub pod: Option<u32>,
+    /// The event that was recorded.
     pub what: JournalEvent,
 }
 
@@ -46,6 +51,7 @@ pub enum JournalEvent {
         /// Whether the command can harm the cluster; see [`Command::is_harmful`](super::Command::is_harmful).
         hurts: bool,
     },
+    /// A pod's process started.
     Started {
         /// How many times this pod has started.
         run: u32,
@@ -116,7 +122,8 @@ pub enum JournalEvent {
     },
 }
 
-/// A heartbeat whose spread through the cluster is traced: an instance's first one later than `after`.
+/// A heartbeat whose spread through the cluster is traced. It is the instance's first heartbeat after the
+/// time `after`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TracedHeartbeat {
     /// The key of the ring.
@@ -131,7 +138,7 @@ pub struct TracedHeartbeat {
 
 impl TracedHeartbeat {
     /// Whether a ring update contains this heartbeat or a later one.
-    pub(crate) fn is_in(&self, message: &KvMessage) -> bool {
+    pub(crate) fn is_contained_in(&self, message: &KvMessage) -> bool {
         let entry = (message.key == self.key).then(|| message.change.ingesters.get(&self.id));
         entry.flatten().is_some_and(|entry| entry.timestamp > self.after)
     }
@@ -212,7 +219,7 @@ impl Journal {
 }
 
 impl JournalEvent {
-    /// Whether the event is a network message, which only some journals record.
+    /// Whether the event is a network message. Recording these is optional.
     pub const fn is_message(&self) -> bool {
         matches!(self, Self::Packet { .. } | Self::PushPull { .. })
     }

@@ -1,4 +1,4 @@
-//! The queue of events that drives a run, and the journal of what happened.
+//! The event queue that drives a simulation, and the journal that records what happened.
 
 pub(super) mod event;
 pub(super) mod heartbeat_trace;

@@ -10,7 +10,7 @@ use crate::sim::{Pod, Process, Scheduler};
 
 pub(crate) const BATCH_SIZE: u64 = 16;
 
-/// How many events in a batch are packets and gossip rounds, with some margin.
+/// Upper estimates of how many events in a batch are packets, and how many are gossip rounds.
 const PACKETS_PER_BATCH: usize = 14;
 const ROUNDS_PER_BATCH: usize = 5;
 
@@ -37,8 +37,8 @@ pub(crate) fn prefetch_batch(pods: &[Pod], scheduler: &Scheduler<Event>) {
     std::hint::black_box(checksum);
 }
 
-/// Fills `processes` with the target of each of the first events. The returned checksum keeps the reads from
-/// being optimized away.
+/// Fills `processes` with the target processes of the first events. The returned checksum keeps the reads
+/// from being optimized away.
 fn find_processes<'a>(
     pods: &'a [Pod],
     events: impl Iterator<Item = &'a Event>,
@@ -56,8 +56,8 @@ fn find_processes<'a>(
 #[inline(always)]
 fn touch_process(process: &Process, depth: u8, is_sender: bool) -> usize {
     let mut checksum = process.epoch as usize ^ usize::from(process.exit.is_some());
-    if let Some(swim) = &process.swim {
-        checksum ^= swim.prefetch(depth, is_sender);
+    if let Some(memberlist) = &process.swim {
+        checksum ^= memberlist.prefetch(depth, is_sender);
     }
     checksum ^ process.kv.prefetch(depth, is_sender) ^ process.writers.prefetch(depth, is_sender)
 }

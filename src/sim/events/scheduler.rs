@@ -1,3 +1,5 @@
+//! The priority queue of future events in the discrete-event simulation.
+
 use std::cmp::Ordering;
 use std::collections::{BinaryHeap, VecDeque};
 use std::time::Duration;
@@ -11,8 +13,8 @@ use crate::base::time::Instant;
 /// sorted queue (a lane). All other events go into a heap.
 #[derive(Debug, Clone)]
 pub struct Scheduler<E> {
-    /// Events scheduled less than [`SHORT_HORIZON`] ahead, and less than [`LONG_HORIZON`] ahead. Each lane is
-    /// sorted.
+    /// Two sorted queues: one for events scheduled less than [`SHORT_HORIZON`] ahead, and one for those less
+    /// than [`LONG_HORIZON`] ahead.
     lanes: [VecDeque<QueuedEvent<E>>; 2],
     heap: BinaryHeap<QueuedEvent<E>>,
     /// The time of the last event that was popped.
@@ -20,8 +22,9 @@ pub struct Scheduler<E> {
     next_order: u64,
 }
 
-/// In nanoseconds.
+/// How far ahead an event may be scheduled to go into the first lane, in nanoseconds.
 const SHORT_HORIZON: u64 = 20_000_000;
+/// How far ahead an event may be scheduled to go into the second lane, in nanoseconds.
 const LONG_HORIZON: u64 = 300_000_000;
 
 /// Bounds the cost of inserting into a lane. An event that would overtake more than this many goes to the
@@ -56,14 +59,14 @@ impl<E> Scheduler<E> {
         }
     }
 
-    /// Schedules `event` after all events already scheduled for that instant.
+    /// Schedules `event` after all events that are already scheduled for the time `at`.
     #[inline]
     pub fn schedule(&mut self, at: Instant, event: E) {
         let (at, order) = (at.nanos(), self.next_order);
         self.next_order += 1;
-        let ahead = at.wrapping_sub(self.now);
-        if ahead < LONG_HORIZON {
-            let lane = &mut self.lanes[usize::from(ahead >= SHORT_HORIZON)];
+        let delay = at.wrapping_sub(self.now);
+        if delay < LONG_HORIZON {
+            let lane = &mut self.lanes[usize::from(delay >= SHORT_HORIZON)];
             let (end, mut index) = (lane.len(), lane.len());
             while index > 0 && end - index <= MAX_OVERTAKEN && lane[index - 1].at > at {
                 index -= 1;
@@ -77,7 +80,7 @@ impl<E> Scheduler<E> {
         self.heap.push(QueuedEvent { at, order, event });
     }
 
-    /// Schedules `event` before all events that [`Self::schedule`] adds for that instant. Events added this
+    /// Schedules `event` before all events that [`Self::schedule`] adds for the time `at`. Events added this
     /// way are ordered by `rank`.
     pub fn schedule_first(&mut self, at: Instant, rank: u32, event: E) {
         self.heap.push(QueuedEvent { at: at.nanos(), order: rank.into(), event });
@@ -90,15 +93,15 @@ impl<E> Scheduler<E> {
     /// The next event and its lane, where 2 stands for the heap.
     #[inline(always)]
     fn peek(&self) -> Option<(&QueuedEvent<E>, usize)> {
-        let mut first = self.heap.peek().map(|queued| (queued, 2));
+        let mut earliest = self.heap.peek().map(|queued| (queued, 2));
         for lane in [1, 0] {
             if let Some(queued) = self.lanes[lane].front()
-                && first.is_none_or(|(other, _)| queued.is_before(other))
+                && earliest.is_none_or(|(other, _)| queued.is_before(other))
             {
-                first = Some((queued, lane));
+                earliest = Some((queued, lane));
             }
         }
-        first
+        earliest
     }
 
     /// When the next event happens.
@@ -134,34 +137,34 @@ impl<E> Scheduler<E> {
         self.extract_matching(&predicate).len()
     }
 
-    /// Delays every event that matches `predicate`, and returns how many there were. At its new instant, each
-    /// event keeps its original scheduling order.
-    pub fn postpone(&mut self, predicate: impl Fn(&E) -> bool, by: Duration) -> usize {
-        let taken = self.extract_matching(&predicate);
-        let count = taken.len();
-        for queued in taken {
-            self.heap.push(QueuedEvent { at: (Instant::from_nanos(queued.at) + by).nanos(), ..queued });
+    /// Delays every event that matches `predicate`, and returns how many there were. Among the events at its
+    /// new time, each event keeps its original scheduling order.
+    pub fn postpone(&mut self, predicate: impl Fn(&E) -> bool, delay: Duration) -> usize {
+        let extracted = self.extract_matching(&predicate);
+        let count = extracted.len();
+        for queued in extracted {
+            self.heap.push(QueuedEvent { at: (Instant::from_nanos(queued.at) + delay).nanos(), ..queued });
         }
         count
     }
 
     fn extract_matching(&mut self, matches: &dyn Fn(&E) -> bool) -> Vec<QueuedEvent<E>> {
-        let mut taken = Vec::new();
+        let mut extracted = Vec::new();
         for lane in &mut self.lanes {
             for queued in std::mem::take(lane) {
-                if matches(&queued.event) { taken.push(queued) } else { lane.push_back(queued) }
+                if matches(&queued.event) { extracted.push(queued) } else { lane.push_back(queued) }
             }
         }
         for queued in std::mem::take(&mut self.heap) {
-            if matches(&queued.event) { taken.push(queued) } else { self.heap.push(queued) }
+            if matches(&queued.event) { extracted.push(queued) } else { self.heap.push(queued) }
         }
-        taken
+        extracted
     }
 
     /// All pending events with their times, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (Instant, &E)> {
-        let all = self.lanes.iter().flatten().chain(&self.heap);
-        all.map(|queued| (Instant::from_nanos(queued.at), &queued.event))
+        let pending = self.lanes.iter().flatten().chain(&self.heap);
+        pending.map(|queued| (Instant::from_nanos(queued.at), &queued.event))
     }
 }
 

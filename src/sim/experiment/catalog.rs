@@ -105,18 +105,18 @@ fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Span;
+    use crate::sim::GoDuration;
     use crate::sim::experiment::ScenarioReport;
 
-    /// The fingerprint of each built-in scenario with its default seed. Links contain these, so they must not
-    /// change.
+    /// The fingerprint of each built-in scenario with its default seed. Permalinks contain these
+    /// fingerprints, so they must not change.
     const FINGERPRINTS: &str = include_str!("../../../tests/fixtures/fingerprints.txt");
 
     const SEEDS: u64 = 3;
 
     /// Runs `SEEDS` seeds, or `RINGSIDE_SEEDS` if that is set.
     #[test]
-    fn every_expectation_of_every_scenario_holds_whatever_the_seed() {
+    fn scenario_expectations_hold_for_every_seed() {
         let seeds = std::env::var("RINGSIDE_SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
         for (scenario, seed) in
             all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
@@ -150,12 +150,12 @@ mod tests {
             assert!(!scenario.title.is_empty() && !scenario.about.is_empty(), "{name}");
             assert!(!scenario.watch.is_empty(), "{name} has nothing to look at");
             assert!(!scenario.expect.is_empty(), "{name} expects nothing");
-            assert!(scenario.until <= Span::secs(600), "{name} is long");
+            assert!(scenario.until <= GoDuration::secs(600), "{name} is long");
         }
     }
 
     #[test]
-    fn every_file_is_in_one_group_once() {
+    fn every_scenario_file_is_listed_exactly_once() {
         let mut listed: Vec<_> =
             groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name).collect();
         listed.sort_unstable();
@@ -185,9 +185,9 @@ mod tests {
         let [mixed, mut labelled] = ["two-clusters-mix", "cluster-label"].map(|name| find(name).unwrap());
         assert_ne!(mixed.options, labelled.options);
         labelled.options.groups[1].cluster_label = None;
-        for (without, with) in [(stays, rejoins), (mixed, labelled)] {
-            assert_eq!((without.steps, without.until), (with.steps, with.until));
-            assert_eq!(without.options, with.options);
+        for (baseline, variant) in [(stays, rejoins), (mixed, labelled)] {
+            assert_eq!((baseline.steps, baseline.until), (variant.steps, variant.until));
+            assert_eq!(baseline.options, variant.options);
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::DisplayedState;
 use crate::sim::{Condition, JournalEvent, Process, Simulation};
 
-/// Returns the reason as an error if the condition does not hold.
+/// Checks `condition`. If it does not hold, the error describes what was found instead.
 pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) -> Result<(), String> {
     match condition {
         Condition::RingState { via, ring, id, state } => {
@@ -57,12 +57,12 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
 pub(super) fn find_disagreement(simulation: &Simulation) -> Option<String> {
     let live = simulation.pods.iter().filter(|pod| !pod.paused && !pod.foreign);
     let mut views = live.filter_map(|pod| Some((pod, pod.process.as_ref()?.view(RingKind::Ingester))));
-    let (first, first_view) = views.next()?;
-    let (other, _) = views.find(|(_, other_view)| match (first_view, *other_view) {
+    let (first_pod, first_view) = views.next()?;
+    let (other_pod, _) = views.find(|(_, other_view)| match (first_view, *other_view) {
         (Some(first_view), Some(other_view)) => first_view.first_difference(other_view).is_some(),
         (first_view, other_view) => first_view.is_some() != other_view.is_some(),
     })?;
-    Some(format!("{} and {} see different rings", first.name, other.name))
+    Some(format!("{} and {} see different rings", first_pod.name, other_pod.name))
 }
 
 fn running_process<'a>(simulation: &'a Simulation, name: &str) -> Result<&'a Process, String> {

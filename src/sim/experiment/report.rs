@@ -1,3 +1,5 @@
+//! Runs a scenario, checks its expectations, and reports the results as JSON or text.
+
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
@@ -6,25 +8,25 @@ use super::expect;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::DisplayedState;
-use crate::sim::{Condition, Expectation, Scenario, Simulation, SimulationError, Span};
+use crate::sim::{Condition, Expectation, Scenario, Simulation, SimulationError, GoDuration};
 
 /// The result of a scenario.
 #[derive(Debug, Clone)]
 pub struct ScenarioReport {
-    /// The cluster at the end.
+    /// The simulation at the end of the scenario.
     pub simulation: Simulation,
     /// The result of each expectation, in chronological order.
     pub checked: Vec<ExpectationResult>,
     name: String,
     seed: u64,
-    until: Span,
+    until: GoDuration,
 }
 
 /// An expectation and its result.
 #[derive(Debug, Clone)]
 pub struct ExpectationResult {
-    /// When it was checked.
-    pub at: Span,
+    /// When the expectation was checked.
+    pub at: GoDuration,
     pub condition: Condition,
     /// What was found instead, if the condition did not hold.
     pub failure: Option<String>,
@@ -60,13 +62,13 @@ impl ScenarioReport {
 
     /// The summary as one JSON object.
     pub fn to_json(&self) -> Value {
-        let tally = &self.simulation.world.ledger.tally;
+        let totals = &self.simulation.world.ledger.tally;
         json!({
             "kind": "summary",
             "scenario": self.name,
             "seed": self.seed,
             "until": self.until,
-            "events": self.simulation.steps(),
+            "events": self.simulation.event_count(),
             "fingerprint": format!("{:016x}", self.simulation.fingerprint()),
             "pods": self.simulation.pods.iter().map(|pod| json!({
                 "name": &*pod.name,
@@ -76,13 +78,13 @@ impl ScenarioReport {
                 "runs": pod.epoch,
                 "ring": self.state_counts(pod.index),
             })).collect::<Vec<_>>(),
-            "tally": tally,
+            "tally": totals,
             "errors": self.simulation.world.ledger.errors,
-            "expectations": self.checked.iter().map(|checked| json!({
-                "at": checked.at,
-                "that": checked.condition,
-                "held": checked.failure.is_none(),
-                "found": checked.failure,
+            "expectations": self.checked.iter().map(|result| json!({
+                "at": result.at,
+                "that": result.condition,
+                "held": result.failure.is_none(),
+                "found": result.failure,
             })).collect::<Vec<_>>(),
         })
     }
@@ -97,31 +99,31 @@ impl ScenarioReport {
             self.name,
             self.seed,
             self.until,
-            simulation.steps()
+            simulation.event_count()
         );
         let width = simulation.pods.iter().map(|pod| pod.name.len()).max().unwrap_or(0);
         for pod in simulation.pods.iter().take(50) {
-            let up = match (pod.is_up(), pod.paused) {
+            let status = match (pod.is_up(), pod.paused) {
                 (false, _) => "down",
                 (true, true) => "paused",
                 (true, false) => "up",
             };
-            let _ = writeln!(out, "  {:width$}  {up:6}  {}", pod.name, self.state_counts(pod.index));
+            let _ = writeln!(out, "  {:width$}  {status:6}  {}", pod.name, self.state_counts(pod.index));
         }
         if simulation.pods.len() > 50 {
             let _ = writeln!(out, "  and {} more", simulation.pods.len() - 50);
         }
-        let tally = &simulation.world.ledger.tally;
-        if tally.pushes_ok + tally.pushes_failed + tally.queries_ok + tally.queries_failed > 0 {
+        let totals = &simulation.world.ledger.tally;
+        if totals.pushes_ok + totals.pushes_failed + totals.queries_ok + totals.queries_failed > 0 {
             let _ = writeln!(
                 out,
                 "pushes {} ok, {} failed; queries {} ok, {} failed; lines {} accepted, {} lost",
-                tally.pushes_ok,
-                tally.pushes_failed,
-                tally.queries_ok,
-                tally.queries_failed,
-                tally.lines_accepted,
-                tally.lines_lost
+                totals.pushes_ok,
+                totals.pushes_failed,
+                totals.queries_ok,
+                totals.queries_failed,
+                totals.lines_accepted,
+                totals.lines_lost
             );
         }
         for (error, count) in &simulation.world.ledger.errors {
@@ -131,7 +133,7 @@ impl ScenarioReport {
             let condition = serde_json::to_string(&result.condition).unwrap_or_default();
             let _ = match &result.failure {
                 None => writeln!(out, "held    at {}: {condition}", result.at),
-                Some(found) => writeln!(out, "FAILED  at {}: {condition}: {found}", result.at),
+                Some(actual) => writeln!(out, "FAILED  at {}: {condition}: {actual}", result.at),
             };
         }
         let _ = writeln!(out, "fingerprint {:016x}", simulation.fingerprint());

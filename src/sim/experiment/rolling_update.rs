@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::sim::{
-    Command, Pod, Scenario, Simulation, SimulationError, Span, TimedCommand, WorkloadChange, WorkloadOptions,
+    Command, Pod, Scenario, Simulation, SimulationError, GoDuration, TimedCommand, WorkloadChange, WorkloadOptions,
 };
 
 /// A scenario with a rollout, which runs until every pod is ready again.
@@ -19,7 +19,7 @@ pub struct RolloutRun {
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct RolloutOutcome {
-    /// The time from the first restart until the last pod is ready.
+    /// The duration of the rollout: the time from the first restart until the last pod is ready.
     pub lasts: Duration,
     /// The periods in which requests failed, in chronological order.
     pub failing: Vec<FailurePeriod>,
@@ -30,11 +30,12 @@ pub struct RolloutOutcome {
 /// A period in which requests failed, in whole seconds since the first restart.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct FailurePeriod {
+    /// The kind of request that failed.
     pub what: RequestKind,
     pub from: Duration,
     pub to: Duration,
-    /// The share of queries that failed; for pushes, the share of streams that can't be written. A push of many streams
-    /// fails if one of them does.
+    /// For queries, the share that failed. For pushes, the share of streams that can't be written; a push of
+    /// many streams fails if one of its streams does.
     pub share: f64,
 }
 
@@ -45,12 +46,12 @@ pub enum RequestKind {
 }
 
 const SECOND: Duration = Duration::from_secs(1);
-/// Pushes per second and ingester. Each push is for one stream, and the more ingesters there are, the fewer
-/// streams are affected at a time.
+/// Pushes per second and ingester. Each push has one stream, and a restart affects a smaller share of the
+/// streams in a larger cluster, so more pushes are needed to detect it.
 const PUSHES_PER_INGESTER: u32 = 3;
 const QUERIES_PER_SECOND: u32 = 2;
 const STREAM_COUNT: u32 = 10_000;
-/// Up to this many seconds without a failure may be chance, and don't end a failure period.
+/// A gap of up to this many seconds without a failure may be random, so it doesn't end a failure period.
 const MAX_GAP_SECS: usize = 2;
 
 impl RolloutRun {
@@ -95,7 +96,7 @@ impl RolloutRun {
                     after.queries_ok - before.queries_ok,
                 ),
             ]);
-            finished = simulation.now() > last_step && !simulation.is_rolling() && all_are_ready(&simulation);
+            finished = simulation.now() > last_step && !simulation.is_rolling() && all_pods_are_ready(&simulation);
         }
         let periods_of = |kind: RequestKind| {
             failure_periods(kind, per_second.iter().map(move |second| second[kind as usize]))
@@ -105,9 +106,9 @@ impl RolloutRun {
         Ok(RolloutOutcome { lasts: simulation.now().since(start), failing, finished })
     }
 
-    /// The scenario with its workload replaced by the measuring one.
+    /// The scenario, with its workload replaced by the one used for measuring.
     fn measuring_scenario(&self, seed: u64, start_offset: Duration) -> Scenario {
-        let mut scenario = Scenario { seed, until: Span(start_offset + self.limit), ..self.scenario.clone() };
+        let mut scenario = Scenario { seed, until: GoDuration(start_offset + self.limit), ..self.scenario.clone() };
         scenario.options.journal = 0;
         // Requests don't depend on the other rings, whose heartbeats are most of the work. Only the pattern
         // ingester's ring delays readiness.
@@ -132,7 +133,7 @@ impl RolloutRun {
             ..WorkloadChange::default()
         };
         let command = Command::Workload(change);
-        scenario.steps.push(TimedCommand { at: Span(start_offset), command, note: String::new() });
+        scenario.steps.push(TimedCommand { at: GoDuration(start_offset), command, note: String::new() });
         scenario
     }
 }
@@ -161,9 +162,9 @@ impl RequestCounts {
     }
 }
 
-fn all_are_ready(simulation: &Simulation) -> bool {
-    let is_wanted = |pod: &&Pod| !pod.foreign && pod.ordinal < simulation.desired_count(pod.group as usize);
-    simulation.pods.iter().filter(is_wanted).all(|pod| simulation.is_ready(pod.index))
+fn all_pods_are_ready(simulation: &Simulation) -> bool {
+    let is_desired = |pod: &&Pod| !pod.foreign && pod.ordinal < simulation.desired_count(pod.group as usize);
+    simulation.pods.iter().filter(is_desired).all(|pod| simulation.is_ready(pod.index))
 }
 
 /// Groups per-second counts into periods in which some requests failed.
@@ -223,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn three_zones_that_restart_side_by_side_stop_all_queries() {
+    fn parallel_rollouts_in_three_zones_fail_all_queries() {
         let rollouts = ["a", "b", "c"]
             .map(|zone| format!(r#"{{"at":"5s","do":{{"rollout":{{"group":"zone-{zone}"}}}}}}"#));
         let outcome = three_zones(2, &rollouts.join(",")).run(1).unwrap();
@@ -263,7 +264,7 @@ mod tests {
         let steps = r#"{"at":"1s","do":{"kill":{"pod":"zone-a-0","dark":true}}},
             {"at":"70s","do":{"rollout":{"group":"zone-b"}}}"#;
         let mut rollout = three_zones(2, steps);
-        rollout.scenario.options.deployment.restart_backoff = Span::ZERO;
+        rollout.scenario.options.deployment.restart_backoff = GoDuration::ZERO;
         rollout.limit = Duration::from_secs(400);
         let outcome = rollout.run(1).unwrap();
         assert!(!outcome.finished && outcome.lasts == rollout.limit, "{outcome:?}");

@@ -1,4 +1,4 @@
-//! Pods, and what Kubernetes does with them: start, probe, restart and roll out.
+//! Models Kubernetes: pods, and how they are started, probed, restarted and rolled out.
 
 mod orchestrator;
 pub(super) mod pod;

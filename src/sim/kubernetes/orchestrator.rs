@@ -27,7 +27,7 @@ impl Pod {
         let init = self.next_init.memberlist_delay.take().unwrap_or(world.options.deployment.init);
         world.schedule(world.now + init.0, self.index, self.epoch, EventKind::Begin);
         if world.dns.publishes_not_ready() {
-            self.publish(ip, true, world);
+            self.publish_in_dns(ip, true, world);
         }
         let deployment = &world.options.deployment;
         if deployment.readiness_period.0 > Duration::ZERO {
@@ -48,7 +48,7 @@ impl Pod {
         (host.epoch, host.gossips, host.serves) = (0, false, false);
         let ip = host.ip;
         world.central.drop_owner(self.index + 1);
-        self.publish(ip, false, world);
+        self.publish_in_dns(ip, false, world);
         world.add_to_fingerprint(u64::from(self.index) << 8 | reason as u64);
         world.record(Some(self.index), JournalEvent::Exited { reason });
         self.set_ready(false, String::new(), world);
@@ -92,11 +92,11 @@ impl Pod {
         world.record(Some(self.index), JournalEvent::Readiness { ready, body });
         if !world.dns.publishes_not_ready() {
             let ip = world.hosts[self.index as usize].ip;
-            self.publish(ip, ready, world);
+            self.publish_in_dns(ip, ready, world);
         }
     }
 
-    fn publish(&self, ip: u32, is_listed: bool, world: &mut World) {
+    fn publish_in_dns(&self, ip: u32, is_listed: bool, world: &mut World) {
         if !self.foreign {
             world.dns.publish(world.now, ip, is_listed);
         }

@@ -11,7 +11,7 @@ use crate::dskit::ring::Tokens;
 use crate::sim::events::event::EventKind;
 use crate::sim::network::dns::DEFAULT_PORT;
 use crate::sim::process::Process;
-use crate::sim::{Span, Target, World};
+use crate::sim::{GoDuration, Target, World};
 
 #[derive(Debug, Clone)]
 pub struct Pod {
@@ -42,10 +42,12 @@ pub struct Pod {
     pub disk_full: bool,
     /// The records in the pod's write-ahead log.
     pub(crate) wal: Vec<(Instant, u32)>,
-    pub(crate) wal_replay: Option<Span>,
+    /// Overrides the duration of the next WAL replay.
+    pub(crate) wal_replay: Option<GoDuration>,
     pub(crate) next_init: InitOverride,
-    pub(crate) final_sleep: Option<Span>,
+    pub(crate) final_sleep: Option<GoDuration>,
     pub(crate) bind: BindConfig,
+    /// The events that arrived while the process was paused.
     pub(crate) backlog: Vec<EventKind>,
     pub(crate) crashes: u32,
     pub(crate) probe_failures: u32,
@@ -55,9 +57,9 @@ pub struct Pod {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct InitOverride {
     /// The time until memberlist starts.
-    pub(crate) memberlist_delay: Option<Span>,
+    pub(crate) memberlist_delay: Option<GoDuration>,
     /// The time from the start of memberlist to the first module.
-    pub(crate) modules_delay: Option<Span>,
+    pub(crate) modules_delay: Option<GoDuration>,
 }
 
 /// The addresses that a pod's memberlist binds to and advertises.
@@ -71,7 +73,7 @@ pub(crate) struct BindConfig {
 impl Pod {
     /// How many records the pod holds in memory and in its write-ahead log.
     pub(crate) fn record_count(&self) -> usize {
-        self.wal.len() + self.process.as_ref().map_or(0, |process| process.requests.in_memory())
+        self.wal.len() + self.process.as_ref().map_or(0, |process| process.requests.in_memory_count())
     }
 
     /// Whether a process is running.

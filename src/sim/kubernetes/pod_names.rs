@@ -1,3 +1,5 @@
+//! Resolves the names that commands use: pods, groups, zones, rings and pod selectors.
+
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{Command, CommandError, Simulation, TimedCommand};
 

@@ -26,7 +26,7 @@ impl Simulation {
     pub(crate) fn begin_operator_rollout(&mut self, groups: &[usize], max_unavailable: Option<usize>) {
         let new_set = |group: &usize| {
             let pods = self.pods_to_restart(*group);
-            // The Helm chart asks for 33 %, rounded up.
+            // The Helm chart's default is 33 %, rounded up.
             let max_unavailable = max_unavailable.unwrap_or((pods.len() * 33).div_ceil(100)).max(1);
             OperatorSet { remaining: pods.clone(), pods, stopping: Vec::new(), max_unavailable }
         };
@@ -62,11 +62,11 @@ impl Simulation {
     }
 
     fn advance_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
-        let awaited = remaining.last().copied();
-        remaining.retain(|pod| self.is_wanted(*pod));
+        let current_pod = remaining.last().copied();
+        remaining.retain(|pod| self.is_desired(*pod));
         let Some(pod) = remaining.last().copied() else { return Rollout::Finished };
         let stage = match stage {
-            _ if awaited != Some(pod) => RestartStage::Stop,
+            _ if current_pod != Some(pod) => RestartStage::Stop,
             RestartStage::Stop => {
                 self.terminate(pod);
                 RestartStage::WaitForExit
@@ -86,9 +86,9 @@ impl Simulation {
 
     fn advance_operator(&mut self, mut sets: Vec<OperatorSet>) -> Rollout {
         for set in &mut sets {
-            set.pods.retain(|pod| self.is_wanted(*pod));
-            set.remaining.retain(|pod| self.is_wanted(*pod));
-            set.stopping.retain(|pod| self.is_wanted(*pod));
+            set.pods.retain(|pod| self.is_desired(*pod));
+            set.remaining.retain(|pod| self.is_desired(*pod));
+            set.stopping.retain(|pod| self.is_desired(*pod));
             let stopping = std::mem::take(&mut set.stopping).into_iter();
             let (running, ended): (Vec<u32>, Vec<u32>) =
                 stopping.partition(|pod| self.pods[*pod as usize].is_up());
@@ -102,7 +102,7 @@ impl Simulation {
         let mut unready = (0..sets.len()).filter(|set| unavailable[*set] > 0);
         let next = match (unready.next(), unready.next()) {
             // The operator first finishes the StatefulSet that has unready pods, and waits if several have some.
-            (Some(only), None) => only,
+            (Some(only_unready), None) => only_unready,
             (Some(_), Some(_)) => return Rollout::Operator(sets),
             (None, _) => match sets.iter().position(|set| !set.remaining.is_empty()) {
                 Some(next) => next,
@@ -118,7 +118,7 @@ impl Simulation {
     }
 
     /// Whether a pod still belongs to its group, which may be scaled down during the rollout.
-    fn is_wanted(&self, pod: u32) -> bool {
+    fn is_desired(&self, pod: u32) -> bool {
         !self.is_scaled_down(&self.pods[pod as usize])
     }
 

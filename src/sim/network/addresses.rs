@@ -1,3 +1,5 @@
+//! A lookup table from IPv4 addresses to simulated hosts.
+
 /// Maps IPv4 addresses to hosts, as `(ip, host)` pairs sorted by address.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AddressTable(Vec<(u32, u32)>);
@@ -7,9 +9,9 @@ impl AddressTable {
     /// the binary search.
     #[inline]
     pub(crate) fn get(&self, ip: u32) -> Option<u32> {
-        let first = self.0.first()?.0;
-        match self.0.get(ip.wrapping_sub(first) as usize) {
-            Some((found, host)) if *found == ip => Some(*host),
+        let lowest_ip = self.0.first()?.0;
+        match self.0.get(ip.wrapping_sub(lowest_ip) as usize) {
+            Some((address, host)) if *address == ip => Some(*host),
             _ => self.search(ip).ok().map(|index| self.0[index].1),
         }
     }

@@ -1,3 +1,5 @@
+//! The simulated cluster DNS, and helpers for parsing `host:port` addresses.
+
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
@@ -5,7 +7,7 @@ use crate::base::time::Instant;
 use crate::dskit::memberlist::Address;
 use crate::sim::DnsOptions;
 
-/// The cluster's DNS: one headless service in front of all pods.
+/// The cluster's DNS, with one headless Service that lists all pods.
 #[derive(Debug, Clone)]
 pub struct Dns {
     options: DnsOptions,
@@ -134,7 +136,7 @@ impl Dns {
     }
 }
 
-/// The default port of memberlist addresses without one (ml, `DefaultPort`).
+/// The port for memberlist addresses that don't specify one (`DefaultPort` in hashicorp/memberlist).
 pub(crate) const DEFAULT_PORT: u16 = 7946;
 
 /// Combines `ip` with `port`, or with the default port.
@@ -145,11 +147,11 @@ pub(crate) fn address_with_port(ip: u32, port: Option<u16>) -> Address {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Span;
+    use crate::sim::GoDuration;
 
     #[test]
     fn addresses_appear_and_disappear_after_the_update_delay() {
-        let mut dns = Dns::new(&DnsOptions { update_delay: Span::secs(1), ..DnsOptions::default() });
+        let mut dns = Dns::new(&DnsOptions { update_delay: GoDuration::secs(1), ..DnsOptions::default() });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);
         dns.publish(at(0), 1, true);
         assert_eq!(dns.resolve(at(0), "gossip-ring"), DnsAnswer::NoSuchHost);
@@ -166,8 +168,8 @@ mod tests {
     #[test]
     fn answers_are_cached_until_they_expire() {
         let mut dns = Dns::new(&DnsOptions {
-            update_delay: Span::ZERO,
-            cache: Span::secs(30),
+            update_delay: GoDuration::ZERO,
+            cache: GoDuration::secs(30),
             ..DnsOptions::default()
         });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);

@@ -27,7 +27,7 @@ pub struct Network {
     draw_counts: Vec<u64>,
     host_zones: Vec<u16>,
     host_partitions: Vec<u16>,
-    partitioned: bool,
+    is_partitioned: bool,
     /// One-way link faults, by source host and then by destination host.
     link_faults: LiteMap<u32, LiteMap<u32, LinkFaults>>,
     blocked_ports: LiteMap<u32, ()>,
@@ -60,7 +60,7 @@ pub enum DialResult {
     Silence,
 }
 
-/// [`DialResult::Open`] in nanoseconds.
+/// The durations of [`DialResult::Open`], in nanoseconds.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DialTiming {
     pub(super) connected: u64,
@@ -80,7 +80,7 @@ pub(super) enum DialFailure {
 struct Latency {
     min: u64,
     /// The number of possible values, starting at `min`.
-    span: u64,
+    range_size: u64,
     between_zones: u64,
 }
 
@@ -88,7 +88,7 @@ impl Latency {
     fn from_options(options: &NetworkOptions) -> Self {
         let (min, max) = (saturating_nanos(options.latency_min.0), saturating_nanos(options.latency_max.0));
         let between_zones = saturating_nanos(options.latency_between_zones.0);
-        Self { min, span: max.saturating_sub(min).saturating_add(1), between_zones }
+        Self { min, range_size: max.saturating_sub(min).saturating_add(1), between_zones }
     }
 }
 
@@ -106,7 +106,7 @@ impl Network {
             draw_counts: Vec::new(),
             host_zones: Vec::new(),
             host_partitions: Vec::new(),
-            partitioned: false,
+            is_partitioned: false,
             link_faults: LiteMap::new_vec(),
             blocked_ports: LiteMap::new_vec(),
             loss: options.loss(),
@@ -122,8 +122,8 @@ impl Network {
 
     /// Opens a connection from one host to another and sends data. All random numbers are drawn first, so
     /// that cutting a link does not change later draws.
-    pub fn dial(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: Duration) -> DialResult {
-        self.dial_nanos(from, to, memberlist_port, saturating_nanos(timeout)).map_or(
+    pub fn dial(&mut self, from: u32, to: u32, is_memberlist_port: bool, timeout: Duration) -> DialResult {
+        self.dial_nanos(from, to, is_memberlist_port, saturating_nanos(timeout)).map_or(
             DialResult::Silence,
             |timing| DialResult::Open {
                 connected: Duration::from_nanos(timing.connected),
@@ -133,29 +133,30 @@ impl Network {
         )
     }
 
-    /// The per-packet form of `dial`, in nanoseconds. Returns `None` if there is no response.
+    /// Like `dial`, but with times in nanoseconds, because it runs for every packet. Returns `None` if there
+    /// is no response.
     #[inline]
     pub(super) fn dial_nanos(
         &mut self,
         from: u32,
         to: u32,
-        memberlist_port: bool,
+        is_memberlist_port: bool,
         timeout: u64,
     ) -> Option<DialTiming> {
         let draw_count = &mut self.draw_counts.as_mut_slice()[from as usize];
-        let draw = ConnectionRandom { seed: self.seed, from, to, serial: *draw_count };
+        let random_source = ConnectionRandom { seed: self.seed, from, to, serial: *draw_count };
         *draw_count += 1;
         let zones = self.host_zones.as_slice();
-        let Latency { min, span, between_zones } = self.latency;
+        let Latency { min, range_size, between_zones } = self.latency;
         let base_latency = min + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
         let one_way =
-            |random: u64| base_latency + random * (span >> 32) + ((random * (span & 0xffff_ffff)) >> 32);
-        let bits = draw.bits(0);
+            |random: u64| base_latency + random * (range_size >> 32) + ((random * (range_size & 0xffff_ffff)) >> 32);
+        let bits = random_source.bits(0);
         let connected = one_way(bits & 0xffff_ffff) + one_way(bits >> 32);
-        let delivered = connected + one_way(draw.bits(1) & 0xffff_ffff);
+        let delivered = connected + one_way(random_source.bits(1) & 0xffff_ffff);
         let mut timing = DialTiming { connected, delivered, duplicate: None };
         if self.has_faults() || self.loss.millionths() > 0 || self.options.duplication > 0 {
-            timing = self.apply_faults(timing, draw, memberlist_port)?;
+            timing = self.apply_faults(timing, random_source, is_memberlist_port)?;
         }
         (timing.connected <= timeout).then_some(timing)
     }
@@ -165,20 +166,20 @@ impl Network {
     fn apply_faults(
         &self,
         timing: DialTiming,
-        draw: ConnectionRandom,
-        memberlist_port: bool,
+        random_source: ConnectionRandom,
+        is_memberlist_port: bool,
     ) -> Option<DialTiming> {
-        if self.is_unreachable(draw.from, draw.to, memberlist_port) {
+        if self.is_unreachable(random_source.from, random_source.to, is_memberlist_port) {
             return None;
         }
-        let (link, link_back) = (self.link(draw.from, draw.to), self.link(draw.to, draw.from));
+        let (link, link_back) = (self.link(random_source.from, random_source.to), self.link(random_source.to, random_source.from));
         let delay = |link: LinkFaults| link.delay.map_or(0, saturating_nanos);
         let mut connected = timing.connected + delay(link) + delay(link_back);
         let mut sending = timing.delivered - timing.connected + delay(link);
         let mut duplicate = None;
         let (loss, loss_back) = (self.effective_loss(link), self.effective_loss(link_back));
         if loss.max(loss_back) > Ratio::ZERO || self.options.duplication > 0 {
-            let mut prng = Prng::stream(draw.bits(2), "loss", 0);
+            let mut prng = Prng::stream(random_source.bits(2), "loss", 0);
             connected +=
                 saturating_nanos(retransmit_delay(&mut prng, CONNECT_RETRY_DELAY, &[loss, loss_back]));
             sending += saturating_nanos(retransmit_delay(&mut prng, SEND_RETRY_DELAY, &[loss]));
@@ -222,15 +223,15 @@ impl Network {
 
     #[inline(always)]
     fn has_faults(&self) -> bool {
-        self.partitioned || !self.link_faults.is_empty() || !self.blocked_ports.is_empty()
+        self.is_partitioned || !self.link_faults.is_empty() || !self.blocked_ports.is_empty()
     }
 
     /// Whether no connection from one host to the other is possible.
-    fn is_unreachable(&self, from: u32, to: u32, memberlist_port: bool) -> bool {
+    fn is_unreachable(&self, from: u32, to: u32, is_memberlist_port: bool) -> bool {
         // A connection needs both directions, because the reply has to come back.
         !self.reaches(from, to)
             || !self.reaches(to, from)
-            || memberlist_port && from != to && self.blocked_ports.contains_key(&to)
+            || is_memberlist_port && from != to && self.blocked_ports.contains_key(&to)
     }
 
     /// Whether segments from one host reach the other.
@@ -238,7 +239,7 @@ impl Network {
         self.in_same_partition(from, to) && !self.link(from, to).is_cut
     }
 
-    /// Whether no partition separates two hosts. A host that does not exist is in no partition.
+    /// Whether two hosts are in the same network partition. A host that does not exist is in no partition.
     pub fn in_same_partition(&self, a: u32, b: u32) -> bool {
         let partition_of = |host: u32| self.host_partitions.get(host as usize);
         partition_of(a).is_some() && partition_of(a) == partition_of(b)
@@ -246,7 +247,7 @@ impl Network {
 
     /// Assigns each host a partition number. Hosts only reach hosts with the same number.
     pub fn partition(&mut self, host_partitions: Vec<u16>) {
-        self.partitioned = host_partitions.iter().any(|partition| *partition != host_partitions[0]);
+        self.is_partitioned = host_partitions.iter().any(|partition| *partition != host_partitions[0]);
         self.host_partitions = host_partitions;
     }
 
@@ -297,7 +298,7 @@ impl Network {
         self.link_faults.clear();
         self.blocked_ports.clear();
         self.host_partitions.fill(0);
-        self.partitioned = false;
+        self.is_partitioned = false;
         self.loss = self.options.loss();
     }
 
@@ -307,7 +308,7 @@ impl Network {
     }
 
     pub fn is_partitioned(&self) -> bool {
-        self.partitioned
+        self.is_partitioned
     }
 
     /// The share of segments lost in the whole network.
@@ -352,8 +353,8 @@ fn retransmit_delay(prng: &mut Prng, initial_delay: Duration, segment_losses: &[
     waited
 }
 
-/// The randomness of one connection: a function of the seed, both hosts, and how often the source has
-/// dialled.
+/// The random numbers for one connection. They are a function of the seed, both hosts, and how many
+/// connections the source has opened.
 #[derive(Clone, Copy)]
 struct ConnectionRandom {
     seed: u64,
@@ -378,12 +379,12 @@ impl ConnectionRandom {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Span;
+    use crate::sim::GoDuration;
 
     fn network(hosts: usize) -> Network {
         let options = NetworkOptions {
-            latency_min: Span::millis(1),
-            latency_max: Span::millis(3),
+            latency_min: GoDuration::millis(1),
+            latency_max: GoDuration::millis(3),
             ..NetworkOptions::default()
         };
         let mut network = Network::new(&options, 7);
@@ -395,14 +396,14 @@ mod tests {
     fn connecting_takes_a_round_trip_and_data_one_more_hop() {
         let mut network = network(2);
         for _ in 0..100 {
-            let DialResult::Open { connected, delivered, doubled } =
+            let DialResult::Open { connected, delivered, doubled: duplicate } =
                 network.dial(0, 1, true, CONNECT_RETRY_DELAY)
             else {
                 panic!("silence on a healthy network");
             };
             assert!((2..=6).contains(&connected.as_millis()), "{connected:?}");
             assert!((1..=3).contains(&(delivered - connected).as_millis()), "{delivered:?}");
-            assert_eq!(doubled, None);
+            assert_eq!(duplicate, None);
         }
     }
 

@@ -1,3 +1,5 @@
+//! Counts the memberlist messages and bytes that the cluster sends.
+
 use crate::dskit::kv::KvMessage;
 use crate::dskit::memberlist::{ProbeMessage, PushPull};
 
@@ -57,7 +59,7 @@ impl Traffic {
 
     /// How many messages have been sent, which is also the ID of the next one.
     #[inline]
-    pub fn messages(&self) -> u64 {
+    pub fn message_count(&self) -> u64 {
         self.messages
     }
 }
@@ -66,9 +68,9 @@ impl MessageKind {
     pub const ALL: [Self; 6] =
         [Self::Ping, Self::Ack, Self::IndirectPing, Self::Nack, Self::Gossip, Self::PushPull];
 
-    /// The kind of a packet with this head.
-    pub const fn from_head(head: Option<ProbeMessage>) -> Self {
-        match head {
+    /// The kind of a packet, given its probe message. A packet without a probe message is gossip.
+    pub const fn from_probe(probe: Option<ProbeMessage>) -> Self {
+        match probe {
             None => Self::Gossip,
             Some(ProbeMessage::Ping { .. }) => Self::Ping,
             Some(ProbeMessage::IndirectPing { .. }) => Self::IndirectPing,

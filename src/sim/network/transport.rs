@@ -1,3 +1,6 @@
+//! The state of a process's memberlist TCP transport: its pool of packet writers, its open streams and its
+//! counters.
+
 use std::time::Duration;
 
 use crate::base::time::{Instant, saturating_nanos};
@@ -10,7 +13,7 @@ use crate::dskit::memberlist::{Address, NodeName};
 #[derive(Debug, Clone)]
 pub struct WriterPool {
     free_at: Vec<Instant>,
-    /// In nanoseconds.
+    /// How long a packet waits for a free writer, in nanoseconds.
     acquire_timeout: u64,
     /// Counters for the process's metrics.
     pub counters: TransportCounters,
@@ -60,8 +63,8 @@ impl WriterPool {
         }
     }
 
-    /// The writer that takes a packet that is ready at `now`, and when it does. `None` means that the packet
-    /// is dropped.
+    /// The writer for a packet that is ready at `now`, and the time at which that writer starts sending it.
+    /// `None` means that the packet is dropped.
     #[inline]
     pub fn acquire(&mut self, now: Instant) -> Option<(usize, Instant)> {
         let (writer, free_at) = self.first_free();
@@ -91,7 +94,8 @@ impl WriterPool {
         self.free_at[writer] = until;
     }
 
-    /// Reads what it needs for an event, see [`crate::sim::events::prefetch`].
+    /// Reads the pool's memory so that it is in the CPU cache for an upcoming event; see
+    /// [`crate::sim::events::prefetch`].
     #[inline(always)]
     pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
         match (depth, self.free_at.as_slice()) {
@@ -115,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_packet_waits_a_little_for_a_writer_and_is_dropped_after_that() {
+    fn packet_is_dropped_after_the_acquire_timeout() {
         let at = |millis: u64| Instant::START + Duration::from_millis(millis);
         let mut writers = WriterPool::new(2, Duration::from_millis(250));
         for _ in 0..2 {

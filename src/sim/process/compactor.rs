@@ -1,7 +1,7 @@
 //! Decides which compactor is active.
 //!
-//! Models loki pkg/compactor/compactor.go:461-532: every 5 s each compactor asks its ring who owns key 0, and
-//! compacts if it is that instance.
+//! Models loki pkg/compactor/compactor.go:461-532: every 5 s each compactor looks up the owner of key 0 in
+//! its ring, and compacts if it is that owner.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -62,7 +62,7 @@ impl Process {
 
     /// The compactor module, if this process has one.
     pub(crate) fn compactor(&self) -> Option<&ModuleInstance> {
-        self.modules.iter().find(|running| matches!(running.work, RingRole::Member(RingKind::Compactor, _)))
+        self.modules.iter().find(|instance| matches!(instance.work, RingRole::Member(RingKind::Compactor, _)))
     }
 
     fn own_address(&self) -> Option<Arc<str>> {

@@ -1,4 +1,4 @@
-//! Translates the options into the settings of one process.
+//! Translates the simulation's `Options` into the ring, lifecycler and memberlist settings of one process.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -34,8 +34,8 @@ pub(crate) fn ring_slots(
     world: &World,
 ) -> Vec<RingSlot> {
     let mut slots: Vec<RingSlot> = Vec::new();
-    for running in modules {
-        let (kind, joins) = match running.work {
+    for instance in modules {
+        let (kind, joins) = match instance.work {
             RingRole::Client(kind) => (kind, false),
             RingRole::Member(kind, _) => (kind, true),
             RingRole::Ingester => (RingKind::Ingester, true),
@@ -61,7 +61,7 @@ impl LifecyclerOptions {
     }
 }
 
-/// `server.grpc_listen_port`.
+/// The default of Loki's `server.grpc_listen_port`.
 const GRPC_PORT: u16 = 9095;
 
 fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World) -> Lifecycler {
@@ -74,17 +74,18 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
         addr: format!("{ip}:{port}").into(),
         zone: Arc::clone(&pod.zone),
     };
-    let common = settings.uses_common_ring();
+    let uses_common_ring = settings.uses_common_ring();
     let tokens_file: Option<Arc<str>> =
         settings.persist_tokens.then(|| format!("/var/loki/{}.tokens", kind.name()).into());
     let saved_tokens = pod.tokens.get(&kind).cloned().filter(|_| settings.persist_tokens);
-    match kind.preset(common).lifecycler {
+    match kind.preset(uses_common_ring).lifecycler {
         LifecyclerKind::Ingester => {
-            let mut config = IngesterLifecyclerConfig::new(kind, common);
+            let mut config = IngesterLifecyclerConfig::new(kind, uses_common_ring);
             config.heartbeat_period = settings.heartbeat_period.0;
             config.heartbeat_timeout = heartbeat_timeout(options, pod);
             config.tokens_file_path = tokens_file;
-            // Pattern ingesters have a `lifecycler:` of their own.
+            // Pattern ingesters have their own `lifecycler:` block, so these settings only apply to the
+            // ingester ring.
             if kind == RingKind::Ingester {
                 config.observe_period = settings.observe_period.0;
                 config.join_after = settings.join_after.0;
@@ -99,9 +100,9 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
             Lifecycler::Ingester(IngesterLifecycler::new(config, identity, saved_tokens))
         }
         LifecyclerKind::Basic { .. } => {
-            let mut config = BasicLifecyclerConfig::new(kind, common);
+            let mut config = BasicLifecyclerConfig::new(kind, uses_common_ring);
             config.heartbeat_timeout = heartbeat_timeout(options, pod);
-            if common || kind.preset(false).heartbeat_period == LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD.0
+            if uses_common_ring || kind.preset(false).heartbeat_period == LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD.0
             {
                 config.heartbeat_period = settings.heartbeat_period.0;
             }
@@ -126,7 +127,7 @@ pub(crate) fn memberlist_options(options: &Options, pod: &Pod) -> Arc<Memberlist
     Arc::new(memberlist)
 }
 
-pub(crate) fn swim_config(options: &Options, pod: &Pod) -> Config {
+pub(crate) fn memberlist_config(options: &Options, pod: &Pod) -> Config {
     let memberlist = &options.memberlist;
     let config = Config {
         retransmit_mult: memberlist.retransmit_factor,

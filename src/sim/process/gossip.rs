@@ -31,18 +31,18 @@ type Batch = <MemberlistKv as Delegate>::Batch;
 
 impl Process {
     /// Runs `action` on memberlist and processes its outputs. Returns whether the node has left the cluster.
-    pub(crate) fn with_swim(
+    pub(crate) fn with_memberlist(
         &mut self,
         world: &mut World,
         action: impl FnOnce(&mut Memberlist, &mut MemberlistKv, &mut Vec<NodeOutput<MemberlistKv>>),
     ) -> bool {
-        let Some(swim) = &mut self.swim else { return false };
+        let Some(memberlist) = &mut self.swim else { return false };
         let mut out = std::mem::take(&mut world.buffers.outputs);
-        self.kv.set_members(swim.num_members());
+        self.kv.set_members(memberlist.num_members());
         self.kv.store.set_contested(&world.contested);
-        std::mem::swap(&mut self.kv.updates, &mut world.updates);
-        action(swim, &mut self.kv, &mut out);
-        std::mem::swap(&mut self.kv.updates, &mut world.updates);
+        std::mem::swap(&mut self.kv.registry, &mut world.updates);
+        action(memberlist, &mut self.kv, &mut out);
+        std::mem::swap(&mut self.kv.registry, &mut world.updates);
         self.kv.end_round();
         let has_left = !out.is_empty() && self.drain_outputs(&mut out, world);
         if self.kv.store.has_transitions() {
@@ -71,13 +71,13 @@ impl Process {
                 }
                 NodeOutput::PushPull { to, name } => self.open_stream(to, Some(name), world),
                 NodeOutput::LeaveDone => has_left = true,
-                NodeOutput::Note(note) => self.handle_note(note, world),
+                NodeOutput::Note(event) => self.handle_node_event(event, world),
             }
         }
         has_left
     }
 
-    pub(crate) fn on_swim_timer(
+    pub(crate) fn on_memberlist_timer(
         &mut self,
         timer: memberlist::MemberlistTimer,
         pod: &mut Pod,
@@ -91,19 +91,19 @@ impl Process {
             }
         }
         let now = world.now;
-        if self.with_swim(world, |swim, kv, out| swim.handle_timer(now, timer, kv, out)) {
+        if self.with_memberlist(world, |memberlist, kv, out| memberlist.handle_timer(now, timer, kv, out)) {
             self.on_left(pod, world);
         }
     }
 
     pub(crate) fn on_packet(&mut self, mut arrival: Box<PacketArrival>, pod: &mut Pod, world: &mut World) {
         /// Limits the pool of reusable boxes to about the number of packets in flight between 3,000 pods.
-        const MAX_POOLED_ENVELOPES: usize = 100;
+        const MAX_POOLED_BOXES: usize = 100;
 
         self.process_packet(&arrival, pod, world);
-        if world.buffers.envelopes.len() < MAX_POOLED_ENVELOPES && arrival.packet.rumours.is_empty() {
+        if world.buffers.arrival_boxes.len() < MAX_POOLED_BOXES && arrival.packet.rumours.is_empty() {
             arrival.packet.batch = None;
-            world.buffers.envelopes.push(arrival);
+            world.buffers.arrival_boxes.push(arrival);
         }
     }
 
@@ -115,11 +115,11 @@ impl Process {
             let text = format!("discarding packet with unacceptable label {label:?}: from={}", arrival.from);
             return self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
         }
-        let carrier = GossipPayload::Packet(arrival.packet.batch.as_ref());
-        world.trace_receive((arrival.sender, self.pod), arrival.id, carrier);
+        let payload = GossipPayload::Packet(arrival.packet.batch.as_ref());
+        world.trace_receive((arrival.sender, self.pod), arrival.id, payload);
         let now = world.now;
         if self
-            .with_swim(world, |swim, kv, out| swim.handle_packet(now, arrival.from, &arrival.packet, kv, out))
+            .with_memberlist(world, |memberlist, kv, out| memberlist.handle_packet(now, arrival.from, &arrival.packet, kv, out))
         {
             self.on_left(pod, world);
         }
@@ -134,17 +134,17 @@ impl Process {
             || world.options.memberlist.cluster_label_verification_disabled
     }
 
-    /// Each packet uses its own connection, through one of a limited number of writers.
+    /// Sends a packet. Each packet uses its own connection, through one of a limited number of writers.
     fn send_packet(&mut self, to: Address, packet: Packet<Batch>, world: &mut World) {
         let Some((writer, start)) = self.writers.acquire(world.now) else { return };
         self.writers.counters.packets_sent += 1;
         self.writers.counters.packets_sent_bytes += u64::from(packet.bytes);
-        let kind = MessageKind::from_head(packet.head);
+        let kind = MessageKind::from_probe(packet.head);
         let id = world.traffic.record(kind, packet.bytes);
         let timeout = saturating_nanos(world.options.memberlist.packet_dial_timeout.0);
         let (host, result) = world.dial(self.pod, to, timeout);
         if let Some(host) = host.filter(|_| world.watch_packets || world.followed.is_some()) {
-            let followed = world.trace_send(GossipPayload::Packet(packet.batch.as_ref()));
+            let carries_traced_heartbeat = world.trace_send(GossipPayload::Packet(packet.batch.as_ref()));
             world.record_sent(self.pod, || JournalEvent::Packet {
                 id,
                 to: host,
@@ -154,23 +154,23 @@ impl Process {
                     + packet.batch.as_ref().map_or(0, |batch| MemberlistKv::batch_size(batch).1))
                     as u32,
                 bytes: packet.bytes,
-                followed,
+                followed: carries_traced_heartbeat,
             });
         }
         match (host, result) {
-            (Some(host), Ok(DialTiming { connected, delivered, duplicate: doubled })) => {
+            (Some(host), Ok(DialTiming { connected, delivered, duplicate: duplicate })) => {
                 self.writers.occupy(writer, start.add_nanos(connected));
                 let epoch = world.hosts.as_slice()[host as usize].epoch;
                 let (sender, from) = (self.pod, self.address().unwrap_or(to));
-                let arrival = match world.buffers.envelopes.pop() {
-                    Some(mut envelope) => {
-                        *envelope = PacketArrival { id, sender, from, packet };
-                        envelope
+                let arrival = match world.buffers.arrival_boxes.pop() {
+                    Some(mut pooled_box) => {
+                        *pooled_box = PacketArrival { id, sender, from, packet };
+                        pooled_box
                     }
                     None => Box::new(PacketArrival { id, sender, from, packet }),
                 };
-                if let Some(doubled) = doubled {
-                    world.schedule(start.add_nanos(doubled), host, epoch, EventKind::Packet(arrival.clone()));
+                if let Some(duplicate) = duplicate {
+                    world.schedule(start.add_nanos(duplicate), host, epoch, EventKind::Packet(arrival.clone()));
                 }
                 world.schedule(start.add_nanos(delivered), host, epoch, EventKind::Packet(arrival));
             }
@@ -186,13 +186,13 @@ impl Process {
         }
     }
 
-    /// The connection for a packet failed. This is logged, but not reported to memberlist.
+    /// Handles a failed connection for a packet. The failure is logged, but not reported to memberlist.
     pub(crate) fn on_write_failed(&mut self, to: Address, world: &mut World) {
         self.writers.counters.packets_sent_errors += 1;
         let line = LogLine::new(Level::Warn, "tcp_transport.go:507", "WriteTo failed")
             .with_context("component", "memberlist TCPTransport")
             .with("addr", to.to_string())
-            .with("err", StreamError::DialTimeout.text(to));
+            .with("err", StreamError::DialTimeout.go_message(to));
         self.log(world, line);
     }
 
@@ -206,8 +206,8 @@ impl Process {
         let leg = ExchangeLeg { is_reply: false, is_join: name.is_none() };
         let (delay, error) = match world.dial(self.pod, to, timeout) {
             (Some(host), Ok(DialTiming { connected, delivered, .. })) => {
-                let Some(swim) = &mut self.swim else { return };
-                let state = swim.local_push_pull(&mut self.kv, leg.is_join);
+                let Some(memberlist) = &mut self.swim else { return };
+                let state = memberlist.local_push_pull(&mut self.kv, leg.is_join);
                 let arrives = world.now.add_nanos(delivered);
                 let message_id = self.record_exchange_leg(host, leg, Some(&state), Some(arrives), world);
                 let request = StreamRequest {
@@ -246,43 +246,43 @@ impl Process {
     ) -> u64 {
         let bytes = state.map_or(0, exchange_bytes);
         let id = world.traffic.record(MessageKind::PushPull, bytes);
-        let ExchangeLeg { is_reply: answer, is_join: join } = leg;
-        let followed = state.is_some_and(|state| world.trace_send(GossipPayload::Exchange(state)));
-        let event = || JournalEvent::PushPull { id, to, arrives, answer, join, bytes, followed };
+        let ExchangeLeg { is_reply: is_reply, is_join: is_join } = leg;
+        let carries_traced_heartbeat = state.is_some_and(|state| world.trace_send(GossipPayload::Exchange(state)));
+        let event = || JournalEvent::PushPull { id, to, arrives, answer: is_reply, join: is_join, bytes, followed: carries_traced_heartbeat };
         world.record_sent(self.pod, event);
         id
     }
 
     /// Handles a stream that another process opened. The reply is the local state before the merge.
-    pub(crate) fn on_stream_request(&mut self, stream: StreamRequest, pod: &mut Pod, world: &mut World) {
+    pub(crate) fn on_stream_request(&mut self, request: StreamRequest, pod: &mut Pod, world: &mut World) {
         self.writers.counters.incoming_streams += 1;
-        let latency = world.network.one_way_latency(self.pod, stream.sender);
-        if !self.accepts_label_of(stream.sender, world) {
-            let label = world.hosts[stream.sender as usize].label.to_string();
+        let latency = world.network.one_way_latency(self.pod, request.sender);
+        if !self.accepts_label_of(request.sender, world) {
+            let label = world.hosts[request.sender as usize].label.to_string();
             let text = format!("discarding stream with unacceptable label {label:?}");
             self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
             if let Some(latency) = latency {
-                let event = EventKind::StreamFailed { exchange: stream.exchange, error: StreamError::Closed };
-                world.schedule(world.now + latency, stream.sender, stream.epoch, event);
+                let event = EventKind::StreamFailed { exchange: request.exchange, error: StreamError::Closed };
+                world.schedule(world.now + latency, request.sender, request.epoch, event);
             }
             return;
         }
-        world.trace_receive((stream.sender, self.pod), stream.id, GossipPayload::Exchange(&stream.state));
+        world.trace_receive((request.sender, self.pod), request.id, GossipPayload::Exchange(&request.state));
         let now = world.now;
         let mut reply = None;
-        let has_left = self.with_swim(world, |swim, kv, out| {
-            reply = Some(swim.handle_push_pull(now, &stream.state, kv, out));
+        let has_left = self.with_memberlist(world, |memberlist, kv, out| {
+            reply = Some(memberlist.handle_push_pull(now, &request.state, kv, out));
         });
         if let Some(state) = reply {
             let arrives = latency.map(|latency| now + latency);
-            let leg = ExchangeLeg { is_reply: true, is_join: stream.state.join };
-            let id = self.record_exchange_leg(stream.sender, leg, Some(&state), arrives, world);
+            let leg = ExchangeLeg { is_reply: true, is_join: request.state.join };
+            let id = self.record_exchange_leg(request.sender, leg, Some(&state), arrives, world);
             if let Some(at) = arrives {
-                let stream_reply = StreamReply { id, exchange: stream.exchange, state };
+                let stream_reply = StreamReply { id, exchange: request.exchange, state };
                 world.schedule(
                     at,
-                    stream.sender,
-                    stream.epoch,
+                    request.sender,
+                    request.epoch,
                     EventKind::StreamBack(Box::new(stream_reply)),
                 );
             }
@@ -299,7 +299,7 @@ impl Process {
         }
         let now = world.now;
         let has_left =
-            self.with_swim(world, |swim, kv, out| swim.handle_push_pull_reply(now, &reply.state, kv, out));
+            self.with_memberlist(world, |memberlist, kv, out| memberlist.handle_push_pull_reply(now, &reply.state, kv, out));
         if exchange.name.is_none() {
             self.with_joiner(pod, world, |joiner, ctx| joiner.on_exchange_done(Ok(()), ctx));
         }
@@ -313,7 +313,7 @@ impl Process {
         if matches!(error, StreamError::Refused | StreamError::DialTimeout) {
             self.writers.counters.outgoing_stream_errors += 1;
         }
-        let text = error.text(exchange.to);
+        let text = error.go_message(exchange.to);
         match exchange.name {
             None => self.with_joiner(pod, world, |joiner, ctx| joiner.on_exchange_done(Err(text), ctx)),
             Some(name) => {
@@ -337,7 +337,7 @@ impl Process {
         action: impl FnOnce(&mut Joiner, &mut JoinContext<'_>),
     ) {
         let mut out = Vec::new();
-        let options = std::sync::Arc::clone(&self.memberlist);
+        let options = std::sync::Arc::clone(&self.memberlist_options);
         let mut ctx = JoinContext {
             now: world.now,
             options: &options,
@@ -398,14 +398,14 @@ impl Process {
         self.leaving = Some(LeavePhase::Leaving);
         let now = world.now;
         let timeout = world.options.memberlist.leave_timeout.0;
-        if self.with_swim(world, |swim, _, out| swim.leave(now, out)) {
+        if self.with_memberlist(world, |memberlist, _, out| memberlist.leave(now, out)) {
             self.on_left(pod, world);
         } else {
             world.schedule(now + timeout, self.pod, self.epoch, EventKind::LeaveTimeout);
         }
     }
 
-    /// Sending the leave message took too long.
+    /// Handles the timeout for sending the leave message.
     pub(crate) fn on_leave_timeout(&mut self, pod: &mut Pod, world: &mut World) {
         if self.leaving == Some(LeavePhase::Leaving) {
             let line = LogLine::new(
@@ -425,9 +425,9 @@ impl Process {
         }
     }
 
-    fn handle_note(&mut self, note: NodeEvent, world: &mut World) {
-        let name_of = |name_of: NodeName| world.names[name_of.0 as usize].to_string();
-        let (level, text) = match note {
+    fn handle_node_event(&mut self, event: NodeEvent, world: &mut World) {
+        let name_of = |name: NodeName| world.names[name.0 as usize].to_string();
+        let (level, text) = match event {
             NodeEvent::StateChanged { name, to, .. } => {
                 world.add_to_fingerprint(u64::from(self.pod) << 36 | u64::from(name.0) << 4 | to as u64);
                 let name = std::sync::Arc::clone(&world.names[name.0 as usize]);
@@ -483,7 +483,7 @@ impl Process {
 /// The `caller` of memberlist's own log lines, which dskit forwards.
 const MEMBERLIST_CALLER: &str = "memberlist_logger.go:74";
 
-pub const fn state_name(state: MemberState) -> &'static str {
+pub const fn member_state_label(state: MemberState) -> &'static str {
     match state {
         MemberState::Alive => "alive",
         MemberState::Suspect => "suspect",

@@ -1,8 +1,8 @@
-//! Finds and joins the cluster.
+//! Discovers the seed nodes and joins the memberlist cluster.
 //!
-//! Models dskit kv/memberlist/memberlist_client.go:633-960 (fast-join, join with back-off, rejoin) and memberlist's
-//! own `Join` (ml memberlist.go:300-456), one address at a time. Differs: the TCP query that memberlist tries before
-//! the resolver uses the resolver as well.
+//! Models dskit kv/memberlist/memberlist_client.go:633-960 (fast-join, join with back-off, rejoin) and
+//! memberlist's own `Join` (hashicorp/memberlist, memberlist.go:300-456), one address at a time. Difference
+//! from memberlist: the DNS query over TCP that it tries before the resolver also uses the resolver here.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -39,13 +39,13 @@ struct JoinTask {
     attempt: usize,
     attempt_backoff: Backoff,
     /// The error of the previous attempt.
-    failure: Option<String>,
+    previous_attempt_error: Option<String>,
     nodes: VecDeque<String>,
     attempted: LiteMap<Arc<str>, ()>,
     /// Whether addresses remain after the current batch.
     has_more: bool,
     current: Option<NodeJoin>,
-    joined: usize,
+    joined_count: usize,
     last_error: Option<String>,
     stage: JoinStage,
 }
@@ -72,7 +72,7 @@ enum JoinStage {
 struct NodeJoin {
     node: String,
     addresses: VecDeque<Address>,
-    reached: usize,
+    reached_count: usize,
     errors: Vec<String>,
     pending_address: Option<Address>,
 }
@@ -125,8 +125,8 @@ impl Joiner {
     pub(crate) fn with_resolved_members(ctx: &mut JoinContext<'_>) -> Self {
         let mut joiner = Self::new();
         for member in &ctx.options.join_members {
-            let found = member.split_once('+').and_then(|(_, name)| look_up(name, ctx).ok());
-            joiner.last_resolved.extend(found.map(|addresses| (member.clone(), addresses)));
+            let resolved = member.split_once('+').and_then(|(_, name)| look_up(name, ctx).ok());
+            joiner.last_resolved.extend(resolved.map(|addresses| (member.clone(), addresses)));
         }
         // Discard the log lines, because these lookups happened before the run began.
         ctx.out.clear();
@@ -138,13 +138,14 @@ impl Joiner {
         self.task.is_some()
     }
 
-    /// Cancels the current join. Returns the line that a cancelled join at startup logs.
+    /// Cancels the current join. If it was the join at startup, returns the line that dskit logs for the
+    /// cancellation.
     ///
-    /// Differs: an attempt in progress is cut short, whereas dskit only notices the cancellation after the
-    /// attempt.
+    /// Difference from dskit: an attempt in progress is cut short, whereas dskit only notices the
+    /// cancellation after the attempt.
     pub fn stop(&mut self, now: Instant) -> Option<LogLine> {
         let task = self.task.take().filter(|task| task.kind == JoinKind::Startup)?;
-        let error = task.failure.unwrap_or_else(|| "joining memberlist: context canceled".into());
+        let error = task.previous_attempt_error.unwrap_or_else(|| "joining memberlist: context canceled".into());
         Some(join_failed_line(error, duration::format(now.since(task.started_at))))
     }
 
@@ -189,7 +190,7 @@ impl Joiner {
         let Some(current) = self.task.as_mut().and_then(|task| task.current.as_mut()) else { return };
         let Some(address) = current.pending_address.take() else { return };
         match result {
-            Ok(()) => current.reached += 1,
+            Ok(()) => current.reached_count += 1,
             Err(error) => current.errors.push(format!("failed to join {address}: {error}")),
         }
         self.next_address(ctx);
@@ -203,12 +204,12 @@ impl Joiner {
             discovery_backoff: new_discovery_backoff(),
             attempt: 0,
             attempt_backoff: Backoff::new(ctx.options.min_join_backoff.0, ctx.options.max_join_backoff.0),
-            failure: None,
+            previous_attempt_error: None,
             nodes: VecDeque::new(),
             attempted: LiteMap::new_vec(),
             has_more: false,
             current: None,
-            joined: 0,
+            joined_count: 0,
             last_error: None,
             stage: JoinStage::Discovery,
         });
@@ -219,7 +220,7 @@ impl Joiner {
         if let Some(task) = &mut self.task {
             task.attempt += 1;
             task.attempted.clear();
-            task.joined = 0;
+            task.joined_count = 0;
             task.last_error = None;
             task.discovery_attempts = 0;
         }
@@ -245,11 +246,11 @@ impl Joiner {
     }
 
     fn finish_discovery(&mut self, ctx: &mut JoinContext<'_>) {
-        let mut found = Vec::new();
+        let mut discovered = Vec::new();
         let mut failed = false;
         for member in &ctx.options.join_members {
             let Some((_, name)) = member.split_once('+') else {
-                found.push(member.clone());
+                discovered.push(member.clone());
                 continue;
             };
             let addresses = match look_up(name, ctx) {
@@ -265,7 +266,7 @@ impl Joiner {
             };
             self.last_resolved.retain(|(cached_member, _)| cached_member != member);
             self.last_resolved.push((member.clone(), addresses.clone()));
-            found.extend(addresses);
+            discovered.extend(addresses);
         }
         let Some(task) = &mut self.task else { return };
         task.discovery_attempts += 1;
@@ -278,18 +279,18 @@ impl Joiner {
         task.discovery_backoff = new_discovery_backoff();
         match &mut task.kind {
             JoinKind::FastJoin { to_join } => {
-                ctx.prng.shuffle(&mut found);
-                *to_join = formula::retransmit_limit(ctx.options.retransmit_factor, found.len()) as i64;
+                ctx.prng.shuffle(&mut discovered);
+                *to_join = formula::retransmit_limit(ctx.options.retransmit_factor, discovered.len()) as i64;
                 ctx.out.push(JoinOutput::Log(
                     LogLine::new(Level::Info, "memberlist_client.go:776", "memberlist fast-join starting")
-                        .with("nodes_found", found.len().to_string())
+                        .with("nodes_found", discovered.len().to_string())
                         .with("to_join", to_join.to_string()),
                 ));
-                task.nodes = found.into();
+                task.nodes = discovered.into();
             }
             JoinKind::Startup | JoinKind::Rejoin => {
                 let mut untried =
-                    found.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
+                    discovered.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
                 task.nodes = untried.by_ref().take(BATCH_SIZE).collect();
                 task.has_more = untried.next().is_some();
                 task.nodes.iter().for_each(|node| _ = task.attempted.insert(node.as_str().into(), ()));
@@ -309,7 +310,7 @@ impl Joiner {
                 task.current = Some(NodeJoin {
                     node,
                     addresses: VecDeque::new(),
-                    reached: 0,
+                    reached_count: 0,
                     errors: Vec::new(),
                     pending_address: None,
                 });
@@ -354,11 +355,11 @@ impl Joiner {
             return;
         }
         let Some(current) = task.current.take() else { return };
-        task.joined += current.reached;
+        task.joined_count += current.reached_count;
         let error =
-            (current.reached == 0 && !current.errors.is_empty()).then(|| format_multierror(&current.errors));
+            (current.reached_count == 0 && !current.errors.is_empty()).then(|| format_multierror(&current.errors));
         if let JoinKind::FastJoin { to_join } = &mut task.kind {
-            *to_join -= current.reached as i64;
+            *to_join -= current.reached_count as i64;
             if let Some(error) = &error {
                 ctx.out.push(JoinOutput::Log(
                     LogLine::new(Level::Info, "memberlist_client.go:782", "fast-joining node failed")
@@ -376,7 +377,7 @@ impl Joiner {
     fn finish_attempt(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
         let elapsed = duration::format(ctx.now.since(task.started_at));
-        let (joined, attempt, kind) = (task.joined, task.attempt, task.kind);
+        let (joined, attempt, kind) = (task.joined_count, task.attempt, task.kind);
         let error = task.last_error.take().unwrap_or_else(|| "found no nodes to join".into());
         match kind {
             JoinKind::FastJoin { .. } => {
@@ -415,7 +416,7 @@ impl Joiner {
                 ));
                 if attempt < max_attempts {
                     task.stage = JoinStage::AttemptBackoff;
-                    task.failure = Some(error);
+                    task.previous_attempt_error = Some(error);
                     let delay = task.attempt_backoff.next_delay(ctx.prng);
                     return self.wait(delay.max(Duration::from_nanos(1)), ctx);
                 }

@@ -1,4 +1,4 @@
-//! One Loki process: its modules, its gossip, its rings.
+//! A simulated Loki process, with its modules, its memberlist client and its rings.
 
 mod compactor;
 pub(super) mod config;
@@ -33,6 +33,7 @@ pub struct Process {
     pub pod: u32,
     /// The pod's epoch when this process started.
     pub epoch: u32,
+    /// When the process started.
     pub began: Instant,
     /// How long the process had been running before `began`, if it predates the run.
     pub(super) prior_uptime: Duration,
@@ -58,7 +59,7 @@ pub struct Process {
     pub exit: Option<super::ExitReason>,
     pub(super) joiner: Joiner,
     /// The `memberlist:` block, with this process's overrides.
-    pub(super) memberlist: Arc<MemberlistOptions>,
+    pub(super) memberlist_options: Arc<MemberlistOptions>,
     /// `heartbeat_timeout`, with this process's override.
     pub heartbeat_timeout: Duration,
     /// Whether the process spreads a stream's replicas over zones.
@@ -89,8 +90,8 @@ pub(super) enum LeavePhase {
 }
 
 impl Process {
-    /// The process's uptime.
-    pub fn age(&self, now: Instant) -> Duration {
+    /// How long the process has been running, including any time before the run.
+    pub fn uptime(&self, now: Instant) -> Duration {
         now.since(self.began) + self.prior_uptime
     }
 
@@ -99,7 +100,7 @@ impl Process {
         world.clock(self.clock_offset).at(world.now)
     }
 
-    /// Decides which heartbeats are recent enough by the process's clock.
+    /// The heartbeat health check, with the process's own clock and heartbeat timeout.
     pub fn health(&self, world: &World) -> HeartbeatHealth {
         HeartbeatHealth::at(self.wall_time(world), self.heartbeat_timeout)
     }
@@ -116,13 +117,13 @@ impl Process {
         }
     }
 
-    /// Steps the process's clock.
+    /// Sets the offset of the process's clock, in nanoseconds.
     pub(super) fn set_clock(&mut self, offset: i64, world: &World) {
         self.clock_offset = offset;
         self.kv.set_clock(world.clock(offset));
     }
 
-    /// The process's state for a ring.
+    /// The process's state for the ring of this kind, if it uses that ring.
     pub fn slot(&self, kind: RingKind) -> Option<&RingSlot> {
         self.rings.iter().find(|slot| slot.kind == kind)
     }

@@ -1,9 +1,9 @@
 //! The modules of a process, and the order in which they start and stop.
 //!
-//! Models loki pkg/loki/{loki,modules}.go as far as rings are concerned, and dskit modules/module_service.go: a
-//! module starts when its dependencies are running, and stops when the modules that depend on it have stopped.
-//! Indirect dependencies count too. Differs: modules without a ring are only included if a target's `/services` page
-//! shows them.
+//! Models loki pkg/loki/{loki,modules}.go as far as rings are concerned, and dskit modules/module_service.go:
+//! a module starts when its direct and indirect dependencies are running, and stops when the modules that
+//! depend on it have stopped. Difference from Loki: modules without a ring are only included if a target's
+//! `/services` endpoint lists them.
 
 use std::time::Duration;
 
@@ -33,7 +33,9 @@ pub struct Module {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RingRole {
     None,
+    /// Runs the memberlist client.
     Memberlist,
+    /// Watches a ring without joining it.
     Client(RingKind),
     /// Joins a ring, and watches it if the flag is set.
     Member(RingKind, bool),
@@ -47,10 +49,10 @@ pub enum ServiceState {
     /// Waiting for its dependencies to run.
     Waiting,
     Starting,
-    /// Told to stop before it was running.
+    /// Asked to stop before it was running.
     Aborting,
     Running,
-    /// Told to stop, and waiting for its dependents to stop first.
+    /// Asked to stop, and waiting for its dependents to stop first.
     Lingering,
     Stopping,
     Terminated,
@@ -74,12 +76,12 @@ impl ServiceState {
     }
 }
 
-const fn module(name: &'static str, needs: &'static [&'static str], work: RingRole) -> Module {
-    Module { name, needs, after: &[], reports: false, work, stopping: Duration::ZERO }
+const fn module(name: &'static str, needs: &'static [&'static str], role: RingRole) -> Module {
+    Module { name, needs, after: &[], reports: false, work: role, stopping: Duration::ZERO }
 }
 
-const fn reporting_module(name: &'static str, needs: &'static [&'static str], work: RingRole) -> Module {
-    Module { reports: true, ..module(name, needs, work) }
+const fn reporting_module(name: &'static str, needs: &'static [&'static str], role: RingRole) -> Module {
+    Module { reports: true, ..module(name, needs, role) }
 }
 
 /// All modules, each listed after its dependencies.
@@ -173,8 +175,8 @@ pub(crate) fn modules_for(target: Target, rings: &[RingKind]) -> Vec<ModuleInsta
             .enumerate()
             .filter(|(_, other)| is_direct_dependency(other))
             .fold(0, |mask, (index, other)| mask | 1 << index | other.dependencies);
-        let work = ring_role(module, target, rings);
-        modules.push(ModuleInstance { module, work, state: ServiceState::Waiting, dependencies });
+        let role = ring_role(module, target, rings);
+        modules.push(ModuleInstance { module, work: role, state: ServiceState::Waiting, dependencies });
     }
     modules
 }
@@ -225,36 +227,36 @@ fn ring_role(module: &Module, target: Target, rings: &[RingKind]) -> RingRole {
             RingRole::None
         }
         RingRole::Member(kind, true) if !joins(kind) => RingRole::Client(kind),
-        work => work,
+        role => role,
     }
 }
 
 impl ModuleInstance {
     /// Whether the module is waiting and all its dependencies are running.
-    pub fn can_start(&self, all: &[Self]) -> bool {
+    pub fn can_start(&self, modules: &[Self]) -> bool {
         self.state == ServiceState::Waiting
-            && self.dependency_indices(all).all(|index| all[index].state == ServiceState::Running)
+            && self.dependency_indices(modules).all(|index| modules[index].state == ServiceState::Running)
     }
 
     /// Whether the module has been told to stop and all its dependents have ended.
-    pub fn can_stop(&self, all: &[Self]) -> bool {
+    pub fn can_stop(&self, modules: &[Self]) -> bool {
         let is_dependent =
-            |other: &&Self| other.dependency_indices(all).any(|index| all[index].module == self.module);
+            |other: &&Self| other.dependency_indices(modules).any(|index| modules[index].module == self.module);
         self.state == ServiceState::Lingering
-            && all.iter().filter(is_dependent).all(|other| other.state.is_terminal())
+            && modules.iter().filter(is_dependent).all(|other| other.state.is_terminal())
     }
 
     /// The dependency that blocks this module's start. dskit checks dependencies in the random order of a Go
     /// map, and waits for the first one that is not running.
-    pub(crate) fn blocked_by(&self, all: &[Self], prng: &mut Prng) -> Option<usize> {
+    pub(crate) fn blocked_by(&self, modules: &[Self], prng: &mut Prng) -> Option<usize> {
         let pending: Vec<_> =
-            self.dependency_indices(all).filter(|index| all[*index].state != ServiceState::Running).collect();
+            self.dependency_indices(modules).filter(|index| modules[*index].state != ServiceState::Running).collect();
         (!pending.is_empty()).then(|| pending[prng.index(pending.len())])
     }
 
-    fn dependency_indices(&self, all: &[Self]) -> impl Iterator<Item = usize> {
+    fn dependency_indices(&self, modules: &[Self]) -> impl Iterator<Item = usize> {
         let mask = self.dependencies;
-        (0..all.len()).filter(move |index| mask & 1 << index != 0)
+        (0..modules.len()).filter(move |index| mask & 1 << index != 0)
     }
 }
 
@@ -272,7 +274,7 @@ mod tests {
     ];
 
     #[test]
-    fn a_single_binary_has_the_services_that_its_page_shows() {
+    fn single_binary_has_the_modules_that_its_services_endpoint_lists() {
         let names: Vec<_> =
             modules_for(Target::All, &RINGS).iter().map(|instance| instance.module.name).collect();
         assert_eq!(names.len(), 20, "{names:?}");
@@ -296,7 +298,7 @@ mod tests {
     fn a_querier_watches_the_ingesters_and_joins_no_ring() {
         let modules = modules_for(Target::Querier, &RINGS);
         let roles: Vec<_> =
-            modules.iter().map(|instance| instance.work).filter(|work| *work != RingRole::None).collect();
+            modules.iter().map(|instance| instance.work).filter(|role| *role != RingRole::None).collect();
         assert_eq!(
             roles,
             [
@@ -312,11 +314,11 @@ mod tests {
     #[test]
     fn dependencies_are_transitive() {
         let dependency_names = |target, name: &str| {
-            let all = modules_for(target, &RINGS);
-            let instance = all.iter().find(|instance| instance.module.name == name).unwrap();
+            let modules = modules_for(target, &RINGS);
+            let instance = modules.iter().find(|instance| instance.module.name == name).unwrap();
             instance
-                .dependency_indices(&all)
-                .map(|index| all[index].module.name)
+                .dependency_indices(&modules)
+                .map(|index| modules[index].module.name)
                 .into_iter()
                 .collect::<Vec<_>>()
         };

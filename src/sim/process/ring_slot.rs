@@ -1,4 +1,4 @@
-//! The state that a process has for each of its rings, and its pending writes.
+//! A process's state for each of its rings, and its pending compare-and-swap operations.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ pub struct RingSlot {
     pub key: Key,
     /// Present if this process is a member of the ring.
     pub lifecycler: Option<Lifecycler>,
-    /// The last value from a central store. Memberlist's store is read directly.
+    /// The last value received from a central store (Consul, etcd). Unused with memberlist, whose store is
+    /// read directly.
     pub watched: Option<Arc<Desc>>,
     /// When the central store last sent a value.
     pub(crate) watched_at: Instant,
@@ -26,11 +27,12 @@ pub struct RingSlot {
 #[derive(Debug, Clone)]
 pub(crate) struct PendingCas {
     pub(crate) id: u32,
-    pub(crate) ring: usize,
+    pub(crate) ring_index: usize,
     pub(crate) purpose: CasPurpose,
     pub(crate) attempt: u32,
-    /// The value to write to a central store, and the version it is based on.
+    /// The change to write to a central store.
     pub(crate) edit: RingEdit,
+    /// The version of the stored value that `edit` is based on.
     pub(crate) read_version: u64,
     pub(crate) error: Option<String>,
 }

@@ -1,8 +1,9 @@
 //! A process's rings: its ring clients, its lifecyclers, and their compare-and-swap operations.
 //!
 //! Models dskit ring/ring.go (starting and watching) and the compare-and-swap of
-//! kv/memberlist/memberlist_client.go:1305-1398, kv/consul and kv/etcd. Differs: a client's copy of a ring is
-//! built lazily, when it is read. This is not observable, because the copy is always up to date.
+//! kv/memberlist/memberlist_client.go:1305-1398, kv/consul and kv/etcd. Difference from dskit: a client's
+//! copy of a ring is built lazily, when it is read. This is not observable, because the copy is always up to
+//! date.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -154,7 +155,7 @@ impl Process {
                 }
                 Effect::CancelCas(cas) => {
                     let Some(index) = self.pending_cas.iter().position(|pending| {
-                        pending.ring == ring_index && pending.purpose == CasPurpose::Lifecycler(cas)
+                        pending.ring_index == ring_index && pending.purpose == CasPurpose::Lifecycler(cas)
                     }) else {
                         continue;
                     };
@@ -192,12 +193,12 @@ impl Process {
         true
     }
 
-    fn start_cas(&mut self, ring: usize, purpose: CasPurpose, world: &mut World) -> Vec<Effect> {
+    fn start_cas(&mut self, ring_index: usize, purpose: CasPurpose, world: &mut World) -> Vec<Effect> {
         let id = self.next_cas_id;
         self.next_cas_id += 1;
         let pending = PendingCas {
             id,
-            ring,
+            ring_index,
             purpose,
             attempt: 0,
             edit: RingEdit::default(),
@@ -216,10 +217,10 @@ impl Process {
     pub(crate) fn retry_cas(&mut self, id: u32, pod: &mut Pod, world: &mut World) {
         let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
         let pending = self.pending_cas.remove(index);
-        let ring = pending.ring;
+        let ring_index = pending.ring_index;
         if world.options.store == StoreKind::Memberlist {
             let effects = self.try_cas(pending, world);
-            self.apply_effects(ring, effects, pod, world);
+            self.apply_effects(ring_index, effects, pod, world);
         } else {
             self.read_central(pending, world);
         }
@@ -242,11 +243,11 @@ impl Process {
                 let use_own_view = desc.is_none();
                 let cas = *cas;
                 let decision = if use_own_view {
-                    self.with_lifecycler_context(pending.ring, world, |lifecycler, view, ctx| {
+                    self.with_lifecycler_context(pending.ring_index, world, |lifecycler, view, ctx| {
                         lifecycler.attempt(cas, view, ctx, effects)
                     })
                 } else {
-                    self.with_lifecycler_context(pending.ring, world, |lifecycler, _, ctx| {
+                    self.with_lifecycler_context(pending.ring_index, world, |lifecycler, _, ctx| {
                         lifecycler.attempt(cas, desc.map(DescView::new), ctx, effects)
                     })
                 };
@@ -264,7 +265,7 @@ impl Process {
             return effects;
         }
         self.kv.counters.cas_attempts += 1;
-        let key = self.rings[pending.ring].key;
+        let key = self.rings[pending.ring_index].key;
         let decision = match &pending.purpose {
             CasPurpose::Forget(_) => {
                 let existing = self.kv.store.get(key).is_some().then(Desc::default);
@@ -278,7 +279,7 @@ impl Process {
                 self.kv.counters.cas_failures += 1;
                 Err(format!(
                     "failed to CAS-update key {}: fn returned error: {error}",
-                    world.key_name(self.rings[pending.ring].key)
+                    world.key_name(self.rings[pending.ring_index].key)
                 ))
             }
             CasDecision::Edit(edit) => match self.write(key, edit, world) {
@@ -303,7 +304,7 @@ impl Process {
                     self.kv.counters.cas_failures += 1;
                     Err(format!(
                         "failed to CAS-update key {}: {NO_CHANGE_ERROR}",
-                        world.key_name(self.rings[pending.ring].key)
+                        world.key_name(self.rings[pending.ring_index].key)
                     ))
                 }
             },
@@ -320,9 +321,9 @@ impl Process {
             }
         }
         self.kv.store.set_contested(&world.contested);
-        std::mem::swap(&mut self.kv.updates, &mut world.updates);
+        std::mem::swap(&mut self.kv.registry, &mut world.updates);
         let attempt = self.kv.cas(key, edit, world.now);
-        std::mem::swap(&mut self.kv.updates, &mut world.updates);
+        std::mem::swap(&mut self.kv.registry, &mut world.updates);
         attempt
     }
 
@@ -335,7 +336,7 @@ impl Process {
         let mut effects = Vec::new();
         match pending.purpose {
             CasPurpose::Lifecycler(cas) => {
-                self.with_lifecycler_context(pending.ring, world, |lifecycler, _, ctx| {
+                self.with_lifecycler_context(pending.ring_index, world, |lifecycler, _, ctx| {
                     lifecycler.cas_done(cas, result, ctx, &mut effects)
                 });
             }
@@ -350,7 +351,8 @@ impl Process {
         effects
     }
 
-    /// The owner of the store that the process writes to: itself, or 0 for the shared one.
+    /// The owner ID of the store that the process writes to: its own for an in-memory store, or 0 for the
+    /// shared store.
     pub(crate) fn store_owner(&self, world: &World) -> u32 {
         if world.options.store == StoreKind::Inmemory { self.pod + 1 } else { 0 }
     }
@@ -366,7 +368,7 @@ impl Process {
     fn read_central(&mut self, pending: PendingCas, world: &mut World) {
         let round_trip = self.central_delay(world) + self.central_delay(world);
         let owner = self.store_owner(world);
-        let key = self.rings[pending.ring].key;
+        let key = self.rings[pending.ring_index].key;
         let response = (!world.central.is_down()).then(|| Box::new(world.central.get(owner, key)));
         world.schedule(
             world.now + round_trip,
@@ -386,7 +388,7 @@ impl Process {
     ) {
         let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
         let mut pending = self.pending_cas.remove(index);
-        let ring = pending.ring;
+        let ring_index = pending.ring_index;
         let Some((version, desc)) = response.map(|response| *response) else {
             return self.on_central_error(pending, "error getting key", pod, world);
         };
@@ -395,7 +397,7 @@ impl Process {
         let decision = match (&pending.purpose, &desc) {
             (CasPurpose::Lifecycler(cas), None) => {
                 let cas = *cas;
-                self.with_lifecycler_context(ring, world, |lifecycler, _, ctx| {
+                self.with_lifecycler_context(ring_index, world, |lifecycler, _, ctx| {
                     lifecycler.attempt(cas, None, ctx, &mut effects)
                 })
                 .unwrap_or(CasDecision::Unchanged)
@@ -412,10 +414,10 @@ impl Process {
                 pending.read_version = version;
                 pending.edit = edit;
                 let written = (!world.central.is_down())
-                    .then(|| world.central.cas(owner, self.rings[ring].key, version, &pending.edit));
+                    .then(|| world.central.cas(owner, self.rings[ring_index].key, version, &pending.edit));
                 if written == Some(true) {
-                    world.add_to_fingerprint(u64::from(self.pod) << 8 | u64::from(self.rings[ring].key.0));
-                    self.notify_watchers(ring, owner, request_delay, world);
+                    world.add_to_fingerprint(u64::from(self.pod) << 8 | u64::from(self.rings[ring_index].key.0));
+                    self.notify_watchers(ring_index, owner, request_delay, world);
                 }
                 world.schedule(
                     world.now + request_delay + response_delay,
@@ -426,17 +428,17 @@ impl Process {
                 self.pending_cas.push(pending);
             }
         }
-        self.apply_effects(ring, effects, pod, world);
+        self.apply_effects(ring_index, effects, pod, world);
     }
 
     /// Sends the key's new value to all watchers, after a delay. A process with an in-memory store gets the
     /// value at once.
-    fn notify_watchers(&mut self, ring: usize, owner: u32, request_delay: Duration, world: &mut World) {
-        let key = self.rings[ring].key;
+    fn notify_watchers(&mut self, ring_index: usize, owner: u32, request_delay: Duration, world: &mut World) {
+        let key = self.rings[ring_index].key;
         let Some(desc) = world.central.get(owner, key).1 else { return };
         if world.options.store == StoreKind::Inmemory {
-            self.rings[ring].watched = Some(desc);
-            self.rings[ring].watched_at = world.now;
+            self.rings[ring_index].watched = Some(desc);
+            self.rings[ring_index].watched_at = world.now;
             return;
         }
         let central = &world.options.central;
@@ -476,11 +478,11 @@ impl Process {
     ) {
         let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
         let mut pending = self.pending_cas.remove(index);
-        let ring = pending.ring;
+        let ring_index = pending.ring_index;
         match written {
             Some(true) => {
                 let effects = self.finish_cas(pending, Ok(()), world);
-                self.apply_effects(ring, effects, pod, world);
+                self.apply_effects(ring_index, effects, pod, world);
             }
             Some(false) => {
                 pending.error = None;
@@ -498,7 +500,7 @@ impl Process {
         world: &mut World,
     ) {
         let error = world.options.store.unreachable_error();
-        let key = world.key_name(self.rings[pending.ring].key);
+        let key = world.key_name(self.rings[pending.ring_index].key);
         let caller = if world.options.store == StoreKind::Etcd { "etcd.go:142" } else { "client.go:151" };
         self.log(world, LogLine::new(Level::Error, caller, message).with("key", key).with("err", error));
         pending.error = Some(error.into());
@@ -513,19 +515,19 @@ impl Process {
         world: &mut World,
     ) {
         pending.attempt += 1;
-        let ring = pending.ring;
+        let ring_index = pending.ring_index;
         if pending.attempt < MAX_CAS_ATTEMPTS {
             world.schedule(world.now + delay, self.pod, self.epoch, EventKind::Cas { run: pending.id });
             self.pending_cas.push(pending);
             return;
         }
-        let exhausted = world.options.store.cas_exhausted_error(world.key_name(self.rings[ring].key));
+        let exhausted = world.options.store.cas_exhausted_error(world.key_name(self.rings[ring_index].key));
         let error = match (&pending.error, world.options.store) {
             (Some(error), StoreKind::Etcd) => error.clone(),
             _ => exhausted,
         };
         let effects = self.finish_cas(pending, Err(error), world);
-        self.apply_effects(ring, effects, pod, world);
+        self.apply_effects(ring_index, effects, pod, world);
     }
 
     /// Records the instances' state changes in the journal.
@@ -550,7 +552,7 @@ fn current_value<'a>(
     }
 }
 
-/// Like `current_value`, for callers that only need a `View` rather than the whole ring.
+/// Like `current_value`, for callers that only need a `DescView` rather than the whole ring.
 fn current_view<'a>(watched: &'a Option<Arc<Desc>>, store: &'a KvStore, key: Key) -> Option<DescView<'a>> {
     match watched {
         Some(desc) => Some(DescView::new(desc)),

@@ -1,8 +1,8 @@
 //! How a process's modules start, stop and fail, and what `/ready` returns.
 //!
 //! Models dskit modules/module_service.go and services/basic_service.go, and `Run` and `readyHandler` of loki
-//! pkg/loki/loki.go:570-757. Differs: modules are stopped one after another, while Loki stops them in
-//! parallel, so no module learns of another's failure late.
+//! pkg/loki/loki.go:570-757. Difference from Loki: modules are stopped one after another instead of in
+//! parallel, so a module never sees another module's failure with a delay.
 
 use std::time::Duration;
 
@@ -32,7 +32,8 @@ impl Process {
                 instance.can_start(&process.modules)
                     && (is_store_ready || matches!(instance.work, RingRole::None | RingRole::Memberlist))
             };
-            // A module that is about to fail starts last, because failing takes a moment longer.
+            // A module that is about to fail starts last, because in Loki failing takes slightly longer than
+            // starting.
             let fails = |index: &usize| {
                 process.modules[*index].work == RingRole::Memberlist && process.kv_error.is_some()
             };
@@ -150,7 +151,7 @@ impl Process {
         })
     }
 
-    /// A module's failure stops the whole process.
+    /// Handles a module's failure, which stops the whole process.
     pub(crate) fn on_module_failed(&mut self, index: usize, error: String, pod: &mut Pod, world: &mut World) {
         let was_starting = self.modules[index].state == ServiceState::Starting;
         let name = self.modules[index].module.name;
@@ -190,21 +191,21 @@ impl Process {
         self.stop_received || self.failure.is_some()
     }
 
-    /// Tells every module to stop. Modules that are still waiting for a dependency fail. If that dependency
-    /// is the failed module in `reason`, their error includes its error.
-    fn stop_all(&mut self, reason: Option<(usize, &str)>, pod: &mut Pod, world: &mut World) {
+    /// Asks every module to stop. Modules that are still waiting for a dependency fail. If that dependency is
+    /// the module in `failed_module`, their error includes that module's error.
+    fn stop_all(&mut self, failed_module: Option<(usize, &str)>, pod: &mut Pod, world: &mut World) {
         for index in 0..self.modules.len() {
             match self.modules[index].state {
                 ServiceState::Waiting => {
                     let name = self.modules[index].module.name;
                     let blocker = self.modules[index].blocked_by(&self.modules, &mut self.prng);
-                    let text = blocker.map_or(format!("starting module {name}: context canceled"), |other| {
-                        let error = match reason {
-                            Some((failed_index, error)) if failed_index == other => failed_service_error(error),
+                    let text = blocker.map_or(format!("starting module {name}: context canceled"), |blocker_index| {
+                        let error = match failed_module {
+                            Some((failed_index, error)) if failed_index == blocker_index => failed_service_error(error),
                             _ => "context canceled".into(),
                         };
-                        let other = self.modules[other].module.name;
-                        format!("failed to start {name}, because it depends on module {other}, which has failed: {error}")
+                        let blocker_name = self.modules[blocker_index].module.name;
+                        format!("failed to start {name}, because it depends on module {blocker_name}, which has failed: {error}")
                     });
                     self.mark_failed(index, text, world);
                 }
@@ -233,7 +234,7 @@ impl Process {
             self.stop_module(index, pod, world);
         }
         if self.exit.is_none() && self.modules.iter().all(|instance| instance.state.is_terminal()) {
-            let elapsed = duration::format(self.age(world.now));
+            let elapsed = duration::format(self.uptime(world.now));
             self.log(
                 world,
                 LogLine::new(Level::Info, "loki.go:624", "Loki stopped").with("running_time", elapsed),
@@ -297,7 +298,8 @@ impl Process {
         self.stop_modules(pod, world);
     }
 
-    /// The status and body of `/ready`. The request itself is what makes an ingester ready.
+    /// The status and body of `/ready`. As in Loki, the request has a side effect: it is what marks an
+    /// ingester as ready.
     pub fn ready(&mut self, world: &mut World) -> (u16, String) {
         self.not_running_response().unwrap_or_else(|| ready_response(|kind| self.check_ready(kind, world)))
     }

@@ -1,10 +1,11 @@
-//! How a process starts: its configuration, its memberlist, its modules, and the join.
+//! The startup sequence of a process: it loads its configuration, starts memberlist, builds its modules and
+//! joins the cluster.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::Process;
-use super::config::{enabled_rings, heartbeat_timeout, memberlist_options, ring_slots, swim_config};
+use super::config::{enabled_rings, heartbeat_timeout, memberlist_options, ring_slots, memberlist_config};
 use super::modules::{self, RingRole, ServiceState};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
@@ -16,7 +17,7 @@ use crate::sim::network::transport::OpenExchanges;
 use crate::sim::{Joiner, Requests, StoreKind, World, WriterPool};
 
 /// The arguments for creating a memberlist node.
-pub(crate) struct NodeParts {
+pub(crate) struct MemberlistArgs {
     pub(crate) config: Arc<Config>,
     pub(crate) name: NodeName,
     pub(crate) address: Address,
@@ -24,7 +25,7 @@ pub(crate) struct NodeParts {
 }
 
 impl Process {
-    /// Creates a process of `pod` that starts at the current instant.
+    /// Creates a process of `pod` that starts at the current simulation time.
     pub fn new(pod: &Pod, world: &mut World) -> Self {
         let options = Arc::clone(&world.options);
         let prng = Prng::stream(world.seed, "process", u64::from(pod.index) << 32 | u64::from(pod.epoch));
@@ -54,7 +55,7 @@ impl Process {
             stop_received: false,
             exit: None,
             joiner: Joiner::new(),
-            memberlist: memberlist_options(&options, pod),
+            memberlist_options: memberlist_options(&options, pod),
             heartbeat_timeout: heartbeat_timeout(&options, pod),
             zone_awareness_enabled: options.groups[pod.group as usize]
                 .zone_awareness_enabled
@@ -118,14 +119,14 @@ impl Process {
             .with("cluster_label", label.to_string())
             .with("node", name.clone()),
         );
-        let NodeParts { config, name, address, prng } = self.node_parts(&name, pod, world);
-        let mut swim = Memberlist::new(config, name, address, prng);
+        let MemberlistArgs { config, name, address, prng } = self.memberlist_args(&name, pod, world);
+        let mut memberlist = Memberlist::new(config, name, address, prng);
         let mut out = Vec::new();
-        swim.start(world.now, &mut out);
-        self.swim = Some(swim);
+        memberlist.start(world.now, &mut out);
+        self.swim = Some(memberlist);
         world.listen(pod.index, pod.specific_bind_ip());
         self.process_outputs(out, world);
-        if self.memberlist.join_members.is_empty() {
+        if self.memberlist_options.join_members.is_empty() {
             self.on_memberlist_running(pod, world);
         } else {
             self.with_joiner(pod, world, |joiner, ctx| joiner.fast_join(ctx));
@@ -138,9 +139,9 @@ impl Process {
     }
 
     /// Collects the arguments for the memberlist node, and registers `name` as this process's node name.
-    pub(crate) fn node_parts(&self, name: &str, pod: &Pod, world: &mut World) -> NodeParts {
-        NodeParts {
-            config: world.shared_config(swim_config(&world.options, pod)),
+    pub(crate) fn memberlist_args(&self, name: &str, pod: &Pod, world: &mut World) -> MemberlistArgs {
+        MemberlistArgs {
+            config: world.shared_config(memberlist_config(&world.options, pod)),
             name: world.register_name(name, self.pod, self.epoch),
             address: pod.advertised_address(world),
             prng: Prng::stream(world.seed, "memberlist", u64::from(pod.index) << 32 | u64::from(pod.epoch)),
@@ -170,7 +171,7 @@ impl Process {
 
     fn on_memberlist_running(&mut self, pod: &mut Pod, world: &mut World) {
         self.kv_state = ServiceState::Running;
-        if !self.memberlist.join_members.is_empty() {
+        if !self.memberlist_options.join_members.is_empty() {
             self.with_joiner(pod, world, |joiner, ctx| joiner.join(ctx));
         }
     }
@@ -197,7 +198,7 @@ impl Process {
     /// Sets up periodic rejoins for a process that predates the run.
     pub(crate) fn resume_rejoining(&mut self, pod: &mut Pod, world: &mut World) {
         if world.options.memberlist.rejoin_interval.0 > Duration::ZERO
-            && !self.memberlist.join_members.is_empty()
+            && !self.memberlist_options.join_members.is_empty()
         {
             self.with_joiner(pod, world, |joiner, ctx| *joiner = Joiner::with_resolved_members(ctx));
             self.schedule_rejoin(world);

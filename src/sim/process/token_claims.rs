@@ -1,3 +1,5 @@
+//! Detects token conflicts, by tracking which instance claimed each token first.
+
 use std::sync::Arc;
 
 use litemap::LiteMap;

@@ -1,14 +1,14 @@
 //! Estimates the work and memory of a run before it starts. Settings that are each within their limits can
 //! still be too expensive in combination.
 //!
-//! Work is counted in units of about a microsecond. It does not affect simulated time. It only decides when a
-//! slice of a run has used up its budget.
+//! Work is counted in units of about a microsecond of CPU time. It does not affect simulated time. It only
+//! decides when a call that advances the simulation has used up its budget.
 
 use std::time::Duration;
 
 use crate::dskit::memberlist::Memberlist;
 use crate::sim::events::event::{Event, EventKind};
-use crate::sim::{Command, Options, OptionsError, Pod, Scenario, Simulation, Span, Target, TimedCommand};
+use crate::sim::{Command, Options, OptionsError, Pod, Scenario, Simulation, GoDuration, Target, TimedCommand};
 
 /// An animation frame cannot end in the middle of an event, so each event must be short.
 const MAX_WORK_PER_EVENT: u128 = 25_000;
@@ -21,21 +21,25 @@ const MAX_TOKENS: u128 = 600_000;
 
 /// An upper bound on the memory of one pod, without its member and ring tables.
 const POD_BYTES: u128 = 18 << 10;
-/// The memory that a process uses per member, and per ring entry (the heartbeat, plus a reference to the
-/// rest).
+/// The memory that a process uses per member.
 const MEMBER_BYTES: u128 = 36;
+/// The memory that a process uses per ring entry for the heartbeat.
 const HEARTBEAT_BYTES: u128 = 2;
+/// The memory that a process uses per ring entry for a reference to the entry's other data.
 const ENTRY_BYTES: u128 = 8;
-/// Pods use this many times as much table memory while they join, because of the updates that they exchange.
+/// While pods join, their member and ring tables use this many times as much memory, because of the updates
+/// that the pods exchange.
 const JOIN_MEMORY_FACTOR: u128 = 2;
 /// The memory that a process uses per token in its ring.
 const TOKEN_BYTES: u128 = 12;
-/// The memory that the ledger uses per pushed stream, and per replica of that stream.
+/// The memory that the ledger uses per pushed stream.
 const RECORD_BYTES: u128 = 12;
+/// The memory that an ingester uses per replica of a pushed stream.
 const REPLICA_BYTES: u128 = 24;
 /// The memory of a message in flight.
 const MESSAGE_BYTES: u128 = 256;
-/// Packets are processed this quickly because most of their content is already known.
+/// The packet bytes that are processed per microsecond. The rate is high because the receiver already knows
+/// most of a packet's content.
 const PACKET_BYTES_PER_MICRO: u64 = 64 << 10;
 
 /// One contribution to work or memory: the setting that affects it most, a description, and the amount.
@@ -47,7 +51,7 @@ struct CostItem {
 
 impl Options {
     /// Rejects combinations of settings that are too expensive to run, even if each value is valid.
-    pub(crate) fn check_cost(&self, until: Span) -> Result<(), OptionsError> {
+    pub(crate) fn check_cost(&self, until: GoDuration) -> Result<(), OptionsError> {
         let (pods, ingesters, tokens) = (self.pod_count(), self.ingester_count(), self.token_count());
         let reject = |item: &CostItem, allowed: String| {
             Err(OptionsError {
@@ -95,7 +99,7 @@ impl Options {
                 format!("about 1/{factor} of that; use fewer pods, lower rates or longer intervals"),
             );
         }
-        let memory_items = self.memory(pods, tokens, until);
+        let memory_items = self.memory_costs(pods, tokens, until);
         let megabytes = memory_items.iter().map(|item| item.amount).sum::<u128>() >> 20;
         if megabytes > MAX_MEGABYTES.into()
             && let Some(largest) = memory_items.iter().max_by_key(|item| item.amount)
@@ -199,7 +203,7 @@ impl Options {
         ]
     }
 
-    fn memory(&self, pods: u128, tokens: u128, until: Span) -> Vec<CostItem> {
+    fn memory_costs(&self, pods: u128, tokens: u128, until: GoDuration) -> Vec<CostItem> {
         let workload = &self.workload;
         let has_clients = workload.pushes_per_second > 0 || workload.queries_per_second > 0;
         let readers = if has_clients { self.reader_count() } else { 0 };
@@ -286,7 +290,7 @@ impl Scenario {
 }
 
 /// Converts `count` occurrences per `period` into a rate per second. Returns 0 if the period is zero.
-fn per_second(count: u128, period: Span) -> u128 {
+fn per_second(count: u128, period: GoDuration) -> u128 {
     const SECOND: u128 = Duration::from_secs(1).as_nanos();
 
     (count * SECOND).checked_div(period.0.as_nanos()).unwrap_or(0)
@@ -319,10 +323,10 @@ impl Simulation {
         let bytes_per_pod = self.pods.iter().enumerate().filter_map(|(index, pod)| {
             let current = pod.process.as_deref()?;
             let previous = earlier.and_then(|earlier| earlier.pods.get(index)?.process.as_deref());
-            let is_unshared = |swim: &&Memberlist| {
+            let is_unshared = |memberlist: &&Memberlist| {
                 !previous
                     .and_then(|process| process.swim.as_ref())
-                    .is_some_and(|previous| swim.shares_members(previous))
+                    .is_some_and(|previous| memberlist.shares_members(previous))
             };
             let members = current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_nodes);
             let entries = current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
@@ -338,8 +342,8 @@ impl Simulation {
         let tables = 1 + self.world.rings.len() as u64;
         match &event.what {
             EventKind::Packet(arrival) => 1 + u64::from(arrival.packet.bytes) / PACKET_BYTES_PER_MICRO,
-            EventKind::StreamIn(stream) => 1 + stream.state.nodes.len() as u64 * tables / 4,
-            EventKind::StreamBack(back) => 1 + back.state.nodes.len() as u64 * tables / 4,
+            EventKind::StreamIn(request) => 1 + request.state.nodes.len() as u64 * tables / 4,
+            EventKind::StreamBack(reply) => 1 + reply.state.nodes.len() as u64 * tables / 4,
             // A ring that has changed has to be sorted again.
             EventKind::Push => options.push_work() as u64 + options.token_count() as u64 / 100 + pods,
             EventKind::Query => options.token_count() as u64 / 100 + pods,
@@ -434,9 +438,9 @@ mod tests {
         simulation.run_until(Instant::START + Duration::from_secs(30));
         let budget = 2_000;
         for _ in 0..200 {
-            let (steps, work) = (simulation.steps(), simulation.work());
+            let (steps, work) = (simulation.event_count(), simulation.work());
             simulation.advance(Instant::NEVER, budget);
-            let (steps, work) = (simulation.steps() - steps, simulation.work() - work);
+            let (steps, work) = (simulation.event_count() - steps, simulation.work() - work);
             assert!(u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT, "{work} for {steps} events");
         }
     }

@@ -1,7 +1,9 @@
+//! Describes commands as text for the journal, and classifies them as harmful or not.
+
 use std::time::Duration;
 
 use crate::base::text::format_list;
-use crate::sim::{Command, Span, WorkloadChange};
+use crate::sim::{Command, GoDuration, WorkloadChange};
 
 impl Command {
     /// Whether the command can harm the cluster. Repairs, requests and workload changes don't.
@@ -28,7 +30,7 @@ impl Command {
     /// A short description for the journal. Its length is part of a run's fingerprint, so a new wording must
     /// have the same length, or older links would not match.
     pub fn describe(&self) -> String {
-        let step_span = |step: &i64| Span(Duration::from_millis(step.unsigned_abs()));
+        let step_size = |step: &i64| GoDuration(Duration::from_millis(step.unsigned_abs()));
         match self {
             Self::Kill { pod, dark: false } => format!("kill -9 {pod}"),
             Self::Kill { pod, dark: true } => format!("the machine of {pod} is gone"),
@@ -41,10 +43,10 @@ impl Command {
             Self::Pause { pod } => format!("{pod} is paused"),
             Self::Resume { pod } => format!("{pod} resumes"),
             Self::Clock { pod, step_ms } if *step_ms < 0 => {
-                format!("the clock of {pod} steps back by {}", step_span(step_ms))
+                format!("the clock of {pod} steps back by {}", step_size(step_ms))
             }
             Self::Clock { pod, step_ms } => {
-                format!("the clock of {pod} steps ahead by {}", step_span(step_ms))
+                format!("the clock of {pod} steps ahead by {}", step_size(step_ms))
             }
             Self::Partition { parts } => {
                 let parts: Vec<_> = parts.iter().map(|part| part.join(" ")).collect();
@@ -67,9 +69,9 @@ impl Command {
             Self::Delay { message, by } => format!("message {message} takes {by} longer"),
             Self::Network { latency_min, latency_max, latency_between_zones, duplication } => {
                 let changes = [
-                    latency_min.map(|span| format!("{span} one way at least")),
-                    latency_max.map(|span| format!("{span} one way at most")),
-                    latency_between_zones.map(|span| format!("{span} more between zones")),
+                    latency_min.map(|latency| format!("{latency} one way at least")),
+                    latency_max.map(|latency| format!("{latency} one way at most")),
+                    latency_between_zones.map(|latency| format!("{latency} more between zones")),
                     duplication.map(|millionths| {
                         format!("{} of packets arrive twice", millionths_as_percent(millionths))
                     }),
@@ -84,14 +86,14 @@ impl Command {
             Self::Store { down: false } => "the central store is back".into(),
             Self::Disk { pod, full: true } => format!("the disk of {pod} is full"),
             Self::Disk { pod, full: false } => format!("the disk of {pod} has room again"),
-            Self::WalReplay { pod, takes } => format!("{pod} will replay its log for {takes}"),
-            Self::Init { pod, takes, modules } => {
-                format!("{pod} will take {takes} to begin, and {modules} to build its modules")
+            Self::WalReplay { pod, takes: duration } => format!("{pod} will replay its log for {duration}"),
+            Self::Init { pod, takes: memberlist_delay, modules: modules_delay } => {
+                format!("{pod} will take {memberlist_delay} to begin, and {modules_delay} to build its modules")
             }
-            Self::FinalSleep { pod, takes } => format!("{pod} will have a final_sleep of {takes}"),
-            Self::Bind { pod, bind, advertise, taken } => {
-                let taken = if *taken { ", where the port is taken" } else { "" };
-                format!("{pod} will bind to {bind:?} and advertise {advertise:?}{taken}")
+            Self::FinalSleep { pod, takes: duration } => format!("{pod} will have a final_sleep of {duration}"),
+            Self::Bind { pod, bind, advertise, taken: is_port_taken } => {
+                let port_note = if *is_port_taken { ", where the port is taken" } else { "" };
+                format!("{pod} will bind to {bind:?} and advertise {advertise:?}{port_note}")
             }
             Self::Forget { via, ring, id } => format!("forget {id} on the {ring} ring page of {via}"),
             Self::Push { via, labels, lines } => format!("push {lines} lines of {labels} to {via}"),

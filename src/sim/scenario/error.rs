@@ -1,4 +1,6 @@
-use crate::sim::{OptionsError, Span};
+//! The errors for invalid commands and scenarios.
+
+use crate::sim::{OptionsError, GoDuration};
 
 /// Why a command was rejected. A rejected command changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -56,7 +58,7 @@ pub enum CommandError {
     #[error("{at} is in the past")]
     Past {
         /// The requested time, since the start of the run.
-        at: Span,
+        at: GoDuration,
     },
     /// A field of the command has an invalid value.
     #[error("{what}: {value} is not allowed; expected {allowed}")]

@@ -10,7 +10,7 @@ pub(super) mod validate;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Options, Span};
+use super::{Options, GoDuration};
 use crate::base::json::{self, JsonError};
 
 /// A cluster, the commands for it, and the expected results.
@@ -22,16 +22,17 @@ pub struct Scenario {
     /// The title shown to users.
     #[serde(default)]
     pub title: String,
-    /// A few sentences about what the scenario shows.
+    /// A description of what the scenario shows, in a few sentences.
     #[serde(default)]
     pub about: String,
     /// The seed of all random numbers.
     #[serde(default = "one")]
     pub seed: u64,
     /// How long the run lasts.
-    pub until: Span,
+    pub until: GoDuration,
     #[serde(default)]
     pub options: Options,
+    /// The commands to run, each with its time.
     #[serde(default)]
     pub steps: Vec<TimedCommand>,
     /// Hints for the user about what to look at.
@@ -47,7 +48,7 @@ pub struct Scenario {
 #[serde(deny_unknown_fields)]
 pub struct TimedCommand {
     /// Time since the start of the run.
-    pub at: Span,
+    pub at: GoDuration,
     #[serde(rename = "do")]
     pub command: Command,
     /// An explanation of the step, shown to users.
@@ -59,7 +60,7 @@ pub struct TimedCommand {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Command {
-    /// SIGKILL. The host stays up and refuses connections, unless `dark` is set.
+    /// Sends SIGKILL to a pod's process. The host stays up and refuses connections, unless `dark` is set.
     Kill {
         /// A pod name, `zone:NAME` or `group:NAME`. Other commands accept these too, wherever several pods
         /// make sense.
@@ -68,6 +69,7 @@ pub enum Command {
         #[serde(default)]
         dark: bool,
     },
+    /// Sends SIGTERM to a pod's process, and SIGKILL when the grace period ends.
     Terminate {
         pod: String,
     },
@@ -108,7 +110,7 @@ pub enum Command {
     Clog {
         from: String,
         to: String,
-        delay: Span,
+        delay: GoDuration,
     },
     /// Drops a share of the traffic in one direction, if that exceeds the whole network's loss. 0 removes the
     /// link's loss.
@@ -146,20 +148,20 @@ pub enum Command {
     Delay {
         /// The message's ID. All messages are numbered from 0.
         message: u64,
-        by: Span,
+        by: GoDuration,
     },
     /// Changes network settings, as in `options.network`. Omitted fields stay unchanged, except that one
     /// latency bound moves if the other would cross it.
     Network {
         /// The minimum one-way latency.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        latency_min: Option<Span>,
+        latency_min: Option<GoDuration>,
         /// The maximum one-way latency.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        latency_max: Option<Span>,
+        latency_max: Option<GoDuration>,
         /// The extra one-way latency between zones.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        latency_between_zones: Option<Span>,
+        latency_between_zones: Option<GoDuration>,
         /// Packets that arrive twice, in millionths.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         duplication: Option<u32>,
@@ -182,20 +184,20 @@ pub enum Command {
     /// Sets how long the replay of the write-ahead log takes at the pod's next start.
     WalReplay {
         pod: String,
-        takes: Span,
+        takes: GoDuration,
     },
     /// Sets how long a pod's next process takes to start. Later processes use `deployment.init` again.
     Init {
         pod: String,
         /// The time until memberlist starts.
-        takes: Span,
+        takes: GoDuration,
         /// The time from the start of memberlist to the first module.
-        modules: Span,
+        modules: GoDuration,
     },
     /// Sets a pod's `final_sleep`, effective from its next start.
     FinalSleep {
         pod: String,
-        takes: Span,
+        takes: GoDuration,
     },
     /// Sets the addresses that a pod's memberlist binds to and advertises at its next start.
     Bind {
@@ -210,20 +212,22 @@ pub enum Command {
         #[serde(default)]
         taken: bool,
     },
-    /// Presses the Forget button on a pod's `/ring`.
+    /// Removes the instance `id` from a ring, like the Forget button on the `/ring` endpoint of the pod
+    /// `via`.
     Forget {
         via: String,
         #[serde(default = "ingester")]
         ring: String,
         id: String,
     },
+    /// Sends one push to the distributor in the pod `via`.
     Push {
         via: String,
         labels: String,
         #[serde(default = "one")]
         lines: u64,
     },
-    /// Sends one query to the ingesters.
+    /// Sends one query to the querier in the pod `via`.
     Query {
         via: String,
     },
@@ -254,10 +258,10 @@ pub enum Command {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadChange {
-    /// The total over all distributors.
+    /// The push rate, in total over all distributors.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pushes_per_second: Option<u32>,
-    /// The total over all queriers.
+    /// The query rate, in total over all queriers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queries_per_second: Option<u32>,
     /// How many streams there are.
@@ -283,7 +287,7 @@ pub struct WorkloadChange {
 pub struct Expectation {
     /// When the condition is checked, by default at the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub at: Option<Span>,
+    pub at: Option<GoDuration>,
     #[serde(rename = "that")]
     pub condition: Condition,
 }
@@ -330,7 +334,7 @@ pub enum Condition {
         min: u64,
         max: u64,
     },
-    /// How many accepted lines have no copy left.
+    /// How many accepted lines have no replica left.
     LinesLost { min: u64, max: u64 },
     /// All live processes have the same ring.
     Agreement {},
@@ -370,19 +374,19 @@ pub enum ScenarioError {
 impl Command {
     /// Parses a command as it appears in a step, such as `{"kill": {"pod": "loki-1"}}`.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        json::parse(json).map_err(|error| shape_error("command", error))
+        json::parse(json).map_err(|error| to_scenario_error("command", error))
     }
 }
 
 /// Converts a JSON error. Errors at the top level are reported under `root_name`.
-fn shape_error(root_name: &str, error: JsonError) -> ScenarioError {
+fn to_scenario_error(root_name: &str, error: JsonError) -> ScenarioError {
     let field = if error.path == "." { root_name.to_owned() } else { error.path };
     ScenarioError::Shape { field, reason: error.reason }
 }
 
 impl Scenario {
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        let scenario: Self = json::parse(json).map_err(|error| shape_error("scenario", error))?;
+        let scenario: Self = json::parse(json).map_err(|error| to_scenario_error("scenario", error))?;
         scenario.check()?;
         Ok(scenario)
     }
@@ -396,11 +400,11 @@ impl Scenario {
     pub fn with_settings(&self, settings: &[(String, String)]) -> Result<Self, ScenarioError> {
         let mut value = self.to_value();
         for (path, text) in settings {
-            let no_such = || ScenarioError::NoSuchSetting { path: path.clone() };
+            let no_such_setting = || ScenarioError::NoSuchSetting { path: path.clone() };
             let pointer = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
             let direct = pointer("");
             let target = if value.pointer(&direct).is_some() { direct } else { pointer("/options") };
-            let slot = value.pointer_mut(&target).ok_or_else(no_such)?;
+            let slot = value.pointer_mut(&target).ok_or_else(no_such_setting)?;
             *slot = match slot {
                 Value::String(_) => Value::String(text.clone()),
                 _ => serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.clone())),
@@ -425,10 +429,12 @@ impl Scenario {
     }
 }
 
+/// A serde default of 1.
 const fn one() -> u64 {
     1
 }
 
+/// A serde default of `true`.
 const fn yes() -> bool {
     true
 }
@@ -438,6 +444,7 @@ const fn is_true(value: &bool) -> bool {
     *value
 }
 
+/// The serde default for the name of a ring.
 fn ingester() -> String {
     "ingester".into()
 }
@@ -469,13 +476,13 @@ mod tests {
     }
 
     #[test]
-    fn settings_change_what_they_name_and_nothing_else() {
+    fn with_settings_changes_only_the_given_path() {
         let scenario = Scenario::parse(SMALL).unwrap();
         let set = |path: &str, value: &str| scenario.with_settings(&[(path.into(), value.into())]);
         assert_eq!(set("replication_factor", "1").unwrap().options.replication_factor, 1);
         assert_eq!(
             set("options.memberlist.gossip_interval", "1s").unwrap().options.memberlist.gossip_interval,
-            Span::secs(1)
+            GoDuration::secs(1)
         );
         assert_eq!(set("groups.0.count", "7").unwrap().options.groups[0].count, 7);
         let settled = set("settled", "true").unwrap();

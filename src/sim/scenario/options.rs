@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::prng::Ratio;
 use crate::dskit::settings::{self, default_bool, default_count};
-use crate::sim::Span;
+use crate::sim::GoDuration;
 
 /// Describes a cluster and its environment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,11 +24,11 @@ pub struct Options {
     pub zone_awareness_enabled: bool,
     /// Where the rings are stored.
     pub store: StoreKind,
-    /// `memberlist:`.
+    /// Loki's `memberlist:` block.
     pub memberlist: MemberlistOptions,
-    /// `ingester.lifecycler:` and the rings' common settings.
+    /// Loki's `ingester.lifecycler:` block, and the settings that all rings share.
     pub lifecycler: LifecyclerOptions,
-    /// `ingester:`.
+    /// Loki's `ingester:` block.
     pub ingester: IngesterOptions,
     /// The behaviour of Consul or etcd, if one of them stores the rings instead of memberlist.
     pub central: CentralStoreOptions,
@@ -63,9 +63,9 @@ pub struct PodGroup {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
     pub count: usize,
-    /// The number in the first pod's name.
+    /// The ordinal in the first pod's name.
     pub first: usize,
-    /// `-target`.
+    /// Loki's `-target` flag, which selects the components that the pods run.
     pub target: Target,
     /// Zones, assigned round-robin. Without any, all pods are in the empty zone.
     pub zones: Vec<String>,
@@ -79,17 +79,18 @@ pub struct PodGroup {
     /// `memberlist.join_members`, if it differs from the cluster's.
     pub join_members: Option<Vec<String>>,
     /// `heartbeat_timeout`, if it differs from the cluster's.
-    pub heartbeat_timeout: Option<Span>,
+    pub heartbeat_timeout: Option<GoDuration>,
     /// `distributor.zone_awareness_enabled`, if it differs from the cluster's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone_awareness_enabled: Option<bool>,
     /// When the pods start, counted from the start of the run.
-    pub start_at: Span,
+    pub start_at: GoDuration,
     /// How many pods start with the group, by default all. The rest wait for a command.
     pub started: Option<usize>,
 }
 
-/// What a process runs (loki pkg/loki/loki.go:826-874; read, write and backend up to Loki 3.7).
+/// The components that a process runs, as selected by `-target` (loki pkg/loki/loki.go:826-874). Read, write
+/// and backend exist up to Loki 3.7.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Default)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
@@ -196,26 +197,26 @@ pub struct MemberlistOptions {
     pub abort_if_cluster_fast_join_fails: bool,
     pub abort_if_cluster_fast_join_fails_min_nodes: usize,
     pub abort_if_cluster_join_fails: bool,
-    pub min_join_backoff: Span,
-    pub max_join_backoff: Span,
+    pub min_join_backoff: GoDuration,
+    pub max_join_backoff: GoDuration,
     pub max_join_retries: usize,
     /// Zero disables rejoining.
-    pub rejoin_interval: Span,
-    pub left_ingesters_timeout: Span,
-    pub leave_timeout: Span,
+    pub rejoin_interval: GoDuration,
+    pub left_ingesters_timeout: GoDuration,
+    pub leave_timeout: GoDuration,
     /// Zero waits forever.
-    pub broadcast_timeout_for_local_updates_on_shutdown: Span,
-    pub gossip_interval: Span,
+    pub broadcast_timeout_for_local_updates_on_shutdown: GoDuration,
+    pub gossip_interval: GoDuration,
     pub gossip_nodes: usize,
-    pub pull_push_interval: Span,
-    pub gossip_to_dead_nodes_time: Span,
+    pub pull_push_interval: GoDuration,
+    pub gossip_to_dead_nodes_time: GoDuration,
     /// Zero means that a dead node's name is never reclaimed.
-    pub dead_node_reclaim_time: Span,
+    pub dead_node_reclaim_time: GoDuration,
     pub retransmit_factor: u32,
-    pub stream_timeout: Span,
-    pub packet_dial_timeout: Span,
+    pub stream_timeout: GoDuration,
+    pub packet_dial_timeout: GoDuration,
     pub max_concurrent_writes: usize,
-    pub acquire_writer_timeout: Span,
+    pub acquire_writer_timeout: GoDuration,
     /// `zone_aware_routing.enabled`; the first pod of each zone is its bridge.
     pub zone_aware_routing: bool,
 }
@@ -224,16 +225,16 @@ pub struct MemberlistOptions {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct LifecyclerOptions {
-    /// `heartbeat_period` of all rings that have 5 s by default.
-    pub heartbeat_period: Span,
+    /// `heartbeat_period` of all rings whose default period is 5 s.
+    pub heartbeat_period: GoDuration,
     /// `heartbeat_timeout` of all rings.
-    pub heartbeat_timeout: Span,
+    pub heartbeat_timeout: GoDuration,
     /// `num_tokens` of the ingester ring.
     pub num_tokens: usize,
-    pub join_after: Span,
-    pub observe_period: Span,
-    pub min_ready_duration: Span,
-    pub final_sleep: Span,
+    pub join_after: GoDuration,
+    pub observe_period: GoDuration,
+    pub min_ready_duration: GoDuration,
+    pub final_sleep: GoDuration,
     pub unregister_on_shutdown: bool,
     pub readiness_check_ring_health: bool,
     /// Whether `tokens_file_path` is set (`common.persist_tokens`).
@@ -250,13 +251,13 @@ pub struct IngesterOptions {
     /// `wal.enabled`.
     pub wal: bool,
     /// How long the replay of the write-ahead log takes before the ingester joins.
-    pub wal_replay: Span,
+    pub wal_replay: GoDuration,
     /// `wal.flush_on_shutdown`.
     pub flush_on_shutdown: bool,
     /// How long a flush takes.
-    pub flush_duration: Span,
+    pub flush_duration: GoDuration,
     /// How long it takes for an accepted line to reach the object store.
-    pub flush_after: Span,
+    pub flush_after: GoDuration,
 }
 
 /// The behaviour of a central store (Consul or etcd).
@@ -264,22 +265,22 @@ pub struct IngesterOptions {
 #[serde(deny_unknown_fields, default)]
 pub struct CentralStoreOptions {
     /// The minimum one-way latency.
-    pub latency_min: Span,
+    pub latency_min: GoDuration,
     /// The maximum one-way latency.
-    pub latency_max: Span,
+    pub latency_max: GoDuration,
     /// The delay between a write and the notification of watchers.
-    pub watch_delay: Span,
+    pub watch_delay: GoDuration,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkOptions {
     /// The minimum one-way latency.
-    pub latency_min: Span,
+    pub latency_min: GoDuration,
     /// The maximum one-way latency.
-    pub latency_max: Span,
+    pub latency_max: GoDuration,
     /// The extra one-way latency between zones.
-    pub latency_between_zones: Span,
+    pub latency_between_zones: GoDuration,
     /// The share of lost segments, in millionths. TCP retransmits them, so loss causes delays, and timeouts
     /// when it is high.
     pub loss: u32,
@@ -295,11 +296,11 @@ pub struct DnsOptions {
     /// `publishNotReadyAddresses`.
     pub publish_not_ready_addresses: bool,
     /// How long a lookup takes.
-    pub latency: Span,
+    pub latency: GoDuration,
     /// The delay until lookups include a pod that became ready, or exclude one that died.
-    pub update_delay: Span,
+    pub update_delay: GoDuration,
     /// How long a resolver caches an answer.
-    pub cache: Span,
+    pub cache: GoDuration,
     /// The server address that appears in error messages.
     pub server: String,
 }
@@ -311,22 +312,22 @@ pub struct DeploymentOptions {
     /// `podManagementPolicy`.
     pub pod_management: PodManagement,
     /// Pods of a parallel group start within this time.
-    pub start_spread: Span,
+    pub start_spread: GoDuration,
     /// `readinessProbe.initialDelaySeconds`.
-    pub readiness_initial_delay: Span,
+    pub readiness_initial_delay: GoDuration,
     /// `readinessProbe.periodSeconds`; zero means no probes.
-    pub readiness_period: Span,
+    pub readiness_period: GoDuration,
     /// The initial restart delay of a crashed container, which doubles up to five minutes. With zero, the
     /// container stays down.
-    pub restart_backoff: Span,
+    pub restart_backoff: GoDuration,
     /// How long a process takes from its start to its first module.
-    pub init: Span,
+    pub init: GoDuration,
     /// `terminationGracePeriodSeconds`.
-    pub termination_grace_period: Span,
+    pub termination_grace_period: GoDuration,
     /// In a rollout, the time from the end of a pod's process to the start of the next, during which the pod
     /// is deleted, recreated and scheduled, and may pull an image.
     #[serde(skip_serializing_if = "is_nothing")]
-    pub replacement: Span,
+    pub replacement: GoDuration,
 }
 
 /// In which order a StatefulSet's pods start.
@@ -343,7 +344,7 @@ pub enum PodManagement {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadOptions {
-    /// The total over all distributors.
+    /// The push rate, in total over all distributors.
     pub pushes_per_second: u32,
     /// How many streams there are.
     pub streams: u32,
@@ -356,20 +357,21 @@ pub struct WorkloadOptions {
     pub skew: u32,
     /// How many shards a pushed stream is split into (`shard_streams`). 1 disables sharding.
     pub shards: u32,
-    /// The total over all queriers.
+    /// The query rate, in total over all queriers.
     pub queries_per_second: u32,
     /// `ingester.client.timeout`.
-    pub push_timeout: Span,
+    pub push_timeout: GoDuration,
     pub tenant: String,
 }
 
-fn is_nothing(span: &Span) -> bool {
-    *span == Span::ZERO
+/// Whether the duration is zero, in which case serde omits the field.
+fn is_nothing(span: &GoDuration) -> bool {
+    *span == GoDuration::ZERO
 }
 
 /// Loki's default for a duration setting.
-const fn default_span(key: &str) -> Span {
-    Span(settings::default_duration(key))
+const fn default_go_duration(key: &str) -> GoDuration {
+    GoDuration(settings::default_duration(key))
 }
 
 impl Default for Options {
@@ -411,16 +413,16 @@ impl Default for PodGroup {
             join_members: None,
             heartbeat_timeout: None,
             zone_awareness_enabled: None,
-            start_at: Span::ZERO,
+            start_at: GoDuration::ZERO,
             started: None,
         }
     }
 }
 
 impl Options {
-    /// Whether the pods of a group have been running for a while when the run begins.
+    /// Whether the pods of a group are already running and converged when the run begins.
     pub(crate) fn starts_settled(&self, group: &PodGroup) -> bool {
-        self.settled && group.start_at == Span::ZERO
+        self.settled && group.start_at == GoDuration::ZERO
     }
 }
 
@@ -457,25 +459,25 @@ impl Default for MemberlistOptions {
                 default_count("memberlist.abort_if_cluster_fast_join_fails_min_nodes")
             },
             abort_if_cluster_join_fails: const { default_bool("memberlist.abort_if_cluster_join_fails") },
-            min_join_backoff: const { default_span("memberlist.min_join_backoff") },
-            max_join_backoff: const { default_span("memberlist.max_join_backoff") },
+            min_join_backoff: const { default_go_duration("memberlist.min_join_backoff") },
+            max_join_backoff: const { default_go_duration("memberlist.max_join_backoff") },
             max_join_retries: const { default_count("memberlist.max_join_retries") },
-            rejoin_interval: const { default_span("memberlist.rejoin_interval") },
-            left_ingesters_timeout: const { default_span("memberlist.left_ingesters_timeout") },
-            leave_timeout: const { default_span("memberlist.leave_timeout") },
+            rejoin_interval: const { default_go_duration("memberlist.rejoin_interval") },
+            left_ingesters_timeout: const { default_go_duration("memberlist.left_ingesters_timeout") },
+            leave_timeout: const { default_go_duration("memberlist.leave_timeout") },
             broadcast_timeout_for_local_updates_on_shutdown: const {
-                default_span("memberlist.broadcast_timeout_for_local_updates_on_shutdown")
+                default_go_duration("memberlist.broadcast_timeout_for_local_updates_on_shutdown")
             },
-            gossip_interval: const { default_span("memberlist.gossip_interval") },
+            gossip_interval: const { default_go_duration("memberlist.gossip_interval") },
             gossip_nodes: const { default_count("memberlist.gossip_nodes") },
-            pull_push_interval: const { default_span("memberlist.pull_push_interval") },
-            gossip_to_dead_nodes_time: const { default_span("memberlist.gossip_to_dead_nodes_time") },
-            dead_node_reclaim_time: const { default_span("memberlist.dead_node_reclaim_time") },
+            pull_push_interval: const { default_go_duration("memberlist.pull_push_interval") },
+            gossip_to_dead_nodes_time: const { default_go_duration("memberlist.gossip_to_dead_nodes_time") },
+            dead_node_reclaim_time: const { default_go_duration("memberlist.dead_node_reclaim_time") },
             retransmit_factor: const { default_count("memberlist.retransmit_factor") as u32 },
-            stream_timeout: const { default_span("memberlist.stream_timeout") },
-            packet_dial_timeout: const { default_span("memberlist.packet_dial_timeout") },
+            stream_timeout: const { default_go_duration("memberlist.stream_timeout") },
+            packet_dial_timeout: const { default_go_duration("memberlist.packet_dial_timeout") },
             max_concurrent_writes: const { default_count("memberlist.max_concurrent_writes") },
-            acquire_writer_timeout: const { default_span("memberlist.acquire_writer_timeout") },
+            acquire_writer_timeout: const { default_go_duration("memberlist.acquire_writer_timeout") },
             zone_aware_routing: const { default_bool("memberlist.zone_aware_routing.enabled") },
         }
     }
@@ -485,12 +487,12 @@ impl Default for LifecyclerOptions {
     fn default() -> Self {
         Self {
             heartbeat_period: Self::DEFAULT_HEARTBEAT_PERIOD,
-            heartbeat_timeout: const { default_span("ingester.lifecycler.ring.heartbeat_timeout") },
+            heartbeat_timeout: const { default_go_duration("ingester.lifecycler.ring.heartbeat_timeout") },
             num_tokens: const { default_count("ingester.lifecycler.num_tokens") },
-            join_after: const { default_span("ingester.lifecycler.join_after") },
-            observe_period: const { default_span("ingester.lifecycler.observe_period") },
-            min_ready_duration: const { default_span("ingester.lifecycler.min_ready_duration") },
-            final_sleep: const { default_span("ingester.lifecycler.final_sleep") },
+            join_after: const { default_go_duration("ingester.lifecycler.join_after") },
+            observe_period: const { default_go_duration("ingester.lifecycler.observe_period") },
+            min_ready_duration: const { default_go_duration("ingester.lifecycler.min_ready_duration") },
+            final_sleep: const { default_go_duration("ingester.lifecycler.final_sleep") },
             unregister_on_shutdown: const { default_bool("ingester.lifecycler.unregister_on_shutdown") },
             readiness_check_ring_health: const { default_bool("ingester.lifecycler.readiness_check_ring_health") },
             persist_tokens: const { default_bool("common.persist_tokens") },
@@ -504,26 +506,26 @@ impl Default for IngesterOptions {
         Self {
             autoforget_unhealthy: const { default_bool("ingester.autoforget_unhealthy") },
             wal: const { default_bool("ingester.wal.enabled") },
-            wal_replay: Span::ZERO,
+            wal_replay: GoDuration::ZERO,
             flush_on_shutdown: const { default_bool("ingester.wal.flush_on_shutdown") },
-            flush_duration: Span::secs(5),
-            flush_after: Span::secs(30 * 60),
+            flush_duration: GoDuration::secs(5),
+            flush_after: GoDuration::secs(30 * 60),
         }
     }
 }
 
 impl Default for CentralStoreOptions {
     fn default() -> Self {
-        Self { latency_min: Span::millis(1), latency_max: Span::millis(5), watch_delay: Span::millis(10) }
+        Self { latency_min: GoDuration::millis(1), latency_max: GoDuration::millis(5), watch_delay: GoDuration::millis(10) }
     }
 }
 
 impl Default for NetworkOptions {
     fn default() -> Self {
         Self {
-            latency_min: Span(std::time::Duration::from_micros(250)),
-            latency_max: Span::millis(1),
-            latency_between_zones: Span::ZERO,
+            latency_min: GoDuration(std::time::Duration::from_micros(250)),
+            latency_max: GoDuration::millis(1),
+            latency_between_zones: GoDuration::ZERO,
             loss: 0,
             duplication: 0,
         }
@@ -535,9 +537,9 @@ impl Default for DnsOptions {
         Self {
             service: "gossip-ring".into(),
             publish_not_ready_addresses: true,
-            latency: Span::millis(1),
-            update_delay: Span::millis(500),
-            cache: Span::ZERO,
+            latency: GoDuration::millis(1),
+            update_delay: GoDuration::millis(500),
+            cache: GoDuration::ZERO,
             server: "10.96.0.10:53".into(),
         }
     }
@@ -547,13 +549,13 @@ impl Default for DeploymentOptions {
     fn default() -> Self {
         Self {
             pod_management: PodManagement::Parallel,
-            start_spread: Span::secs(3),
-            readiness_initial_delay: Span::secs(15),
-            readiness_period: Span::secs(10),
-            restart_backoff: Span::secs(10),
-            init: Span::millis(20),
-            termination_grace_period: Span::secs(300),
-            replacement: Span::ZERO,
+            start_spread: GoDuration::secs(3),
+            readiness_initial_delay: GoDuration::secs(15),
+            readiness_period: GoDuration::secs(10),
+            restart_backoff: GoDuration::secs(10),
+            init: GoDuration::millis(20),
+            termination_grace_period: GoDuration::secs(300),
+            replacement: GoDuration::ZERO,
         }
     }
 }
@@ -568,7 +570,7 @@ impl Default for WorkloadOptions {
             skew: 0,
             shards: 1,
             queries_per_second: 0,
-            push_timeout: const { default_span("ingester_client.remote_timeout") },
+            push_timeout: const { default_go_duration("ingester_client.remote_timeout") },
             tenant: "fake".into(),
         }
     }
@@ -576,7 +578,7 @@ impl Default for WorkloadOptions {
 
 impl LifecyclerOptions {
     /// With this period, `common.ring` counts as unset, and each ring uses its own default.
-    pub const DEFAULT_HEARTBEAT_PERIOD: Span = default_span("ingester.lifecycler.heartbeat_period");
+    pub const DEFAULT_HEARTBEAT_PERIOD: GoDuration = default_go_duration("ingester.lifecycler.heartbeat_period");
 }
 
 impl DnsOptions {

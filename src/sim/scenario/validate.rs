@@ -1,4 +1,4 @@
-//! Checks that options are valid.
+//! Validates the simulation's `Options`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 
 use crate::sim::network::dns::HostPort;
-use crate::sim::{Options, OptionsError, Span, StoreKind};
+use crate::sim::{Options, OptionsError, GoDuration, StoreKind};
 
 pub const MAX_PODS: usize = 10_000;
 
@@ -21,7 +21,7 @@ impl Options {
         self.check_counts()?;
         self.check_durations()?;
         self.check_settled()?;
-        self.check_cost(Span::ZERO)
+        self.check_cost(GoDuration::ZERO)
     }
 
     fn check_groups(&self) -> Result<(), OptionsError> {
@@ -46,7 +46,7 @@ impl Options {
                     "an IPv4 address or nothing",
                 );
             }
-            if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < Span::millis(1)) {
+            if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < GoDuration::millis(1)) {
                 return invalid(
                     &format!("groups[{index}].heartbeat_timeout"),
                     timeout.to_string(),
@@ -65,7 +65,7 @@ impl Options {
     }
 
     fn check_counts(&self) -> Result<(), OptionsError> {
-        let positive = [
+        let integer_ranges = [
             ("replication_factor", self.replication_factor, 1, 100),
             ("lifecycler.num_tokens", self.lifecycler.num_tokens, 1, 4096),
             ("memberlist.gossip_nodes", self.memberlist.gossip_nodes, 1, 1000),
@@ -77,19 +77,19 @@ impl Options {
             ("workload.lines_per_stream", self.workload.lines_per_stream as usize, 1, 10_000),
             ("workload.shards", self.workload.shards as usize, 1, 1000),
         ];
-        for (field, value, low, high) in positive {
+        for (field, value, low, high) in integer_ranges {
             if !(low..=high).contains(&value) {
                 return invalid(field, value.to_string(), &format!("{low} to {high}"));
             }
         }
-        let bounded = [
+        let upper_bounds = [
             ("workload.pushes_per_second", self.workload.pushes_per_second, 10_000),
             ("workload.queries_per_second", self.workload.queries_per_second, 10_000),
             ("workload.skew", self.workload.skew, 3),
             ("network.loss", self.network.loss, 1_000_000),
             ("network.duplication", self.network.duplication, 1_000_000),
         ];
-        for (field, value, high) in bounded {
+        for (field, value, high) in upper_bounds {
             if value > high {
                 return invalid(field, value.to_string(), &format!("0 to {high}"));
             }
@@ -98,7 +98,7 @@ impl Options {
     }
 
     fn check_durations(&self) -> Result<(), OptionsError> {
-        let spans = [
+        let durations = [
             ("lifecycler.heartbeat_period", self.lifecycler.heartbeat_period),
             ("lifecycler.heartbeat_timeout", self.lifecycler.heartbeat_timeout),
             ("memberlist.gossip_interval", self.memberlist.gossip_interval),
@@ -106,8 +106,8 @@ impl Options {
             ("memberlist.stream_timeout", self.memberlist.stream_timeout),
             ("memberlist.packet_dial_timeout", self.memberlist.packet_dial_timeout),
         ];
-        for (field, value) in spans {
-            if value < Span::millis(1) {
+        for (field, value) in durations {
+            if value < GoDuration::millis(1) {
                 return invalid(field, value.to_string(), "at least 1ms");
             }
         }
@@ -127,7 +127,7 @@ impl Options {
         Ok(())
     }
 
-    /// Rejects a settled start for clusters that would never converge into one.
+    /// Rejects `settled` for clusters whose pods would never converge into a single cluster.
     fn check_settled(&self) -> Result<(), OptionsError> {
         let invalid = |field: String, value: String, allowed: &str| {
             let (field, allowed) =
@@ -172,7 +172,7 @@ impl Options {
             let dns_name = member.split_once('+').map(|(_, name)| name);
             let target = HostPort::parse(dns_name.unwrap_or(member));
             let is_listed =
-                self.dns.publish_not_ready_addresses || self.deployment.readiness_period > Span::ZERO;
+                self.dns.publish_not_ready_addresses || self.deployment.readiness_period > GoDuration::ZERO;
             match target.ip() {
                 Some(ip) => addresses.contains(&ip),
                 None => {

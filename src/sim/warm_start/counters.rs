@@ -1,3 +1,5 @@
+//! Estimates the metrics counters of processes that are already running when the run begins.
+
 use std::time::Duration;
 
 use super::settled_ring::SettledRing;
@@ -6,13 +8,13 @@ use crate::dskit::memberlist::Config;
 use crate::dskit::memberlist::formula::{push_pull_scale, retransmit_limit};
 use crate::sim::{MemberlistOptions, TransportCounters};
 
-/// Estimates the counters of an undisturbed cluster. They only appear in `/metrics`, and nothing else depends
-/// on them.
+/// Estimates the counters of a cluster that has had no faults. The counters only appear in `/metrics`, and
+/// nothing else depends on them.
 pub(super) struct CounterEstimator<'a> {
     rings: &'a [SettledRing],
     options: &'a MemberlistOptions,
     nodes: u64,
-    /// How often each node sends an update.
+    /// How many times each node sends an update.
     retransmit_limit: u64,
     /// The size of an update, by ring.
     update_bytes: Vec<u64>,
@@ -49,7 +51,7 @@ impl<'a> CounterEstimator<'a> {
         let peers = self.nodes - 1;
         // Each update is received as often as it is sent.
         let received_updates = |ring: &SettledRing| {
-            let period = ring.writers.first().map_or(Duration::MAX, |writer| writer.period);
+            let period = ring.writers.first().map_or(Duration::MAX, |writer| writer.heartbeat_period);
             periods(period) * ring.writers.len() as u64 * if peers == 0 { 0 } else { self.retransmit_limit }
         };
         let updates: Vec<_> = self.rings.iter().map(received_updates).collect();

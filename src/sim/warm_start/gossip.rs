@@ -1,3 +1,5 @@
+//! Sets up the memberlist state of processes that are already running when the run begins.
+
 use std::cmp::Reverse;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,16 +18,17 @@ use crate::dskit::memberlist::{MemberState, Memberlist, MemberlistTimer, NodeOut
 use crate::dskit::ring::InstanceDesc;
 use crate::sim::World;
 use crate::sim::kubernetes::pod::Pod;
-use crate::sim::process::startup::NodeParts;
+use crate::sim::process::startup::MemberlistArgs;
 
 /// A heartbeat from shortly before the run, which may still be spreading.
 struct RecentHeartbeat {
-    /// The index of the ring, and of the instance within that ring.
+    /// The index of the ring.
     ring: usize,
+    /// The index of the instance within the ring.
     instance: usize,
     /// The node that wrote the heartbeat.
     node: usize,
-    ago: Duration,
+    age: Duration,
 }
 
 /// The approximate limit on the heartbeats to track. Older ones are assumed to have arrived everywhere.
@@ -48,14 +51,14 @@ pub(super) fn resume_gossip(
     let (recent, warm_up) = run_warm_up(processes, &indices, &outputs, rings, world);
 
     let values: Vec<_> =
-        rings.iter().map(|ring| StoredRing::settled(ring.desc.clone(), ring.write_count())).collect();
+        rings.iter().map(|ring| StoredRing::with_version(ring.desc.clone(), ring.write_count())).collect();
     let mut messages = vec![None; recent.len()];
     let mut message = |heartbeat_id: usize, world: &mut World| {
-        let RecentHeartbeat { ring, instance, ago, .. } = recent[heartbeat_id];
+        let RecentHeartbeat { ring, instance, age, .. } = recent[heartbeat_id];
         let settled_ring = &rings[ring];
         let build_message = || {
             let (id, entry) = &settled_ring.desc.ingesters.as_slice()[instance];
-            let entry = InstanceDesc { timestamp: unix_secs_ago(ago, world), ..entry.clone() };
+            let entry = InstanceDesc { timestamp: unix_secs_ago(age, world), ..entry.clone() };
             let change = [(Arc::clone(id), entry)].into_iter().collect();
             world.updates.add(Arc::new(KvMessage::new(settled_ring.key, change, instance)))
         };
@@ -64,12 +67,12 @@ pub(super) fn resume_gossip(
     let options = Arc::clone(&world.options);
     let estimator = CounterEstimator::new(rings, indices.len(), &options.memberlist);
     for (node, (index, out)) in indices.iter().zip(outputs).enumerate() {
-        let mut behind = vec![Vec::new(); rings.len()];
-        for RecentHeartbeat { ring, instance, ago, .. } in
+        let mut stale_heartbeats = vec![Vec::new(); rings.len()];
+        for RecentHeartbeat { ring, instance, age, .. } in
             warm_up.missing_updates(node).map(|heartbeat_id| &recent[heartbeat_id])
         {
-            let previous_age = *ago + rings[*ring].writers[*instance].period;
-            behind[*ring].push((*instance, unix_secs_ago(previous_age, world)));
+            let previous_age = *age + rings[*ring].writers[*instance].heartbeat_period;
+            stale_heartbeats[*ring].push((*instance, unix_secs_ago(previous_age, world)));
         }
         let (own, others): (Vec<_>, Vec<_>) =
             warm_up.queued(node).partition(|(heartbeat_id, _)| recent[*heartbeat_id].node == node);
@@ -79,14 +82,14 @@ pub(super) fn resume_gossip(
                 .map(|(heartbeat_id, sent)| (message(heartbeat_id, world), sent))
                 .collect::<Vec<_>>()
         });
-        let rings = rings.iter().zip(&values).zip(behind);
+        let rings = rings.iter().zip(&values).zip(stale_heartbeats);
         let rings =
-            rings.map(|((ring, value), behind)| (ring.key, value.with_older_heartbeats(behind.into_iter())));
-        let WarmProcess { process, gossip_time: gossips, .. } = &mut processes[*index];
-        std::mem::swap(&mut process.kv.updates, &mut world.updates);
+            rings.map(|((ring, value), stale_heartbeats)| (ring.key, value.with_older_heartbeats(stale_heartbeats.into_iter())));
+        let WarmProcess { process, gossip_time: gossip_time, .. } = &mut processes[*index];
+        std::mem::swap(&mut process.kv.registry, &mut world.updates);
         process.kv.resume(rings, [&own, &others]);
-        std::mem::swap(&mut process.kv.updates, &mut world.updates);
-        (process.kv.counters, process.writers.counters) = estimator.counters(*index, *gossips);
+        std::mem::swap(&mut process.kv.registry, &mut world.updates);
+        (process.kv.counters, process.writers.counters) = estimator.counters(*index, *gossip_time);
         process.process_outputs(out, world);
         process.resume_rejoining(&mut pods[process.pod as usize], world);
     }
@@ -99,29 +102,29 @@ fn start_memberlists(
     pods: &[Pod],
     world: &mut World,
 ) -> Vec<Vec<NodeOutput<MemberlistKv>>> {
-    let parts: Vec<_> = indices
+    let node_args: Vec<_> = indices
         .iter()
         .map(|index| {
             let process = &mut processes[*index].process;
             let pod = &pods[process.pod as usize];
             let name = process.node_name(pod, world);
             world.listen(pod.index, pod.specific_bind_ip());
-            process.node_parts(&name, pod, world)
+            process.memberlist_args(&name, pod, world)
         })
         .collect();
-    let node_state = |parts: &NodeParts| NodeState {
-        name: parts.name,
-        address: parts.address,
-        meta: parts.config.meta(),
+    let node_state = |args: &MemberlistArgs| NodeState {
+        name: args.name,
+        address: args.address,
+        meta: args.config.meta(),
         incarnation: 1,
         state: MemberState::Alive,
         state_change: Instant::START,
     };
-    let nodes: Vec<_> = parts.iter().map(node_state).collect();
-    let outputs = indices.iter().zip(parts).map(|(index, NodeParts { config, name, address, prng })| {
-        let WarmProcess { process, gossip_time: gossips, .. } = &mut processes[*index];
+    let nodes: Vec<_> = node_args.iter().map(node_state).collect();
+    let outputs = indices.iter().zip(node_args).map(|(index, MemberlistArgs { config, name, address, prng })| {
+        let WarmProcess { process, gossip_time: gossip_time, .. } = &mut processes[*index];
         let mut out = Vec::new();
-        process.swim = Some(Memberlist::settled(config, name, address, prng, &nodes, *gossips, &mut out));
+        process.swim = Some(Memberlist::warm_start(config, name, address, prng, &nodes, *gossip_time, &mut out));
         out
     });
     outputs.collect()
@@ -153,17 +156,17 @@ fn run_warm_up(
         for (instance, writer) in settled_ring.writers.iter().enumerate() {
             let Ok(node) = indices.binary_search(&writer.process) else { continue };
             let heartbeats = (0..max_per_writer as u32)
-                .map(|periods_back| writer.heartbeat_age() + writer.period * periods_back);
-            let is_recent = |ago: &Duration| *ago < window.min(writer.time_in_ring) || nodes == 1;
-            recent.extend(heartbeats.take_while(is_recent).map(|ago| RecentHeartbeat {
+                .map(|periods_back| writer.heartbeat_age() + writer.heartbeat_period * periods_back);
+            let is_recent = |age: &Duration| *age < window.min(writer.time_in_ring) || nodes == 1;
+            recent.extend(heartbeats.take_while(is_recent).map(|age| RecentHeartbeat {
                 ring,
                 instance,
                 node,
-                ago,
+                age,
             }));
         }
     }
-    sort::by_key(&mut recent, |heartbeat| Reverse(heartbeat.ago));
+    sort::by_key(&mut recent, |heartbeat| Reverse(heartbeat.age));
     let mut latest = LiteMap::new_vec();
     let replaces = recent
         .iter()
@@ -176,12 +179,12 @@ fn run_warm_up(
         .iter()
         .enumerate()
         .map(|(heartbeat_id, heartbeat)| {
-            (nanos(window.saturating_sub(heartbeat.ago)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
+            (nanos(window.saturating_sub(heartbeat.age)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
         })
         .collect();
     for (node, outputs) in outputs.iter().enumerate() {
         let probe_interval =
-            processes[indices[node]].process.swim.as_ref().map(|swim| swim.config().probe_interval);
+            processes[indices[node]].process.swim.as_ref().map(|memberlist| memberlist.config().probe_interval);
         for output in outputs {
             let NodeOutput::Timer { at, timer } = output else { continue };
             let (event, interval) = match timer {
@@ -198,8 +201,8 @@ fn run_warm_up(
     }
     let mut warm_up = GossipWarmUp::new(nodes, replaces, limit as usize, nanos(flight_time));
     warm_up.run(events, |node| {
-        let swim = processes[indices[node]].process.swim.as_mut();
-        let chosen = swim.map(|swim| swim.gossip_target_names::<MemberlistKv>(Instant::START));
+        let memberlist = processes[indices[node]].process.swim.as_mut();
+        let chosen = memberlist.map(|memberlist| memberlist.gossip_target_names::<MemberlistKv>(Instant::START));
         // Each node's name is its index.
         chosen.into_iter().flatten().map(|name| name.0 as usize).collect()
     });

@@ -36,7 +36,7 @@ struct WarmProcess {
 
 impl Simulation {
     /// Creates the processes of all pods that start settled.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn start_settled_pods(&mut self) {
         let Self { pods, groups, world, .. } = self;
         let options = Arc::clone(&world.options);
         let settled = groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
@@ -63,8 +63,8 @@ fn estimate_join_time(options: &Options, nodes: usize) -> Duration {
     /// One trip to connect, and three for the full state exchange.
     const TRIPS_PER_JOIN: u32 = 4;
 
-    let reached = retransmit_limit(options.memberlist.retransmit_factor, nodes);
-    let fast_join = options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * reached;
+    let nodes_to_join = retransmit_limit(options.memberlist.retransmit_factor, nodes);
+    let fast_join = options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * nodes_to_join;
     fast_join.max(options.deployment.init.0)
 }
 
@@ -153,12 +153,12 @@ impl WarmProcess {
     }
 }
 
-/// The time until the next tick of a timer that started `ago`.
-pub(super) fn until_next_tick(ago: Duration, period: Duration) -> Duration {
-    period - since_last_tick(ago, period)
+/// The time until the next tick of a timer that has been running for `elapsed`.
+pub(super) fn until_next_tick(elapsed: Duration, period: Duration) -> Duration {
+    period - since_last_tick(elapsed, period)
 }
 
-/// The time since the last tick of a timer that started `ago`.
-fn since_last_tick(ago: Duration, period: Duration) -> Duration {
-    Duration::from_nanos((ago.as_nanos() % period.as_nanos()) as u64)
+/// The time since the last tick of a timer that has been running for `elapsed`.
+fn since_last_tick(elapsed: Duration, period: Duration) -> Duration {
+    Duration::from_nanos((elapsed.as_nanos() % period.as_nanos()) as u64)
 }

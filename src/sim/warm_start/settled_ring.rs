@@ -1,3 +1,5 @@
+//! Builds the contents of a ring whose instances joined before the run began.
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -19,23 +21,24 @@ pub(super) struct SettledRing {
     pub(super) writers: Vec<EntryWriter>,
 }
 
+/// The process that writes a ring entry, and its heartbeat schedule.
 #[derive(Clone, Copy)]
 pub(super) struct EntryWriter {
     /// The index of the writing process.
     pub(super) process: usize,
     /// How long the instance has been in the ring.
     pub(super) time_in_ring: Duration,
-    pub(super) period: Duration,
+    pub(super) heartbeat_period: Duration,
 }
 
 impl SettledRing {
     /// Builds the ring with this key as `processes` would have written it. Returns `None` if no instance is
     /// in the ring.
     pub(super) fn build(key: u8, processes: &[WarmProcess], pods: &[Pod], world: &mut World) -> Option<Self> {
-        let first = processes.first()?.process.pod;
-        let seed = Prng::stream(world.seed, "tokens", u64::from(first) << 8 | u64::from(key)).next_u64();
+        let first_pod = processes.first()?.process.pod;
+        let seed = Prng::stream(world.seed, "tokens", u64::from(first_pod) << 8 | u64::from(key)).next_u64();
         let mut generator = RandomTokenGenerator::new(seed as i64);
-        let mut taken = BTreeSet::new();
+        let mut taken_tokens = BTreeSet::new();
         let mut instances = Vec::new();
         for (process, warm) in processes.iter().enumerate() {
             let slot = warm.process.rings.iter().find(|slot| slot.key.0 == key);
@@ -46,10 +49,10 @@ impl SettledRing {
             let persists = world.options.lifecycler.persist_tokens;
             let saved = pods[warm.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists);
             let saved = saved.cloned().unwrap_or_default();
-            taken.extend(saved.iter().copied());
-            let new = generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken);
-            taken.extend(new.iter().copied());
-            let tokens: Tokens = saved.iter().chain(new.iter()).copied().collect();
+            taken_tokens.extend(saved.iter().copied());
+            let generated = generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken_tokens);
+            taken_tokens.extend(generated.iter().copied());
+            let tokens: Tokens = saved.iter().chain(generated.iter()).copied().collect();
             let identity = lifecycler.identity();
             if world.options.store == StoreKind::Memberlist {
                 world.claim_tokens(slot.key, &identity.id, &tokens);
@@ -57,7 +60,7 @@ impl SettledRing {
             let writer = EntryWriter {
                 process,
                 time_in_ring: warm.time_in_rings,
-                period: lifecycler.heartbeat_period(),
+                heartbeat_period: lifecycler.heartbeat_period(),
             };
             let entry = InstanceDesc {
                 addr: identity.addr.clone(),
@@ -89,7 +92,7 @@ impl SettledRing {
         Some(ResumeState {
             entry: self.desc.ingesters.as_slice()[index].1.clone(),
             heartbeats: writer.heartbeat_count(),
-            next_heartbeat: now + (writer.period - writer.heartbeat_age()),
+            next_heartbeat: now + (writer.heartbeat_period - writer.heartbeat_age()),
         })
     }
 
@@ -101,11 +104,11 @@ impl SettledRing {
 
 impl EntryWriter {
     pub(super) fn heartbeat_age(&self) -> Duration {
-        since_last_tick(self.time_in_ring, self.period)
+        since_last_tick(self.time_in_ring, self.heartbeat_period)
     }
 
     fn heartbeat_count(&self) -> u64 {
-        (self.time_in_ring.as_nanos() / self.period.as_nanos()) as u64
+        (self.time_in_ring.as_nanos() / self.heartbeat_period.as_nanos()) as u64
     }
 
     /// The heartbeats plus two writes for joining: the initial registration, and the final ACTIVE entry with
@@ -117,5 +120,5 @@ impl EntryWriter {
 
 /// The wall-clock time `ago` before the run, in Unix seconds.
 pub(super) fn unix_secs_ago(ago: Duration, world: &World) -> i64 {
-    world.clock(0).at(world.now).offset(-(ago.as_nanos() as i64)).unix_secs()
+    world.clock(0).at(world.now).add_nanos(-(ago.as_nanos() as i64)).unix_secs()
 }

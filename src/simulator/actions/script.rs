@@ -4,11 +4,11 @@ use serde_json::Value;
 
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::{Command, ScenarioError, Simulation, Span, TimedCommand, WorkloadChange};
+use crate::sim::{Command, ScenarioError, Simulation, GoDuration, TimedCommand, WorkloadChange};
 
 /// Why the input fields don't form a valid command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum PlanError {
+pub enum ScriptError {
     /// The time is invalid.
     #[error("instant: {0}")]
     At(#[from] duration::DurationError),
@@ -25,14 +25,14 @@ pub fn execution_order(steps: &[TimedCommand]) -> Vec<usize> {
 
 /// How many of the commands have run by `now`.
 pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
-    steps.iter().filter(|timed| Instant::START + timed.at.0 <= now).count()
+    steps.iter().filter(|step| Instant::START + step.at.0 <= now).count()
 }
 
-/// Parses a command from its input fields. `at` is an instant or a duration since the start; `command` is
-/// JSON.
-pub fn parse(at: &str, command: &str, note: &str) -> Result<TimedCommand, PlanError> {
-    let since_start = Instant::parse(at).map(|at| at.since(Instant::START));
-    let at = Span(since_start.map_or_else(|| duration::parse(at), Ok)?);
+/// Parses a command from its input fields. `time_text` is an instant or a duration since the start; `command`
+/// is JSON.
+pub fn parse(time_text: &str, command: &str, note: &str) -> Result<TimedCommand, ScriptError> {
+    let since_start = Instant::parse(time_text).map(|at| at.since(Instant::START));
+    let at = GoDuration(since_start.map_or_else(|| duration::parse(time_text), Ok)?);
     Ok(TimedCommand { at, command: Command::parse(command)?, note: note.trim().to_owned() })
 }
 
@@ -41,7 +41,7 @@ pub fn to_json(command: &Command) -> String {
 }
 
 /// The string, number and boolean fields of a command's JSON, with their values as text.
-pub fn fields(json: &str) -> Vec<(String, String)> {
+pub fn scalar_fields(json: &str) -> Vec<(String, String)> {
     let Ok(Value::Object(command)) = serde_json::from_str(json) else { return Vec::new() };
     let Some(Value::Object(fields)) = command.into_iter().next().map(|(_, fields)| fields) else {
         return Vec::new();
@@ -77,7 +77,7 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
     let group = simulation.world.options.groups.first().map(|group| group.name.clone()).unwrap_or_default();
     let count = simulation.world.options.groups.first().map_or(3, |group| group.count + 1);
     let (pod, from, to, via) = (last.clone(), first.clone(), last.clone(), first);
-    let one_second = Span::secs(1);
+    let one_second = GoDuration::secs(1);
     vec![
         ("Kill (SIGKILL)", Command::Kill { pod: pod.clone(), dark: false }),
         ("Stop (SIGTERM)", Command::Terminate { pod: pod.clone() }),
@@ -100,7 +100,7 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
             "Change the network",
             Command::Network {
                 latency_min: None,
-                latency_max: Some(Span::millis(50)),
+                latency_max: Some(GoDuration::millis(50)),
                 latency_between_zones: None,
                 duplication: None,
             },
@@ -112,14 +112,14 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
         ("DNS down or up", Command::Dns { down: true }),
         ("Ring store down or up", Command::Store { down: true }),
         ("Disk full or not", Command::Disk { pod: pod.clone(), full: true }),
-        ("Length of the next WAL replay", Command::WalReplay { pod: pod.clone(), takes: Span::secs(30) }),
+        ("Length of the next WAL replay", Command::WalReplay { pod: pod.clone(), takes: GoDuration::secs(30) }),
         (
             "Length of the next start",
             Command::Init { pod: pod.clone(), takes: one_second, modules: one_second },
         ),
         (
             "final_sleep from the next start on",
-            Command::FinalSleep { pod: pod.clone(), takes: Span::secs(30) },
+            Command::FinalSleep { pod: pod.clone(), takes: GoDuration::secs(30) },
         ),
         (
             "Addresses of the next start",
@@ -162,7 +162,7 @@ mod tests {
     #[test]
     fn editing_a_field_keeps_its_type() {
         let json = r#"{"kill":{"dark":false,"pod":"loki-1"}}"#;
-        assert_eq!(fields(json), [("dark".into(), "false".into()), ("pod".into(), "loki-1".into())]);
+        assert_eq!(scalar_fields(json), [("dark".into(), "false".into()), ("pod".into(), "loki-1".into())]);
         let changed = with_field(&with_field(json, "dark", "true"), "pod", "7");
         assert_eq!(parse("1s", &changed, "").unwrap().command, Command::Kill { pod: "7".into(), dark: true });
         assert_eq!(with_field(json, "age", "1"), json);
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn an_invalid_command_is_refused_with_its_field_and_the_allowed_values() {
+    fn the_error_for_an_invalid_command_names_the_field_and_the_allowed_values() {
         let error = |at: &str, json: &str| parse(at, json, "").unwrap_err().to_string();
         assert!(error("soon", "{}").starts_with("instant: \"soon\" is not a duration"));
         assert!(
@@ -186,11 +186,11 @@ mod tests {
     #[test]
     fn commands_run_in_order_of_time_then_index() {
         let step =
-            |at: u64| TimedCommand { at: Span::secs(at), command: Command::Heal {}, note: String::new() };
+            |at: u64| TimedCommand { at: GoDuration::secs(at), command: Command::Heal {}, note: String::new() };
         let steps = [step(5), step(1), step(5)];
         assert_eq!(execution_order(&steps), [1, 0, 2]);
         assert_eq!(
-            [0, 1, 5].map(|secs| executed_count(&steps, Instant::START + Span::secs(secs).0)),
+            [0, 1, 5].map(|secs| executed_count(&steps, Instant::START + GoDuration::secs(secs).0)),
             [0, 1, 3]
         );
     }

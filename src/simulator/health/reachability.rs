@@ -16,14 +16,15 @@ use crate::simulator::story::ingester_names::MAX_NAMES;
 pub struct CutOffProcess {
     /// The index of the process's pod.
     pub pod: u32,
-    /// The ingester pods that the process can't reach.
+    /// The indices of the ingester pods that the process can't reach.
     pub from: Vec<u32>,
     /// The streams whose pushes fail in this process.
     pub pushes: AffectedStreams,
     pub queries_fail: bool,
 }
 
-/// `[pushes, queries]`: true where the cluster had distributors, or queriers, and none of them is responding.
+/// For `[pushes, queries]`: whether the cluster has started distributors (for pushes) or queriers (for
+/// queries), but none of them is responding.
 pub fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
     [Target::has_distributor, Target::has_querier].map(|handles_request| {
         let is_entry_point = |pod: &&Pod| !pod.foreign && pod.epoch > 0 && handles_request(pod.target);
@@ -37,7 +38,8 @@ pub fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
 pub(crate) struct CutOffFinder(LiteMap<u32, PushOutcomeCache>);
 
 impl CutOffFinder {
-    /// All cut-off processes. `responds` says whether a ring instance responds where its link isn't cut.
+    /// Returns all cut-off processes. `responds` says whether the ring instance with that index would respond
+    /// over a working link.
     pub(crate) fn find(
         &mut self,
         simulation: &Simulation,
@@ -75,7 +77,7 @@ impl CutOffFinder {
                 AffectedStreams::None
             };
             let queries_fail = runs_module(pod, "querier")
-                && service::query_outlook(ring, now, reaches).service == Availability::Fails;
+                && service::predict_query(ring, now, reaches).service == Availability::Fails;
             if pushes != AffectedStreams::None || queries_fail {
                 cut_off.push(CutOffProcess { pod: pod.index, from: unreachable, pushes, queries_fail });
             }

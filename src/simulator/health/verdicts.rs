@@ -11,7 +11,7 @@ use crate::base::text::{self, capitalize_ascii, plain_plural};
 use crate::base::time::{WallTime, format_age};
 use crate::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
 use crate::loki::Labels;
-use crate::loki::service::{self, Availability, RequestOutlook};
+use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::tally::{self, KEY_SPACE_SIZE, WriteStats};
 use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
 
@@ -28,65 +28,66 @@ pub struct Verdicts {
     pub trace: Option<StreamTrace>,
 }
 
-/// A verdict with its reasons.
+/// Whether one kind of request works, with an explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RequestVerdict {
-    /// Whether the request works. Readiness is never `NoSpare`: an ingester either becomes ready or doesn't.
+    /// The availability of this kind of request. Readiness is never `NoSpare`: an ingester either becomes
+    /// ready or doesn't.
     pub service: Availability,
     /// A short label, such as `2 of 3 copies, no spare`.
     pub word: String,
-    /// The verdict in one sentence; for an error, Loki's text.
+    /// A one-sentence summary. For a failure, it includes Loki's error message.
     pub sentence: String,
-    /// The explanation with its numbers, one line each.
+    /// The lines of the detailed explanation, including the quorum calculation.
     pub arithmetic: Vec<String>,
-    /// The instances that cause trouble, by index in the ring.
+    /// The ring indices of the instances that are unhealthy for this kind of request.
     pub culprits: Vec<u32>,
 }
 
 impl RequestVerdict {
-    /// Notes that some requests failed in the last 30 s although the ring looks healthy. `requests` is
-    /// "pushes" or "queries".
-    pub fn mark_recent_failures(&mut self, requests: &str) {
-        let sentence =
-            format!("Some clients’ {requests} failed in the last 30 s, although by the ring they work.");
+    /// Overrides the verdict because some requests failed in the last 30 s although the ring looks healthy.
+    /// `request_kind` is "pushes" or "queries".
+    pub fn mark_recent_failures(&mut self, request_kind: &str) {
+        let summary =
+            format!("Some clients’ {request_kind} failed in the last 30 s, although by the ring they work.");
         self.override_ring_verdict(
             self.service.min(Availability::NoSpare),
-            format!("some {requests} failed"),
-            sentence,
+            format!("some {request_kind} failed"),
+            summary,
         );
     }
 
-    /// Notes that some requests fail although the ring looks healthy. `reason` says which pod can't reach
-    /// which.
-    pub fn mark_cut_off(&mut self, requests: &str, reason: &str) {
-        let sentence = format!("Some {requests} fail, although by the ring they work: {reason}.");
-        self.override_ring_verdict(Availability::Fails, format!("some {requests} fail"), sentence);
+    /// Overrides the verdict because cut links make some requests fail although the ring looks healthy.
+    /// `reason` says which pod can't reach which ingesters.
+    pub fn mark_cut_off(&mut self, request_kind: &str, reason: &str) {
+        let summary = format!("Some {request_kind} fail, although by the ring they work: {reason}.");
+        self.override_ring_verdict(Availability::Fails, format!("some {request_kind} fail"), summary);
     }
 
-    /// Notes that no process is left to accept the requests.
-    pub fn mark_no_entry_point(&mut self, requests: &str) {
+    /// Overrides the verdict because no process is left to accept the requests.
+    pub fn mark_no_entry_point(&mut self, request_kind: &str) {
         self.override_ring_verdict(
             Availability::Fails,
-            format!("{requests} fail"),
-            format!("No pod is left to take {requests}."),
+            format!("{request_kind} fail"),
+            format!("No pod is left to take {request_kind}."),
         );
     }
 
-    fn override_ring_verdict(&mut self, service: Availability, label: String, sentence: String) {
-        let ring_sentence = std::mem::replace(&mut self.sentence, sentence);
-        self.arithmetic.insert(0, ring_sentence);
-        (self.service, self.word) = (service, label);
+    fn override_ring_verdict(&mut self, availability: Availability, label: String, summary: String) {
+        let ring_summary = std::mem::replace(&mut self.sentence, summary);
+        self.arithmetic.insert(0, ring_summary);
+        (self.service, self.word) = (availability, label);
     }
 }
 
-/// Caches the outcome of pushes over all streams. Computing it takes a lookup for every token, so it is only
-/// recomputed after a change.
+/// Caches the write statistics over all streams. Computing them takes a lookup for every token, so they are
+/// only recomputed when the topology or an instance's health changes.
 #[derive(Debug, Clone, Default)]
 pub struct PushOutcomeCache {
     topology: Option<Arc<Topology>>,
     /// For each instance, whether it is healthy by the ring's rules, and whether it responds.
     instance_health: Vec<(bool, bool)>,
-    writes: Option<WriteStats>,
+    stats: Option<WriteStats>,
 }
 
 /// How many of the streams are affected.
@@ -105,14 +106,14 @@ impl PushOutcomeCache {
         now: WallTime,
         responds: impl Fn(u32) -> bool,
     ) -> AffectedStreams {
-        match self.outcome(ring, now, responds).failing_keys {
+        match self.write_stats(ring, now, responds).failing_keys {
             0 => AffectedStreams::None,
             KEY_SPACE_SIZE.. => AffectedStreams::All,
             _ => AffectedStreams::Some,
         }
     }
 
-    fn outcome(&mut self, ring: &Ring, now: WallTime, responds: impl Fn(u32) -> bool) -> &WriteStats {
+    fn write_stats(&mut self, ring: &Ring, now: WallTime, responds: impl Fn(u32) -> bool) -> &WriteStats {
         let health = ring.health_at(now);
         let instance_health = ring.instances().iter().zip(0..).map(|((_, instance), index)| {
             (instance.is_healthy(Operation::WRITE_NO_EXTEND, health), responds(index))
@@ -121,10 +122,10 @@ impl PushOutcomeCache {
         let is_same_topology =
             self.topology.as_ref().is_some_and(|topology| Arc::ptr_eq(topology, ring.topology()));
         if !is_same_topology || self.instance_health != instance_health {
-            (self.topology, self.instance_health, self.writes) =
+            (self.topology, self.instance_health, self.stats) =
                 (Some(Arc::clone(ring.topology())), instance_health, None);
         }
-        self.writes.get_or_insert_with(|| tally::write_stats(ring, now, responds))
+        self.stats.get_or_insert_with(|| tally::write_stats(ring, now, responds))
     }
 }
 
@@ -139,20 +140,20 @@ fn recovery_hint(ring: &Ring, now: WallTime) -> &'static str {
 }
 
 /// Instances beyond this number are counted instead of listed.
-const MAX_LISTED: usize = 8;
+const MAX_LISTED_INSTANCES: usize = 8;
 
 /// A short label for the outcome of one stream's pushes.
-pub fn push_label(push: &RequestOutlook) -> String {
-    let accepted = push.ingesters.iter().filter(|(_, accepts)| *accepts).count();
+pub fn push_label(push: &RequestPrediction) -> String {
+    let accepted_count = push.ingesters.iter().filter(|(_, accepts)| *accepts).count();
     match push.service {
         Availability::Fails => "this stream’s pushes fail".into(),
-        Availability::NoSpare => format!("{accepted} of {} copies, no spare", push.ingesters.len()),
+        Availability::NoSpare => format!("{accepted_count} of {} copies, no spare", push.ingesters.len()),
         Availability::Works => "pushes work".into(),
     }
 }
 
 /// A short label for the outcome of queries of recent logs.
-pub fn query_label(query: &RequestOutlook) -> &'static str {
+pub fn query_label(query: &RequestPrediction) -> &'static str {
     match query.service {
         Availability::Fails => "queries fail",
         Availability::NoSpare => "queries work, no spare",
@@ -163,7 +164,7 @@ pub fn query_label(query: &RequestOutlook) -> &'static str {
 /// The verdicts for a ring at `now`, by the observer's clock. A `ring` of `None` means that its key doesn't
 /// exist. Labels are hashed as given. `responds` says whether an instance's process accepts requests,
 /// regardless of its ring entry. Reuse `cache` between calls.
-pub fn verdicts(
+pub fn compute_verdicts(
     ring: Option<&Ring>,
     now: WallTime,
     tenant: &str,
@@ -171,13 +172,13 @@ pub fn verdicts(
     responds: impl Fn(u32) -> bool,
     cache: &mut PushOutcomeCache,
 ) -> Verdicts {
-    let Some(ring) = ring else { return without_ring() };
+    let Some(ring) = ring else { return verdicts_without_ring() };
     let trace = trace_stream(ring, tenant, labels, now);
-    let push = service::push_outlook(ring, trace.key, now, &responds);
-    let query = service::query_outlook(ring, now, &responds);
+    let push = service::predict_push(ring, trace.key, now, &responds);
+    let query = service::predict_query(ring, now, &responds);
     Verdicts {
         write: all_streams_verdict(
-            cache.outcome(ring, now, &responds),
+            cache.write_stats(ring, now, &responds),
             write_verdict(ring, now, &trace, &push, &responds),
             recovery_hint(ring, now),
         ),
@@ -187,20 +188,20 @@ pub fn verdicts(
     }
 }
 
-fn without_ring() -> Verdicts {
-    let failing = |sentence: &str| RequestVerdict {
+fn verdicts_without_ring() -> Verdicts {
+    let failing_verdict = |summary: &str| RequestVerdict {
         service: Availability::Fails,
         word: "no ring".into(),
-        sentence: sentence.into(),
+        sentence: summary.into(),
         arithmetic: vec![
             "This process has no copy of the ring yet: it has not heard of any instance.".into(),
         ],
         culprits: Vec::new(),
     };
     Verdicts {
-        write: failing("Pushes fail: empty ring"),
-        read: failing("Queries fail: empty ring"),
-        ready: failing("A starting ingester is not ready: no ring returned from the KV store"),
+        write: failing_verdict("Pushes fail: empty ring"),
+        read: failing_verdict("Queries fail: empty ring"),
+        ready: failing_verdict("A starting ingester is not ready: no ring returned from the KV store"),
         trace: None,
     }
 }
@@ -210,13 +211,13 @@ fn with_unresponsive(
     ring: &Ring,
     intro: String,
     instances: &[u32],
-    service: Availability,
+    availability: Availability,
     responds: &dyn Fn(u32) -> bool,
 ) -> String {
     let unresponsive: Vec<_> = instances.iter().copied().filter(|instance| !responds(*instance)).collect();
     let (subject, verb) =
         (format_names(ring, &unresponsive), if unresponsive.len() == 1 { "isn’t" } else { "aren’t" });
-    match (&unresponsive[..], service) {
+    match (&unresponsive[..], availability) {
         ([], _) => format!("{intro}."),
         (_, Availability::Fails) => format!("{intro}, but {subject} {verb} responding."),
         (_, Availability::NoSpare) => format!("{intro}. That’s used up: {subject} {verb} responding."),
@@ -228,7 +229,7 @@ fn write_verdict(
     ring: &Ring,
     now: WallTime,
     trace: &StreamTrace,
-    push: &RequestOutlook,
+    push: &RequestPrediction,
     responds: &dyn Fn(u32) -> bool,
 ) -> RequestVerdict {
     let candidates = &trace.write.candidates;
@@ -236,9 +237,9 @@ fn write_verdict(
     let culprits: Vec<_> =
         candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance).collect();
     let candidate_count = candidates.len();
-    let mut arithmetic =
+    let mut details =
         vec![format!("{} hashes to {}.", trace.canonical, trace.key), trace.write.arithmetic.clone()];
-    arithmetic.extend(candidates.iter().map(|candidate| {
+    details.extend(candidates.iter().map(|candidate| {
         let status = match &candidate.health {
             // The reason says how old the heartbeat is.
             Err(reason @ UnhealthyReason::Heartbeat { .. }) => {
@@ -252,7 +253,7 @@ fn write_verdict(
         };
         format!("{}: {status}.", describe_instance(ring, candidate.instance, now))
     }));
-    let sentence = match &trace.write.outcome {
+    let summary = match &trace.write.outcome {
         Ok(Replicas { instances, max_errors, .. }) => {
             let intro = format!(
                 "A push goes to {}, and tolerates {}",
@@ -264,15 +265,15 @@ fn write_verdict(
         Err(error) if candidate_count == 0 => format!("Pushes fail: {error}"),
         Err(error) => format!("Pushes to this stream fail: {error}"),
     };
-    RequestVerdict { service: push.service, word: push_label(push), sentence, arithmetic, culprits }
+    RequestVerdict { service: push.service, word: push_label(push), sentence: summary, arithmetic: details, culprits }
 }
 
 /// Widens one stream's verdict to all streams: pushes of one stream may work while others fail.
-fn all_streams_verdict(writes: &WriteStats, mut verdict: RequestVerdict, hint: &str) -> RequestVerdict {
-    let (service, label) = match (writes.failing_keys, writes.keys_without_slack) {
+fn all_streams_verdict(stats: &WriteStats, mut verdict: RequestVerdict, hint: &str) -> RequestVerdict {
+    let (availability, label) = match (stats.failing_keys, stats.keys_without_slack) {
         (KEY_SPACE_SIZE.., _) => (Availability::Fails, "pushes fail".to_owned()),
         (1.., _) => {
-            let percent = writes.failing_percent();
+            let percent = stats.failing_percent();
             let share = if percent < 1.0 { "under 1".to_owned() } else { format!("{percent:.0}") };
             (Availability::Fails, format!("pushes fail for {share}\u{202f}% of streams"))
         }
@@ -281,39 +282,39 @@ fn all_streams_verdict(writes: &WriteStats, mut verdict: RequestVerdict, hint: &
         }
         (0, _) => return verdict,
     };
-    if service == Availability::Fails {
+    if availability == Availability::Fails {
         verdict.arithmetic.insert(0, hint.to_owned());
     }
-    if verdict.service > service {
-        let other_streams = match service {
+    if verdict.service > availability {
+        let other_streams_summary = match availability {
             Availability::Fails => format!(
                 "{}: too few of their ingesters are responding. This stream isn’t affected.",
                 capitalize_ascii(&label)
             ),
             _ => "For some streams, one more loss breaks pushes. This stream isn’t one of them.".to_owned(),
         };
-        verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, other_streams));
+        verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, other_streams_summary));
     }
-    RequestVerdict { service, word: label, ..verdict }
+    RequestVerdict { service: availability, word: label, ..verdict }
 }
 
 fn read_verdict(
     ring: &Ring,
     now: WallTime,
     trace: &StreamTrace,
-    query: &RequestOutlook,
+    query: &RequestPrediction,
     responds: &dyn Fn(u32) -> bool,
 ) -> RequestVerdict {
     let health = ring.health_at(now);
     let count = ring.instances().len() as u32;
     let is_unhealthy = |index: &u32| !ring.instance(*index).is_healthy(Operation::READ, health);
     let culprits: Vec<_> = (0..count).filter(is_unhealthy).collect();
-    let mut arithmetic = vec![trace.read.arithmetic.clone()];
-    list_culprits(ring, &culprits, now, &mut arithmetic);
+    let mut details = vec![trace.read.arithmetic.clone()];
+    append_culprits(ring, &culprits, now, &mut details);
     if query.service == Availability::Fails && !ring.topology().tokens().is_empty() {
-        arithmetic.insert(0, recovery_hint(ring, now).to_owned());
+        details.insert(0, recovery_hint(ring, now).to_owned());
     }
-    let sentence = match &trace.read.outcome {
+    let summary = match &trace.read.outcome {
         Ok(Replicas { instances, max_errors, max_unavailable_zones }) => {
             let tolerance = match max_unavailable_zones {
                 Some(0) => "no failure".to_owned(),
@@ -328,7 +329,7 @@ fn read_verdict(
         Err(error) if ring.topology().tokens().is_empty() => format!("Queries fail: {error}"),
         Err(error) => format!("All queries fail: {error}"),
     };
-    RequestVerdict { service: query.service, word: query_label(query).into(), sentence, arithmetic, culprits }
+    RequestVerdict { service: query.service, word: query_label(query).into(), sentence: summary, arithmetic: details, culprits }
 }
 
 fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
@@ -341,7 +342,7 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
     let timeout = ring.config().heartbeat_timeout;
     let desc = Desc::from_iter(instances.iter().map(|(id, instance)| (Arc::clone(id), instance.clone())));
     let outcome = desc.is_ready(now, timeout);
-    let mut arithmetic = vec![
+    let mut details = vec![
         format!(
             "Every instance in the ring must be ACTIVE with a heartbeat from the last {}: {healthy_count} of {} {}. At least 1 \
              must also have tokens.",
@@ -352,8 +353,8 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
         "This is checked only until an ingester is ready for the first time. After that it stays ready."
             .to_owned(),
     ];
-    list_culprits(ring, &culprits, now, &mut arithmetic);
-    let (service, label, sentence) = match &outcome {
+    append_culprits(ring, &culprits, now, &mut details);
+    let (availability, label, summary) = match &outcome {
         Ok(()) => (
             Availability::Works,
             "a starting pod becomes ready",
@@ -365,15 +366,15 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
             format!("A starting ingester is not ready: {error}"),
         ),
     };
-    RequestVerdict { service, word: label.into(), sentence, arithmetic, culprits }
+    RequestVerdict { service: availability, word: label.into(), sentence: summary, arithmetic: details, culprits }
 }
 
-fn list_culprits(ring: &Ring, culprits: &[u32], now: WallTime, arithmetic: &mut Vec<String>) {
-    arithmetic.extend(
-        culprits.iter().take(MAX_LISTED).map(|index| format!("{}.", describe_instance(ring, *index, now))),
+fn append_culprits(ring: &Ring, culprits: &[u32], now: WallTime, details: &mut Vec<String>) {
+    details.extend(
+        culprits.iter().take(MAX_LISTED_INSTANCES).map(|index| format!("{}.", describe_instance(ring, *index, now))),
     );
-    if culprits.len() > MAX_LISTED {
-        arithmetic.push(format!("And {} more.", culprits.len() - MAX_LISTED));
+    if culprits.len() > MAX_LISTED_INSTANCES {
+        details.push(format!("And {} more.", culprits.len() - MAX_LISTED_INSTANCES));
     }
 }
 
@@ -402,7 +403,7 @@ fn format_names(ring: &Ring, instances: &[u32]) -> String {
         [] => "no ingester".into(),
         _ => text::format_short_list(
             &instances.iter().map(|index| &**ring.id(*index)).collect::<Vec<_>>(),
-            MAX_LISTED,
+            MAX_LISTED_INSTANCES,
         ),
     }
 }
@@ -437,7 +438,7 @@ mod tests {
 
     fn verdicts_of(ring: Option<&Ring>) -> Verdicts {
         let labels = Labels::parse("{app=\"one\"}").unwrap();
-        verdicts(
+        compute_verdicts(
             ring,
             WallTime::from_unix_secs(NOW),
             "fake",
@@ -447,7 +448,7 @@ mod tests {
         )
     }
 
-    fn services(verdicts: &Verdicts) -> [Availability; 3] {
+    fn availabilities(verdicts: &Verdicts) -> [Availability; 3] {
         [&verdicts.write, &verdicts.read, &verdicts.ready].map(|verdict| verdict.service)
     }
 
@@ -472,7 +473,7 @@ mod tests {
             let (ring, now, cache) =
                 (test_ring(entries), WallTime::from_unix_secs(NOW), &mut PushOutcomeCache::default());
             let result =
-                verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), cache);
+                compute_verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), cache);
             let mut output = format!("{} ingesters, dead: {dead:?}\n", entries.len());
             for verdict in [result.write, result.read, result.ready] {
                 output += &format!("  {}: {}\n", verdict.word, verdict.sentence);
@@ -484,19 +485,19 @@ mod tests {
     }
 
     #[test]
-    fn a_dead_ingester_counts_before_the_ring_notices() {
+    fn a_dead_ingester_affects_the_verdicts_before_its_heartbeat_times_out() {
         let ring = test_ring(&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)]);
         let labels = Labels::parse("{app=\"one\"}").unwrap();
-        let without = |dead: &'static [u32]| {
+        let verdicts_with_dead = |dead: &'static [u32]| {
             let now = WallTime::from_unix_secs(NOW);
             let cache = &mut PushOutcomeCache::default();
-            verdicts(Some(&ring), now, "fake", &labels, move |instance| !dead.contains(&instance), cache)
+            compute_verdicts(Some(&ring), now, "fake", &labels, move |instance| !dead.contains(&instance), cache)
         };
-        let one_dead = without(&[1]);
+        let one_dead = verdicts_with_dead(&[1]);
         assert_eq!(one_dead.write.word, "2 of 3 copies, no spare");
         assert!(one_dead.write.sentence.contains(" used up: loki-1 "), "{one_dead:?}");
-        let two_dead = without(&[1, 2]);
-        assert_eq!(services(&two_dead), [Availability::Fails, Availability::Fails, Availability::Works]);
+        let two_dead = verdicts_with_dead(&[1, 2]);
+        assert_eq!(availabilities(&two_dead), [Availability::Fails, Availability::Fails, Availability::Works]);
         assert!(two_dead.read.sentence.contains(", but loki-1 and loki-2 "), "{two_dead:?}");
     }
 
@@ -506,24 +507,24 @@ mod tests {
         let labels = Labels::parse("{app=\"one\"}").unwrap();
         let now = WallTime::from_unix_secs(NOW);
         let mut cache = PushOutcomeCache::default();
-        let mut without = |dead: &[u32]| {
-            verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), &mut cache)
+        let mut push_verdict_with_dead = |dead: &[u32]| {
+            compute_verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), &mut cache)
                 .write
         };
-        assert_eq!(without(&[]).word, "pushes work");
+        assert_eq!(push_verdict_with_dead(&[]).word, "pushes work");
         // The traced stream's own replicas are on instances 0, 1 and 2.
         assert_eq!(
-            (without(&[5]).service, &*without(&[5]).word),
+            (push_verdict_with_dead(&[5]).service, &*push_verdict_with_dead(&[5]).word),
             (Availability::NoSpare, "pushes work, no spare")
         );
-        let two_dead = without(&[5, 6]);
+        let two_dead = push_verdict_with_dead(&[5, 6]);
         assert_eq!(two_dead.service, Availability::Fails);
         assert!(two_dead.word.contains("\u{202f}%"), "{two_dead:?}");
         assert!(two_dead.arithmetic[0].contains("loki-0, loki-1 and loki-2"), "{two_dead:?}");
     }
 
     #[test]
-    fn three_healthy_instances_give_three_good_verdicts() {
+    fn all_requests_work_with_three_healthy_instances() {
         let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)])));
         for verdict in [&verdicts.write, &verdicts.read, &verdicts.ready] {
             assert!(verdict.service == Availability::Works && verdict.culprits.is_empty(), "{verdict:?}");
@@ -534,7 +535,7 @@ mod tests {
     #[test]
     fn one_unhealthy_ingester_of_three_only_blocks_readiness() {
         let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)])));
-        assert_eq!(services(&verdicts), [Availability::NoSpare, Availability::NoSpare, Availability::Fails]);
+        assert_eq!(availabilities(&verdicts), [Availability::NoSpare, Availability::NoSpare, Availability::Fails]);
         assert_eq!(verdicts.write.culprits, [1]);
         assert_eq!(
             verdicts.ready.sentence,
@@ -551,7 +552,7 @@ mod tests {
     #[test]
     fn two_unhealthy_ingesters_of_three_fail_everything_with_lokis_errors() {
         let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (70, ACTIVE)])));
-        assert_eq!(services(&verdicts), [Availability::Fails; 3]);
+        assert_eq!(availabilities(&verdicts), [Availability::Fails; 3]);
         let text = &verdicts.write.sentence;
         let error = "at least 2 live replicas required, could only find 1 - unhealthy instances: ";
         assert!(text.contains(error), "{text}");
@@ -574,14 +575,14 @@ mod tests {
     }
 
     #[test]
-    fn no_ring_and_a_ring_without_tokens_say_what_loki_says() {
+    fn a_missing_or_empty_ring_gives_lokis_error_messages() {
         let absent = verdicts_of(None);
         assert!(absent.write.sentence.ends_with("empty ring"), "{absent:?}");
         assert!(absent.ready.sentence.ends_with("no ring returned from the KV store"));
         let empty = verdicts_of(Some(&Ring::new(&Desc::default(), RingConfig::default())));
         assert!(empty.read.sentence.ends_with("empty ring"), "{empty:?}");
         assert!(empty.ready.sentence.ends_with("no tokens in ring"));
-        assert_eq!(services(&empty), [Availability::Fails; 3]);
+        assert_eq!(availabilities(&empty), [Availability::Fails; 3]);
     }
 
     #[test]

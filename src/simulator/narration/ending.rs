@@ -5,11 +5,12 @@ use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 use crate::simulator::run::branch::Branch;
 
-/// A scenario's concluding sentence (`shown`), and the related lesson.
+/// A scenario's conclusion and the related lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ScenarioEnding {
+    /// The concluding sentence.
     pub shown: &'static str,
-    /// The lesson's name in its URL.
+    /// The lesson's URL slug.
     pub lesson: Option<&'static str>,
 }
 
@@ -231,7 +232,7 @@ pub fn for_scenario(scenario: &str) -> Option<ScenarioEnding> {
 }
 
 /// The ending of a run that has finished and is still the unchanged built-in scenario.
-pub fn ending(branch: &Branch) -> Option<ScenarioEnding> {
+pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
     let scenario = branch.is_over().then(|| branch.scenario())?;
     let ending = for_scenario(&scenario.name)?;
     is_unmodified(&scenario).then_some(ending)
@@ -262,8 +263,8 @@ mod tests {
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
         let names: Vec<_> = ENDINGS.iter().map(|(name, ..)| *name).collect();
         assert_eq!(names, catalog::names().into_iter().collect::<Vec<_>>());
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
-        let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
+        let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
+        let files = std::fs::read_dir(lessons_dir).unwrap().map(|file| file.unwrap().file_name());
         let files: Vec<_> = files.map(|file| file.into_string().unwrap()).into_iter().collect();
         for (name, conclusion, lesson) in ENDINGS {
             assert!(conclusion.len() < 100, "{name} needs more than a caption");
@@ -277,7 +278,7 @@ mod tests {
         let mut simulator = Simulator::new(catalog::find("single-replica-rf3").unwrap()).unwrap();
         let ending_at = |simulator: &mut Simulator, seconds: u64| {
             go_to(simulator, Instant::from_nanos(seconds * 1_000_000_000));
-            ending(simulator.current())
+            for_finished_run(simulator.current())
         };
         assert_eq!(ending_at(&mut simulator, 119), None);
         assert_eq!(ending_at(&mut simulator, 120).unwrap().lesson, REAL_FAULTS_LESSON);

@@ -14,11 +14,13 @@ use crate::simulator::story::phrases::{affected_pods, describe_command, store_na
 const MAX_PAST_EVENTS: usize = 8;
 const MAX_UPCOMING_EVENTS: usize = 2;
 
-/// An entry in the timeline. `words` is its description.
+/// An entry in the timeline's event list.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct TimelineEvent {
     pub at: Instant,
+    /// The description of the event.
     pub words: Arc<str>,
+    /// The cause of the event, if known.
     pub why: Option<MilestoneCause>,
     pub kind: TimelineEventKind,
 }
@@ -27,7 +29,7 @@ pub struct TimelineEvent {
 pub enum TimelineEventKind {
     /// A past event.
     Past,
-    /// A past event that changed which requests fail.
+    /// A past event that changed whether pushes or queries fail.
     Turn,
     /// A scheduled command.
     Coming,
@@ -38,7 +40,7 @@ pub enum TimelineEventKind {
 pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
     let (now, record) = (run.now(), run.record());
     let milestones = &record.history.milestones;
-    let past = milestones.partition_point(|milestone| milestone.at <= now);
+    let past_count = milestones.partition_point(|milestone| milestone.at <= now);
     let is_relevant = |milestone: &&Milestone| match pod {
         Some(pod) => milestone.involves(pod),
         None => milestone.topic != MilestoneTopic::Detail,
@@ -46,7 +48,7 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
     // A repeated event is only listed once.
     let mut seen = BTreeSet::new();
     let relevant =
-        milestones[..past].iter().rev().filter(is_relevant).filter(|milestone| seen.insert(&milestone.text));
+        milestones[..past_count].iter().rev().filter(is_relevant).filter(|milestone| seen.insert(&milestone.text));
     let mut events = Vec::<TimelineEvent>::new();
     // Pods that become ready one after another are merged into one event.
     let mut ready_count = 0;
@@ -68,8 +70,8 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
         } else {
             TimelineEventKind::Past
         };
-        let why = milestone.why.clone().or_else(|| log_line_at(run, milestone));
-        events.push(TimelineEvent { at: milestone.at, words: Arc::clone(&milestone.text), why, kind });
+        let cause = milestone.why.clone().or_else(|| log_line_at(run, milestone));
+        events.push(TimelineEvent { at: milestone.at, words: Arc::clone(&milestone.text), why: cause, kind });
     }
     events.reverse();
     let upcoming = upcoming_events(run.simulation(), run.steps(), now);
@@ -88,11 +90,11 @@ pub fn upcoming_events(
         execution_order(steps).into_iter().skip(executed_count(steps, after)).map(|index| &steps[index]);
     pending.filter(|step| is_event(&step.command)).map(move |step| {
         let description = describe_command(&step.command, false, store_name(simulation)).into();
-        let why = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
+        let cause = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
         let event = TimelineEvent {
             at: Instant::START + step.at.0,
             words: description,
-            why,
+            why: cause,
             kind: TimelineEventKind::Coming,
         };
         (event, affected_pods(&step.command, simulation))
@@ -130,14 +132,14 @@ mod tests {
             let index = lines.iter().position(|line| line.contains(text));
             index.unwrap_or_else(|| panic!("{text} in {lines:#?}"))
         };
-        let order = [
+        let expected_order = [
             "ingester-4 was killed",
             "the ring marks ingester-4 as UNHEALTHY",
             "ingester-5 was killed",
             "queries and some pushes fail",
             "the entry of ingester-4 is forgotten",
         ];
-        assert!(order.map(index_of).is_sorted(), "{lines:#?}");
+        assert!(expected_order.map(index_of).is_sorted(), "{lines:#?}");
         assert!(!lines.iter().any(|line| line.contains("suspects")), "{lines:#?}");
         let failure =
             timeline_events(simulator.current(), None).into_iter().find(|event| event.words.contains("fail"));

@@ -1,6 +1,6 @@
 //! Narrates a run in two or three sentences: what has happened, how the ring reacts, what that means for
-//! users, and what comes next. The text is computed from the run, so the same instant always gets the same
-//! words.
+//! users, and what comes next. The narration is computed from the run, so the same instant always gets the
+//! same text.
 
 pub mod ending;
 pub mod event_list;
@@ -8,16 +8,16 @@ mod outlook;
 
 use std::time::Duration;
 
-use outlook::{ALL_HEALTHY, cut_off_note, next_loss_warning, outlook};
+use outlook::{ALL_HEALTHY, cut_off_note, next_loss_warning, describe_impact};
 
 use super::health::reachability::missing_entry_points;
 use super::health::verdicts::AffectedStreams;
 use super::run::branch::Branch;
-use super::story::ingester_names::{count_ingesters, sentence_case};
+use super::story::ingester_names::{format_ingester_count, sentence_case};
 use super::story::phrases::{command_clause, describe_command, store_name};
 use super::story::{events, ingester_names};
 use super::view::cluster_picture::ClusterDiagram;
-use super::view::ring_view::ServiceStatus;
+use super::view::ring_view::RequestStatus;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, Instant};
 use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};
@@ -34,9 +34,9 @@ const ANNOUNCE_WINDOW: Duration = Duration::from_secs(10);
 const FIX_WINDOW: Duration = Duration::from_secs(120);
 /// Processes that end within this time of each other are reported together.
 const SIMULTANEOUS_WINDOW: Duration = Duration::from_secs(2);
-/// Explains a diagram of this many ingesters, for times when nothing is happening.
-pub const fn legend(ingesters: usize) -> &'static str {
-    match ingesters {
+/// The legend for a diagram with this many ingesters, shown while nothing is happening.
+pub const fn legend(ingester_count: usize) -> &'static str {
+    match ingester_count {
         0..=MAX_COLOURED => "Grey dots are their messages; a dial fills with each heartbeat.",
         _ => "Grey dots are their messages.",
     }
@@ -44,13 +44,14 @@ pub const fn legend(ingesters: usize) -> &'static str {
 
 /// Suggests what the user can try while nothing is happening. After their first action, the legend is shown
 /// instead.
-pub const fn idle_hint(ingesters: usize, has_acted: bool) -> &'static str {
-    /// From this many on, ingesters are drawn as dots, and watching gossip teaches more than killing one.
-    const LARGE_CLUSTER: usize = 31;
+pub const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
+    /// From this size up, ingesters are drawn as dots, and watching gossip teaches more than killing an
+    /// ingester.
+    const MIN_LARGE_CLUSTER_SIZE: usize = 31;
 
-    match (ingesters, has_acted) {
-        (LARGE_CLUSTER.., _) => "Follow one heartbeat to see how it reaches them all.",
-        (_, true) => legend(ingesters),
+    match (ingester_count, has_acted) {
+        (MIN_LARGE_CLUSTER_SIZE.., _) => "Follow one heartbeat to see how it reaches them all.",
+        (_, true) => legend(ingester_count),
         (_, false) => "Click one and kill it, or draw a line between them to cut the network.",
     }
 }
@@ -58,16 +59,16 @@ pub const fn idle_hint(ingesters: usize, has_acted: bool) -> &'static str {
 /// Describes the current instant of a run as its diagram shows it. While nothing is happening, returns a
 /// short description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
-    let text = describe_situation(run, diagram);
+    let text = describe_activity(run, diagram);
     if text.is_empty() {
-        format!("{}, simulated on this page. {hint}", count_ingesters(diagram.view().ingesters.len()))
+        format!("{}, simulated on this page. {hint}", format_ingester_count(diagram.view().ingesters.len()))
     } else {
         text
     }
 }
 
 /// Describes what is happening; empty while the cluster is healthy and nothing is about to happen.
-fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
+fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> String {
     let view = diagram.view();
     if run.simulation().world.network.is_partitioned() {
         return describe_partition(run, diagram);
@@ -79,9 +80,9 @@ fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
                     have."
                 .to_owned();
         }
-        rings => {
-            let split_note = format!("{rings} rings instead of 1: these pods haven’t found each other.");
-            return join_sentences([&*split_note, &outlook(run, diagram)]);
+        ring_count => {
+            let split_note = format!("{ring_count} rings instead of 1: these pods haven’t found each other.");
+            return join_sentences([&*split_note, &describe_impact(run, diagram)]);
         }
     }
     if let Some(heartbeat_status) = diagram.heartbeat_status() {
@@ -95,7 +96,7 @@ fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
         Narrator::describe_store_outage,
         Narrator::describe_false_unhealthy,
         Narrator::describe_transitions,
-        Narrator::describe_refusals,
+        Narrator::describe_failed_requests,
         Narrator::describe_cut_off,
         Narrator::describe_cut_link,
         Narrator::describe_recent_command,
@@ -103,18 +104,18 @@ fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
     let text = describers.into_iter().find_map(|describe| describe(&narrator));
     match (text, narrator.announce_next()) {
         (text, None) => text.unwrap_or_default(),
-        (Some(text), Some(next)) => join_sentences([&*text, &next]),
-        (None, Some(next)) => {
+        (Some(text), Some(announcement)) => join_sentences([&*text, &announcement]),
+        (None, Some(announcement)) => {
             let count = view.ingesters.len();
-            let running = format!("{} {} running.", count_ingesters(count), is_or_are(count));
-            join_sentences([&*running, &outlook(run, diagram), &next])
+            let running = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
+            join_sentences([&*running, &describe_impact(run, diagram), &announcement])
         }
     }
 }
 
-/// A line on what is still wrong; empty if the cluster is healthy.
-pub fn remaining_damage(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let losses = Narrator { run, diagram, view: diagram.view() }.losses();
+/// A summary of what is still wrong; empty if the cluster is healthy.
+pub fn describe_remaining_faults(run: &Branch, diagram: &ClusterDiagram) -> String {
+    let losses = Narrator { run, diagram, view: diagram.view() }.lost_ingesters();
     let text = match diagram.ring_count() {
         _ if run.simulation().world.network.is_partitioned() => "The network is still cut.".to_owned(),
         2.. => format!("There are still {} rings.", diagram.ring_count()),
@@ -124,9 +125,9 @@ pub fn remaining_damage(run: &Branch, diagram: &ClusterDiagram) -> String {
             sentence_case(&describe_still_lost(&losses.iter().collect::<Vec<_>>(), run.simulation()))
         ),
     };
-    match (&*text, &*outlook(run, diagram)) {
+    match (&*text, &*describe_impact(run, diagram)) {
         ("", ALL_HEALTHY) => String::new(),
-        (text, outlook) => join_sentences([text, outlook]),
+        (text, impact) => join_sentences([text, impact]),
     }
 }
 
@@ -134,13 +135,13 @@ pub fn remaining_damage(run: &Branch, diagram: &ClusterDiagram) -> String {
 fn describe_partition(run: &Branch, diagram: &ClusterDiagram) -> String {
     let has_noticed =
         diagram.view().ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
-    let (cut, noticed) = match (diagram.ring_count(), has_noticed) {
+    let (split_text, ring_note) = match (diagram.ring_count(), has_noticed) {
         (0..=2, true) => ("in two".to_owned(), "Each side believes that the other is gone."),
         (0..=2, false) => ("in two".to_owned(), "Neither ring shows it yet."),
-        (parts, true) => (format!("into {parts} parts"), "Each part believes that the others are gone."),
-        (parts, false) => (format!("into {parts} parts"), "No ring shows it yet."),
+        (ring_count, true) => (format!("into {ring_count} parts"), "Each part believes that the others are gone."),
+        (ring_count, false) => (format!("into {ring_count} parts"), "No ring shows it yet."),
     };
-    join_sentences([&*format!("The network is cut {cut}."), noticed, &outlook(run, diagram)])
+    join_sentences([&*format!("The network is cut {split_text}."), ring_note, &describe_impact(run, diagram)])
 }
 
 /// Describes a run and its diagram at one instant.
@@ -162,7 +163,7 @@ enum LossKind {
     Killed,
     Stopped,
     Crashed,
-    Frozen,
+    Paused,
     /// The observer gets no response, and doesn't know why.
     Unresponsive,
     /// The process is down, but its exit wasn't recorded.
@@ -182,12 +183,12 @@ impl<'r> Narrator<'r> {
         self.simulation().pod(&ingester.name)
     }
 
-    /// Appends the sentence about which requests work.
-    fn with_outlook(&self, text: &str) -> String {
-        join_sentences([text, &outlook(self.run, self.diagram)])
+    /// Appends the description of which requests fail to `text`.
+    fn with_impact(&self, text: &str) -> String {
+        join_sentences([text, &describe_impact(self.run, self.diagram)])
     }
 
-    fn ago(&self, at: Instant) -> String {
+    fn format_ago(&self, at: Instant) -> String {
         let elapsed = self.now().since(at);
         if elapsed.as_millis() < 500 {
             "just now".into()
@@ -196,12 +197,12 @@ impl<'r> Narrator<'r> {
         }
     }
 
-    /// All ingesters that are missing, except those that were scaled away.
-    fn losses(&self) -> Vec<LostIngester<'r>> {
-        let all = self.view.ingesters.iter();
-        let gone =
-            all.filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
-        let loss = |ingester: &'r IngesterView| {
+    /// All missing ingesters, except those removed by a scale-down.
+    fn lost_ingesters(&self) -> Vec<LostIngester<'r>> {
+        let ingesters = self.view.ingesters.iter();
+        let missing =
+            ingesters.filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
+        let to_lost_ingester = |ingester: &'r IngesterView| {
             let pod = self.pod(ingester);
             if pod.is_some_and(|pod| self.simulation().is_scaled_down(pod)) {
                 return None;
@@ -210,7 +211,7 @@ impl<'r> Narrator<'r> {
             let exit = pod.and_then(|pod| record.last_exit(pod.index, self.now()));
             let (kind, at) = match (ingester.process, exit) {
                 (ProcessState::Paused, _) => {
-                    (LossKind::Frozen, self.entered_phase_at(ingester, Phase::Paused))
+                    (LossKind::Paused, self.entered_phase_at(ingester, Phase::Paused))
                 }
                 (ProcessState::Unknown, _) => (LossKind::Unresponsive, None),
                 (_, None) => (LossKind::Down, None),
@@ -220,7 +221,7 @@ impl<'r> Narrator<'r> {
             };
             Some(LostIngester { ingester, kind, at })
         };
-        gone.filter_map(loss).collect()
+        missing.filter_map(to_lost_ingester).collect()
     }
 
     /// When an ingester last entered a phase.
@@ -236,14 +237,14 @@ impl<'r> Narrator<'r> {
     /// Describes a recent recovery of requests.
     fn describe_recovery(&self) -> Option<String> {
         let recovery = self.run.record().course.last_recovery(self.now())?;
-        let losses = self.losses();
-        let fails_again = |side: &ServiceStatus| {
-            recovery.pushes && side.failing != AffectedStreams::None
-                || recovery.queries && side.query.service == Availability::Fails
+        let losses = self.lost_ingesters();
+        let fails_again = |status: &RequestStatus| {
+            recovery.pushes && status.failing != AffectedStreams::None
+                || recovery.queries && status.query.service == Availability::Fails
         };
         let is_current = self.now().since(recovery.at) <= RECENT_WINDOW
             && losses.iter().all(|loss| loss.at.is_none_or(|at| at <= recovery.at))
-            && !self.diagram.services().any(fails_again);
+            && !self.diagram.request_statuses().any(fails_again);
         if !is_current {
             return None;
         }
@@ -261,20 +262,20 @@ impl<'r> Narrator<'r> {
             }
             None => String::new(),
         };
-        let consequence =
+        let risk_clause =
             next_loss_warning(self.diagram).map_or(String::new(), |risk| format!(", so {risk}"));
-        let down = if losses.is_empty() {
+        let still_down_note = if losses.is_empty() {
             String::new()
         } else {
             let still_down = describe_still_lost(&losses.iter().collect::<Vec<_>>(), self.simulation());
-            format!("{}{consequence}.", sentence_case(&still_down))
+            format!("{}{risk_clause}.", sentence_case(&still_down))
         };
-        let rest = if self.diagram.services().any(ServiceStatus::fails) {
-            outlook(self.run, self.diagram)
+        let impact = if self.diagram.request_statuses().any(RequestStatus::fails) {
+            describe_impact(self.run, self.diagram)
         } else {
             String::new()
         };
-        Some(join_sentences([&*format!("{subject} work again{when}."), &down, &rest]))
+        Some(join_sentences([&*format!("{subject} work again{when}."), &still_down_note, &impact]))
     }
 
     /// The last fix before `end`, with its time and as a clause: `ingester-0 started`.
@@ -297,7 +298,7 @@ impl<'r> Narrator<'r> {
                     | Command::Dns { down: false }
                     | Command::Mend { .. }
                     | Command::BlockPort { blocked: false, .. } => {
-                        command_clause(command, true, self.store())?
+                        command_clause(command, true, self.store_label())?
                     }
                     _ => return None,
                 };
@@ -309,7 +310,7 @@ impl<'r> Narrator<'r> {
     /// Describes missing ingesters: the latest loss, how the ring shows it, and the effect of all losses
     /// together.
     fn describe_losses(&self) -> Option<String> {
-        let losses = self.losses();
+        let losses = self.lost_ingesters();
         let latest = losses.iter().max_by_key(|loss| loss.at)?;
         let is_with_latest = |loss: &&LostIngester<'_>| {
             let gap = latest.at.zip(loss.at).map(|(latest, at)| latest.since(at));
@@ -317,42 +318,42 @@ impl<'r> Narrator<'r> {
         };
         let (recent, earlier): (Vec<_>, Vec<_>) = losses.iter().partition(is_with_latest);
         let is_single = recent.len() == 1;
-        let when = latest.at.map(|at| self.ago(at)).unwrap_or_default();
-        let happened = match (latest.kind, is_single) {
+        let when = latest.at.map(|at| self.format_ago(at)).unwrap_or_default();
+        let verb_phrase = match (latest.kind, is_single) {
             (LossKind::Killed, true) => format!("was killed {when}"),
             (LossKind::Killed, false) => format!("were killed {when}"),
             (LossKind::Stopped, _) => format!("stopped {when}"),
             (LossKind::Crashed, _) => format!("crashed {when}"),
-            (LossKind::Frozen, true) => format!("was paused {when}"),
-            (LossKind::Frozen, false) => format!("were paused {when}"),
+            (LossKind::Paused, true) => format!("was paused {when}"),
+            (LossKind::Paused, false) => format!("were paused {when}"),
             (LossKind::Unresponsive, true) => "isn’t responding".into(),
             (LossKind::Unresponsive, false) => "aren’t responding".into(),
             (LossKind::Down, _) => format!("{} down", is_or_are(recent.len())),
         };
-        let others = if earlier.is_empty() {
+        let earlier_clause = if earlier.is_empty() {
             String::new()
         } else {
             format!(", and {}", describe_still_lost(&earlier, self.simulation()))
         };
         let names = list_lost(&recent, self.simulation());
-        let first = format!("{} {happened}{others}.", sentence_case(&names));
+        let loss_sentence = format!("{} {verb_phrase}{earlier_clause}.", sentence_case(&names));
         if losses.len() == self.view.ingesters.len() {
-            return Some(format!("{first} No ingester is left, so pushes and queries fail."));
+            return Some(format!("{loss_sentence} No ingester is left, so pushes and queries fail."));
         }
         // If the previous sentence also names other ingesters, a pronoun would be ambiguous.
-        let object = match (earlier.is_empty(), is_single) {
+        let referent = match (earlier.is_empty(), is_single) {
             (true, true) => "it".to_owned(),
             (true, false) => "them".to_owned(),
             (false, _) => names,
         };
-        Some(self.with_outlook(&join_sentences([&*first, &self.describe_ring_state(&recent, &object)])))
+        Some(self.with_impact(&join_sentences([&*loss_sentence, &self.describe_ring_state(&recent, &referent)])))
     }
 
-    /// Describes entries that stayed in the ring after their pods were scaled away.
+    /// Describes entries that stayed in the ring after their pods were removed by a scale-down.
     fn describe_stale_entries(&self) -> Option<String> {
         let is_stale = |ingester: &&IngesterView| {
-            let is_away = || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
-            ingester.process == ProcessState::Down && ingester.entry.is_some() && is_away()
+            let is_scaled_down = || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
+            ingester.process == ProcessState::Down && ingester.entry.is_some() && is_scaled_down()
         };
         let stale: Vec<_> = self.view.ingesters.iter().filter(is_stale).collect();
         let (verb, pronoun) = match stale.len() {
@@ -362,41 +363,41 @@ impl<'r> Narrator<'r> {
         };
         let names = list_names(&stale, self.simulation());
         let text = format!("{} {verb} gone, but the ring still lists {pronoun}.", sentence_case(&names));
-        Some(self.with_outlook(&text))
+        Some(self.with_impact(&text))
     }
 
-    /// Describes how the ring shows ingesters that were lost together. `object` is the name or pronoun that
-    /// refers to them.
-    fn describe_ring_state(&self, lost: &[&LostIngester<'_>], object: &str) -> String {
+    /// Describes how the ring shows ingesters that were lost together. `referent` is the name or pronoun that
+    /// the sentence uses for them.
+    fn describe_ring_state(&self, lost: &[&LostIngester<'_>], referent: &str) -> String {
         let entries: Vec<_> = lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))).collect();
         let Some((loss, entry)) = entries.iter().find(|(_, entry)| !entry.is_unhealthy()) else {
             let was_listed =
                 |loss: &&LostIngester<'_>| self.entered_phase_at(loss.ingester, Phase::Active).is_some();
             return if entries.is_empty() {
                 if lost.iter().all(was_listed) {
-                    format!("The ring no longer lists {object}.")
+                    format!("The ring no longer lists {referent}.")
                 } else {
-                    format!("The ring doesn’t list {object}.")
+                    format!("The ring doesn’t list {referent}.")
                 }
             } else {
-                format!("The ring marks {object} as UNHEALTHY.")
+                format!("The ring marks {referent} as UNHEALTHY.")
             };
         };
-        // A heartbeat from a clock that is ahead may stay valid for very long. A heartbeat that is newer than
-        // the loss must come from such a clock.
+        // A heartbeat from a clock that is ahead may stay valid for a long time. A heartbeat that is newer
+        // than the loss must come from such a clock.
         let down_for = loss.at.map_or(Duration::ZERO, |at| self.now().since(at));
-        let is_ahead = entry.silent + SIMULTANEOUS_WINDOW < down_for
+        let is_clock_ahead = entry.silent + SIMULTANEOUS_WINDOW < down_for
             || self
                 .pod(loss.ingester)
                 .is_some_and(|pod| pod.clock_offset > SIMULTANEOUS_WINDOW.as_nanos() as i64);
-        let remaining = if is_ahead { None } else { self.time_until_unhealthy(entry) };
+        let remaining = if is_clock_ahead { None } else { self.time_until_unhealthy(entry) };
         let remaining = remaining.map_or(String::new(), |remaining| {
             format!(" for another {}", DurationStyle::Elapsed.format(remaining))
         });
         if entries.iter().all(|(_, other)| other.state == entry.state) {
-            format!("The ring still shows {object} as {}{remaining}.", entry.state)
+            format!("The ring still shows {referent} as {}{remaining}.", entry.state)
         } else {
-            format!("The ring still lists {object}.")
+            format!("The ring still lists {referent}.")
         }
     }
 
@@ -408,7 +409,7 @@ impl<'r> Narrator<'r> {
         (timeout > Duration::ZERO).then_some(remaining)
     }
 
-    fn store(&self) -> &'static str {
+    fn store_label(&self) -> &'static str {
         store_name(self.simulation())
     }
 
@@ -432,11 +433,11 @@ impl<'r> Narrator<'r> {
                 },
             ),
         };
-        let down = format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store()));
-        let outlook = outlook(self.run, self.diagram);
+        let outage_note = format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store_label()));
+        let impact = describe_impact(self.run, self.diagram);
         // Without heartbeats, failure is only a matter of time.
-        let outlook = if outlook == ALL_HEALTHY { "Nothing fails yet." } else { &outlook };
-        Some(join_sentences([&*down, &consequence, outlook]))
+        let impact = if impact == ALL_HEALTHY { "Nothing fails yet." } else { &impact };
+        Some(join_sentences([&*outage_note, &consequence, impact]))
     }
 
     /// Describes running ingesters that the ring marks as UNHEALTHY.
@@ -454,48 +455,48 @@ impl<'r> Narrator<'r> {
             && let Some(at) =
                 self.entered_phase_at(ingester, Phase::Up).filter(|at| self.now().since(*at) <= RECENT_WINDOW)
         {
-            let (name, ago) = (&ingester.name, self.ago(at));
+            let (name, ago) = (&ingester.name, self.format_ago(at));
             let text =
                 format!("{name} started {ago}. The ring marks it as UNHEALTHY until its first heartbeat.");
-            return Some(self.with_outlook(&text));
+            return Some(self.with_impact(&text));
         }
         let names = list_names(&wrongly_marked, self.simulation());
         let text = format!("The ring marks {names} as UNHEALTHY, although {subject} running.");
-        Some(self.with_outlook(&text))
+        Some(self.with_impact(&text))
     }
 
     /// Describes ingesters that are starting, joining or leaving.
     fn describe_transitions(&self) -> Option<String> {
-        let all = &self.view.ingesters;
+        let ingesters = &self.view.ingesters;
         let in_state = |predicate: fn(Option<InstanceState>) -> bool| {
-            let running = all.iter().filter(|ingester| ingester.process == ProcessState::Up);
+            let running = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Up);
             running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))).collect::<Vec<_>>()
         };
         let leaving = in_state(|state| state == Some(InstanceState::Leaving));
         let mut joining =
             in_state(|state| !matches!(state, Some(InstanceState::Active | InstanceState::Leaving)));
         // A pod that is shutting down has no entry in its last moments, but isn't joining.
-        let process = |ingester: &IngesterView| self.pod(ingester).and_then(|pod| pod.process.as_ref());
-        joining.retain(|ingester| process(ingester).is_none_or(|process| !process.stop_received));
+        let process_of = |ingester: &IngesterView| self.pod(ingester).and_then(|pod| pod.process.as_ref());
+        joining.retain(|ingester| process_of(ingester).is_none_or(|process| !process.stop_received));
         // A replaying ingester still has the entry of its previous process.
         let is_replaying = |ingester: &IngesterView| {
             ingester.entry.is_some()
-                && process(ingester)
+                && process_of(ingester)
                     .is_some_and(|process| !process.stop_received && !process.serves_ingester_queries())
         };
-        let replaying: Vec<_> = all.iter().filter(|ingester| is_replaying(ingester)).collect();
+        let replaying: Vec<_> = ingesters.iter().filter(|ingester| is_replaying(ingester)).collect();
         if !replaying.is_empty() {
             let verb = is_or_are(replaying.len());
-            let they_have = match replaying.len() {
+            let replay_clause = match replaying.len() {
                 1 => "it has replayed its write-ahead log",
                 _ => "they have replayed their write-ahead logs",
             };
             let names = list_names(&replaying, self.simulation());
             let text =
-                format!("{} {verb} starting and won’t respond until {they_have}.", sentence_case(&names));
-            return Some(self.with_outlook(&text));
+                format!("{} {verb} starting and won’t respond until {replay_clause}.", sentence_case(&names));
+            return Some(self.with_impact(&text));
         }
-        let waiting = all.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
+        let waiting_count = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
         if !leaving.is_empty() {
             let (verb, pronoun) = (is_or_are(leaving.len()), if leaving.len() == 1 { "it" } else { "them" });
             let names = list_names(&leaving, self.simulation());
@@ -503,22 +504,22 @@ impl<'r> Narrator<'r> {
                 "{} {verb} shutting down. The ring shows {pronoun} as LEAVING.",
                 sentence_case(&names)
             );
-            return Some(self.with_outlook(&text));
+            return Some(self.with_impact(&text));
         }
-        let running = all.len() - joining.len() - waiting;
-        match (running, joining.len(), waiting) {
+        let running_count = ingesters.len() - joining.len() - waiting_count;
+        match (running_count, joining.len(), waiting_count) {
             (_, 0, 0) => self.describe_rollout(),
             (0, 0, _) => Some("No ingester is running yet.".into()),
-            (0, count, _) => Some(format!("{} {} starting.", count_ingesters(count), is_or_are(count))),
-            (_, 0, waiting) => {
-                let verb = if waiting == 1 { "hasn’t" } else { "haven’t" };
-                let text = format!("{waiting} of {} {verb} started yet.", count_ingesters(all.len()));
-                Some(self.with_outlook(&text))
+            (0, count, _) => Some(format!("{} {} starting.", format_ingester_count(count), is_or_are(count))),
+            (_, 0, waiting_count) => {
+                let verb = if waiting_count == 1 { "hasn’t" } else { "haven’t" };
+                let text = format!("{waiting_count} of {} {verb} started yet.", format_ingester_count(ingesters.len()));
+                Some(self.with_impact(&text))
             }
             (_, count, _) => {
                 let names = list_names(&joining, self.simulation());
                 let text = format!("{} {} joining the ring.", sentence_case(&names), is_or_are(count));
-                Some(self.with_outlook(&text))
+                Some(self.with_impact(&text))
             }
         }
     }
@@ -531,25 +532,25 @@ impl<'r> Narrator<'r> {
         let is_awaited =
             |ingester: &&IngesterView| self.pod(ingester).is_some_and(|pod| pod.is_up() && !pod.ready);
         let awaited = self.view.ingesters.iter().find(is_awaited)?;
-        let since = self.entered_phase_at(awaited, Phase::Up).map(|at| self.ago(at)).unwrap_or_default();
+        let started_ago = self.entered_phase_at(awaited, Phase::Up).map(|at| self.format_ago(at)).unwrap_or_default();
         let name = &awaited.name;
-        let text = format!("{name} started {since} and isn’t ready yet; the rolling restart waits for it.");
-        Some(self.with_outlook(&text))
+        let text = format!("{name} started {started_ago} and isn’t ready yet; the rolling restart waits for it.");
+        Some(self.with_impact(&text))
     }
 
     /// Describes requests that fail although all ingesters are running.
-    fn describe_refusals(&self) -> Option<String> {
+    fn describe_failed_requests(&self) -> Option<String> {
         let count = self.view.ingesters.len();
-        let side = self.diagram.services().find(|side| side.fails())?;
-        let error = side.push.error.as_ref().or(side.query.error.as_ref());
+        let status = self.diagram.request_statuses().find(|status| status.fails())?;
+        let error = status.push.error.as_ref().or(status.query.error.as_ref());
         let reason = match (error, missing_entry_points(self.simulation())) {
             (Some(error), _) => format!("Loki answers: {error}."),
             (None, [true, _]) => "No pod is left to take pushes.".to_owned(),
             (None, [_, true]) => "No pod is left to answer queries.".to_owned(),
             (None, _) => String::new(),
         };
-        let running = format!("{} {} running.", count_ingesters(count), is_or_are(count));
-        Some(join_sentences([&*running, &outlook(self.run, self.diagram), &reason]))
+        let running = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
+        Some(join_sentences([&*running, &describe_impact(self.run, self.diagram), &reason]))
     }
 
     fn describe_cut_off(&self) -> Option<String> {
@@ -581,8 +582,8 @@ impl<'r> Narrator<'r> {
         if self.now().since(at) > RECENT_WINDOW {
             return None;
         }
-        let ago = self.ago(at);
-        let text = match command_clause(command, true, self.store()) {
+        let ago = self.format_ago(at);
+        let text = match command_clause(command, true, self.store_label()) {
             // Two durations in a row are hard to read.
             Some(clause) if matches!(command, Command::Clock { .. }) => {
                 format!("{}, {clause}.", capitalize_ascii(&ago))
@@ -590,7 +591,7 @@ impl<'r> Narrator<'r> {
             Some(clause) => format!("{} {ago}.", sentence_case(&clause)),
             None => format!("{} ({ago}).", capitalize_ascii(&command.describe())),
         };
-        let text = self.with_outlook(&text);
+        let text = self.with_impact(&text);
         Some(match command {
             // If the store held a ring, `describe_store_outage` would have applied instead.
             Command::Store { down: true } => text.replace("fails.", "fails, because no ring is kept there."),
@@ -613,7 +614,7 @@ impl<'r> Narrator<'r> {
         let next = upcoming.min_by_key(|(at, _)| *at);
         let (at, command) = next.filter(|(at, _)| at.since(self.now()) <= ANNOUNCE_WINDOW)?;
         let seconds = at.since(self.now()).as_nanos().div_ceil(1_000_000_000);
-        Some(format!("In {seconds} s, {}.", describe_command(command, false, self.store())))
+        Some(format!("In {seconds} s, {}.", describe_command(command, false, self.store_label())))
     }
 }
 
@@ -632,7 +633,7 @@ fn list_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
 fn describe_still_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
     let state = if lost.iter().any(|loss| loss.kind == LossKind::Unresponsive) {
         "not responding"
-    } else if lost.iter().all(|loss| loss.kind == LossKind::Frozen) {
+    } else if lost.iter().all(|loss| loss.kind == LossKind::Paused) {
         "paused"
     } else {
         "down"

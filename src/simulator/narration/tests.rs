@@ -1,3 +1,5 @@
+//! Tests for the narration, including a snapshot over all built-in scenarios.
+
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
@@ -13,15 +15,15 @@ fn second(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)
 }
 
-fn open(scenario: &str) -> Simulator {
+fn open_scenario(scenario: &str) -> Simulator {
     Simulator::new(catalog::find(scenario).unwrap()).unwrap()
 }
 
-fn seek_secs(simulator: &mut Simulator, to: u64) {
-    go_to(simulator, second(to));
+fn seek_secs(simulator: &mut Simulator, seconds: u64) {
+    go_to(simulator, second(seconds));
 }
 
-/// Applies each JSON command at its second.
+/// Applies commands, each given as its time in seconds and its JSON.
 fn apply_at(simulator: &mut Simulator, commands: &[(u64, &str)]) {
     for (at, command) in commands {
         seek_secs(simulator, *at);
@@ -33,7 +35,7 @@ fn apply_at(simulator: &mut Simulator, commands: &[(u64, &str)]) {
 fn narration(simulator: &Simulator) -> String {
     let labels = Labels::parse("{app=\"blog\"}").unwrap();
     let mut diagram = ClusterDiagram::new(StreamSelection { tenant: "fake".into(), labels });
-    diagram.observe(simulator.simulation(), None, Duration::ZERO);
+    diagram.update(simulator.simulation(), None, Duration::ZERO);
     narrate(simulator.current(), &diagram, "Kill one.")
 }
 
@@ -43,7 +45,7 @@ const START_4: &str = r#"{"start": {"pod": "ingester-4"}}"#;
 
 #[test]
 fn a_loss_is_narrated_with_its_ring_state_and_consequences() {
-    let mut simulator = open("six-ingesters");
+    let mut simulator = open_scenario("six-ingesters");
     seek_secs(&mut simulator, 60);
     assert_eq!(narration(&simulator), "6 ingesters, simulated on this page. Kill one.");
     apply_at(&mut simulator, &[(60, KILL_4)]);
@@ -62,7 +64,7 @@ fn a_loss_is_narrated_with_its_ring_state_and_consequences() {
 
 #[test]
 fn an_ingester_that_replays_its_wal_is_not_described_as_stopping() {
-    let mut simulator = open("six-ingesters");
+    let mut simulator = open_scenario("six-ingesters");
     let replay = r#"{"wal_replay": {"pod": "ingester-4", "takes": "40s"}}"#;
     apply_at(&mut simulator, &[(60, replay), (61, KILL_4), (70, START_4)]);
     seek_secs(&mut simulator, 80);
@@ -73,16 +75,16 @@ fn an_ingester_that_replays_its_wal_is_not_described_as_stopping() {
 
 #[test]
 fn a_recovery_is_narrated_with_its_cause() {
-    let mut simulator = open("six-ingesters");
+    let mut simulator = open_scenario("six-ingesters");
     apply_at(&mut simulator, &[(60, KILL_4), (65, KILL_5), (140, START_4)]);
     seek_secs(&mut simulator, 138);
     assert!(narration(&simulator).contains("Queries and some pushes fail."), "{}", narration(&simulator));
-    // By then, ingester-4 has been started again.
+    // ingester-4 was started again at 140 s.
     seek_secs(&mut simulator, 150);
     let text = narration(&simulator);
     assert!(text.starts_with("Pushes and queries work again, "), "{text}");
-    let rest = " after ingester-4 started. ingester-5 is still down, so one more loss breaks ";
-    assert!(text.contains(rest), "{text}");
+    let expected_ending = " after ingester-4 started. ingester-5 is still down, so one more loss breaks ";
+    assert!(text.contains(expected_ending), "{text}");
     // Returning to the same instant gives the same text.
     seek_secs(&mut simulator, 30);
     seek_secs(&mut simulator, 150);
@@ -91,7 +93,7 @@ fn a_recovery_is_narrated_with_its_cause() {
 
 #[test]
 fn the_next_event_is_announced() {
-    let mut simulator = open("second-ghost");
+    let mut simulator = open_scenario("second-ghost");
     seek_secs(&mut simulator, 55);
     assert_eq!(
         narration(&simulator),
@@ -152,19 +154,19 @@ fn narration_matches_its_snapshots() {
         .iter()
         .map(|(name, commands)| (format!("six-ingesters with {name}"), "six-ingesters", *commands));
     for (name, scenario, commands) in built_in.chain(extra) {
-        let mut simulator = open(scenario);
+        let mut simulator = open_scenario(scenario);
         apply_at(&mut simulator, commands);
         let (mut snapshot, mut seen_patterns) = (String::new(), BTreeSet::new());
-        let last = commands.last().map_or(simulator.current().until().0.as_secs(), |(at, _)| at + 90);
-        let first = commands.first().map_or(0, |(at, _)| *at);
+        let last_second = commands.last().map_or(simulator.current().duration().0.as_secs(), |(at, _)| at + 90);
+        let first_second = commands.first().map_or(0, |(at, _)| *at);
         // Sample around each event, and every 15 seconds.
         let events = events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
-        let around = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
-        let instants: BTreeSet<_> = (first..=last).step_by(15).chain(around).collect();
-        for at in instants.range(first..=last).copied() {
+        let near_events = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
+        let instants: BTreeSet<_> = (first_second..=last_second).step_by(15).chain(near_events).collect();
+        for at in instants.range(first_second..=last_second).copied() {
             seek_secs(&mut simulator, at);
             let text = narration(&simulator);
-            let pattern = text.replace(|letter: char| letter.is_ascii_digit(), "");
+            let pattern = text.replace(|character: char| character.is_ascii_digit(), "");
             if seen_patterns.insert(pattern) {
                 let _ = writeln!(snapshot, "{} {text}", second(at).format_stopwatch(0));
             }

@@ -9,7 +9,7 @@ use crate::sim::{Scenario, TimedCommand};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
 
-/// A title names this many differences and counts the rest.
+/// The maximum number of differences that a title lists. Any others are summarized as "and N more".
 const MAX_NAMED_DIFFERENCES: usize = 2;
 
 impl Simulator {
@@ -17,8 +17,8 @@ impl Simulator {
     pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
         let (name, at) = (Arc::clone(&self.current().name), self.now());
         self.restart(changed)?;
-        let before = self.branches().iter().position(|branch| branch.name == name);
-        self.compare(before);
+        let previous_index = self.branches().iter().position(|branch| branch.name == name);
+        self.compare(previous_index);
         self.seek(at);
         Ok(())
     }
@@ -28,22 +28,22 @@ impl Simulator {
 /// Identical runs are titled with their names.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
     let [first, second] = [a, b].map(Branch::scenario);
-    let [mut ours, mut theirs] = [Vec::new(), Vec::new()];
+    let [mut first_differences, mut second_differences] = [Vec::new(), Vec::new()];
     for change in setting_changes(&first, &second) {
-        ours.push(describe_setting(&first, &change, &change.value));
-        theirs.push(describe_setting(&second, &change, &change.before));
+        first_differences.push(describe_setting(&first, &change, &change.value));
+        second_differences.push(describe_setting(&second, &change, &change.before));
     }
-    let (our_steps, their_steps) = extra_steps(&first.steps, &second.steps);
-    ours.extend(our_steps.iter().map(describe_step));
-    theirs.extend(their_steps.iter().map(describe_step));
+    let (first_steps, second_steps) = extra_steps(&first.steps, &second.steps);
+    first_differences.extend(first_steps.iter().map(describe_step));
+    second_differences.extend(second_steps.iter().map(describe_step));
     let without_title = |differences: &[String]| {
         if differences.len() == 1 { "Without it" } else { "Without them" }.to_owned()
     };
-    match (&ours[..], &theirs[..]) {
+    match (&first_differences[..], &second_differences[..]) {
         ([], []) => [a, b].map(|run| run.name.to_string()),
-        (ours, []) => [format!("With {}", summary(ours)), without_title(ours)],
-        ([], theirs) => [without_title(theirs), format!("With {}", summary(theirs))],
-        (ours, theirs) => [ours, theirs].map(|differences| capitalize(&summary(differences))),
+        (differences, []) => [format!("With {}", summarize(differences)), without_title(differences)],
+        ([], differences) => [without_title(differences), format!("With {}", summarize(differences))],
+        (first_only, second_only) => [first_only, second_only].map(|differences| capitalize(&summarize(differences))),
     }
 }
 
@@ -69,7 +69,7 @@ fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
 /// group's setting is prefixed with its name.
 fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) -> String {
     let groups = &scenario.options.groups;
-    let group = group_index(&change.path).and_then(|number| groups.get(number)).filter(|_| groups.len() > 1);
+    let group = group_index(&change.path).and_then(|index| groups.get(index)).filter(|_| groups.len() > 1);
     let prefix = group.map_or_else(String::new, |group| format!("{}: ", group.name));
     let value = match (change.setting.kind, value) {
         (SettingKind::Bool, "true") => "on",
@@ -94,7 +94,7 @@ fn extra_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedC
     (&a[..a.len() - suffix_len], &b[..b.len() - suffix_len])
 }
 
-fn summary(differences: &[String]) -> String {
+fn summarize(differences: &[String]) -> String {
     let named = differences[..differences.len().min(MAX_NAMED_DIFFERENCES)].join(", ");
     match differences.len().saturating_sub(MAX_NAMED_DIFFERENCES) {
         0 => named,

@@ -17,11 +17,11 @@ use crate::simulator::view::cluster_picture::min_flight_time;
 use crate::simulator::view::heartbeat_spread;
 use crate::simulator::view::ring_view::next_heartbeat;
 
-/// The real time that the user watches a heartbeat spread.
+/// The real time over which a heartbeat's spread is shown.
 const DISPLAY_TIME: Duration = Duration::from_secs(4);
-/// The minimum virtual time that passes during `DISPLAY_TIME`. Three ingesters only need a millisecond, which
-/// would look like a still image.
-const MIN_SPAN: Duration = Duration::from_millis(40);
+/// The minimum virtual time that passes during `DISPLAY_TIME`. A heartbeat reaches three ingesters in only a
+/// millisecond, which would look like a still image.
+const MIN_VIRTUAL_DURATION: Duration = Duration::from_millis(40);
 /// The speed until the heartbeat is sent, which may take seconds.
 const WAITING_SPEED: Speed = Speed::TEN;
 
@@ -31,7 +31,7 @@ pub(super) struct FollowState {
     /// An ingester that isn't running yet, whose first heartbeat will be followed.
     pending_pod: Option<String>,
     slow_motion: Option<SlowMotion>,
-    /// Whether the clock was paused before, and so is paused again afterwards.
+    /// Whether the clock was paused when following began. If so, it is paused again when following ends.
     was_paused: bool,
     /// Whether the user has chosen a speed, which overrides slow motion.
     has_manual_speed: bool,
@@ -41,47 +41,48 @@ pub(super) struct FollowState {
 #[derive(Debug, Clone, Copy)]
 struct SlowMotion {
     /// When the heartbeat was sent.
-    from: Instant,
+    sent_at: Instant,
     /// When the last pod has received the heartbeat and the animation has finished.
-    to: Instant,
+    ends_at: Instant,
     /// The virtual time that passes during `DISPLAY_TIME`.
-    span: Duration,
+    virtual_duration: Duration,
     /// How long a message is shown in flight.
-    flight: Duration,
+    flight_time: Duration,
 }
 
 impl SlowMotion {
     /// Computes the timing by running a copy of the cluster ahead from the instant at which the heartbeat was
     /// sent.
-    fn new(mut ahead: Simulation, from: Instant) -> Self {
+    fn new(mut lookahead: Simulation, sent_at: Instant) -> Self {
         const STEP: Duration = Duration::from_millis(10);
 
-        while !heartbeat_spread::is_over(&ahead) {
-            ahead.run_until(ahead.now() + STEP);
+        while !heartbeat_spread::is_spread_over(&lookahead) {
+            lookahead.run_until(lookahead.now() + STEP);
         }
-        let deliveries = heartbeat_spread::deliveries(&ahead, Duration::ZERO);
-        let spread_time = deliveries.last().map_or(Duration::ZERO, |last| last.arrives_at.since(from));
-        // With fewer hops, each message is shown for longer. The last one arrives at the end of the span.
+        let deliveries = heartbeat_spread::deliveries(&lookahead, Duration::ZERO);
+        let spread_time = deliveries.last().map_or(Duration::ZERO, |last| last.arrives_at.since(sent_at));
+        // With fewer hops, each message is shown for longer. The last one arrives at the end of
+        // `virtual_duration`.
         let hops = deliveries.iter().map(|delivery| delivery.hops).max().unwrap_or(0).clamp(1, 6);
-        let span = (spread_time * (2 * hops + 3) / (2 * hops + 1)).max(MIN_SPAN);
-        let flight = span * 2 / (2 * hops + 3);
-        Self { from, to: from + spread_time + flight * 2, span, flight }
+        let virtual_duration = (spread_time * (2 * hops + 3) / (2 * hops + 1)).max(MIN_VIRTUAL_DURATION);
+        let flight_time = virtual_duration * 2 / (2 * hops + 3);
+        Self { sent_at, ends_at: sent_at + spread_time + flight_time * 2, virtual_duration, flight_time }
     }
 
-    /// The virtual time that passes in `real` time.
-    fn virtual_time(&self, real: Duration) -> Duration {
-        Duration::from_nanos((real.as_nanos() * self.span.as_nanos() / DISPLAY_TIME.as_nanos()) as u64)
+    /// The virtual time that passes during `real_time`.
+    fn virtual_time(&self, real_time: Duration) -> Duration {
+        Duration::from_nanos((real_time.as_nanos() * self.virtual_duration.as_nanos() / DISPLAY_TIME.as_nanos()) as u64)
     }
 }
 
 impl FollowState {
     /// Advances by one animation frame if a followed heartbeat is about to be sent or is spreading. Returns
-    /// whether it did.
+    /// false otherwise, in which case normal playback applies.
     pub(super) fn play(
         &mut self,
         branch: &mut Branch,
         clock: &mut PlaybackClock,
-        real: Duration,
+        real_time: Duration,
         has_budget: &mut impl FnMut() -> bool,
     ) -> bool {
         let simulation = branch.simulation_mut();
@@ -94,20 +95,20 @@ impl FollowState {
         let Some(heartbeat) = simulation.world.followed.as_ref().filter(|_| !self.has_manual_speed) else {
             return false;
         };
-        let (now, real) = (simulation.now(), PlaybackClock::clamp_frame_time(real));
-        let Some(sent) = heartbeat.sent else {
-            branch.advance_to_event(now + WAITING_SPEED.virtual_time(real), is_sent, has_budget);
+        let (now, real_time) = (simulation.now(), PlaybackClock::clamp_frame_time(real_time));
+        let Some(sent_at) = heartbeat.sent else {
+            branch.advance_to_event(now + WAITING_SPEED.virtual_time(real_time), is_heartbeat_sent, has_budget);
             return true;
         };
-        let slow_motion = self.slow_motion.filter(|slow_motion| slow_motion.from == sent);
+        let slow_motion = self.slow_motion.filter(|slow_motion| slow_motion.sent_at == sent_at);
         let slow_motion = *self
             .slow_motion
-            .insert(slow_motion.unwrap_or_else(|| SlowMotion::new(simulation.clone(), sent)));
-        if now >= slow_motion.to {
+            .insert(slow_motion.unwrap_or_else(|| SlowMotion::new(simulation.clone(), sent_at)));
+        if now >= slow_motion.ends_at {
             return false;
         }
-        branch.advance((now + slow_motion.virtual_time(real)).min(slow_motion.to), has_budget);
-        if branch.now() >= slow_motion.to {
+        branch.advance((now + slow_motion.virtual_time(real_time)).min(slow_motion.ends_at), has_budget);
+        if branch.now() >= slow_motion.ends_at {
             clock.playing &= !std::mem::take(&mut self.was_paused);
             clock.reset();
         }
@@ -115,7 +116,7 @@ impl FollowState {
     }
 }
 
-fn is_sent(simulation: &Simulation) -> bool {
+fn is_heartbeat_sent(simulation: &Simulation) -> bool {
     simulation.world.followed.as_ref().is_some_and(|heartbeat| heartbeat.sent.is_some())
 }
 
@@ -129,11 +130,11 @@ impl Simulator {
         let pending_pod = name.filter(|_| heartbeat.is_none()).map(str::to_owned);
         simulation.world.followed = heartbeat;
         simulation.world.news.clear();
-        let before =
+        let previous =
             std::mem::replace(&mut self.following, FollowState { pending_pod, ..FollowState::default() });
         match name {
-            Some(_) => self.following.was_paused = before.was_paused,
-            None => self.clock.playing &= !before.was_paused,
+            Some(_) => self.following.was_paused = previous.was_paused,
+            None => self.clock.playing &= !previous.was_paused,
         }
         self.mark_changed();
     }
@@ -150,19 +151,19 @@ impl Simulator {
             self.following.was_paused |= !std::mem::replace(&mut self.clock.playing, true);
             return;
         }
-        let mut ahead = self.simulation().clone();
-        let end = ahead.now() + MAX_WAIT;
-        while ahead.world.followed.as_ref().is_some_and(|heartbeat| heartbeat.sent.is_none())
-            && ahead.next_at().is_some_and(|at| at <= end)
+        let mut lookahead = self.simulation().clone();
+        let end = lookahead.now() + MAX_WAIT;
+        while lookahead.world.followed.as_ref().is_some_and(|heartbeat| heartbeat.sent.is_none())
+            && lookahead.next_event_at().is_some_and(|at| at <= end)
         {
-            ahead.step();
+            lookahead.step();
         }
-        if let Some(sent) = ahead.world.followed.as_ref().and_then(|heartbeat| heartbeat.sent) {
-            let slow_motion = SlowMotion::new(ahead, sent);
+        if let Some(sent_at) = lookahead.world.followed.as_ref().and_then(|heartbeat| heartbeat.sent) {
+            let slow_motion = SlowMotion::new(lookahead, sent_at);
             self.following.slow_motion = Some(slow_motion);
             self.clock.playing = false;
             // Run forward instead of rewinding, because a checkpoint may predate following this heartbeat.
-            self.pending_job = Some(PendingJob::Seek { from: self.now(), to: slow_motion.to });
+            self.pending_job = Some(PendingJob::Seek { from: self.now(), to: slow_motion.ends_at });
         }
     }
 
@@ -187,16 +188,16 @@ impl Simulator {
         match (followed.map(|heartbeat| heartbeat.sent), self.following.slow_motion) {
             (Some(None), _) => WAITING_SPEED,
             (Some(sent), Some(slow_motion))
-                if sent == Some(slow_motion.from) && self.now() < slow_motion.to =>
+                if sent == Some(slow_motion.sent_at) && self.now() < slow_motion.ends_at =>
             {
-                Speed::nearest(slow_motion.span.as_secs_f64() / DISPLAY_TIME.as_secs_f64())
+                Speed::nearest(slow_motion.virtual_duration.as_secs_f64() / DISPLAY_TIME.as_secs_f64())
             }
             _ => self.clock.speed,
         }
     }
 
     /// Sets a fixed speed, which overrides automatic speed changes.
-    pub fn choose_speed(&mut self, speed: Speed) {
+    pub fn set_manual_speed(&mut self, speed: Speed) {
         (self.clock.speed, self.clock.skips_idle) = (speed, false);
         self.clock.reset();
         self.following.has_manual_speed = true;
@@ -205,8 +206,8 @@ impl Simulator {
 
     /// The minimum virtual time for which a message is shown in flight.
     pub fn min_flight_time(&self) -> Duration {
-        let slow_motion = self.following.slow_motion.filter(|_| is_sent(self.simulation()));
-        slow_motion.map_or_else(|| min_flight_time(self.clock.speed), |slow_motion| slow_motion.flight)
+        let slow_motion = self.following.slow_motion.filter(|_| is_heartbeat_sent(self.simulation()));
+        slow_motion.map_or_else(|| min_flight_time(self.clock.speed), |slow_motion| slow_motion.flight_time)
     }
 
     /// Switches to the sender's next heartbeat if a seek has skipped the followed one.

@@ -1,5 +1,5 @@
-//! The simulator that the user works with: runs and their branches, one cursor, a clock, and the work in
-//! progress.
+//! `Simulator`, the interactive session: its branches, the playback position (the cursor), the clock, and any
+//! seek or search in progress.
 
 pub mod compare;
 mod following;
@@ -19,7 +19,7 @@ use super::clock::PlaybackClock;
 use super::run::branch::{Branch, WORK_SLICE};
 use crate::base::time::Instant;
 use crate::sim::{
-    Command, CommandError, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError, Span,
+    Command, CommandError, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError, GoDuration,
     TimedCommand, first_difference,
 };
 
@@ -36,7 +36,7 @@ pub struct Simulator {
     branches_created: u32,
     /// Incremented on every visible change.
     version: u64,
-    pace: AutoSpeed,
+    auto_speed: AutoSpeed,
     following: FollowState,
 }
 
@@ -45,10 +45,10 @@ pub struct Simulator {
 enum PendingJob {
     /// Seeking to an instant.
     Seek { from: Instant, to: Instant },
-    /// Seeking to the event with this number.
+    /// Seeking to the point at which this many events have been executed.
     Step(u64),
-    /// Searching for an event. If none is found, the run is restored to `before`.
-    Until { search: Box<ConditionSearch>, before: Box<Branch> },
+    /// Searching for an event. If none is found, the run is restored to `saved_branch`.
+    Search { search: Box<ConditionSearch>, saved_branch: Box<Branch> },
 }
 
 /// The result of one animation frame.
@@ -65,10 +65,10 @@ pub struct FrameResult {
 /// Why an action failed. A failed action changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SimulatorError {
-    /// The simulator rejects the command.
+    /// The simulation rejected the command.
     #[error(transparent)]
     Command(#[from] CommandError),
-    /// The simulator rejects the scenario.
+    /// The simulation rejected the scenario.
     #[error(transparent)]
     Simulation(#[from] SimulationError),
     /// The settings are invalid.
@@ -76,7 +76,7 @@ pub enum SimulatorError {
     Scenario(#[from] ScenarioError),
 }
 
-/// Beyond this number, the oldest branch that isn't in use is dropped.
+/// The maximum number of branches. When it is exceeded, the oldest branch that isn't in use is dropped.
 const MAX_BRANCHES: usize = 6;
 const MAX_UNDOS: usize = 50;
 
@@ -93,7 +93,7 @@ impl Simulator {
             undo_stack: Vec::new(),
             branches_created: 1,
             version: 0,
-            pace: AutoSpeed::new(),
+            auto_speed: AutoSpeed::new(),
             following: FollowState::default(),
         })
     }
@@ -136,7 +136,7 @@ impl Simulator {
         self.version
     }
 
-    /// Whether there is work for the next frames.
+    /// Whether a seek or a search is in progress.
     pub fn is_busy(&self) -> bool {
         self.pending_job.is_some()
     }
@@ -144,12 +144,12 @@ impl Simulator {
     /// The condition that is being searched for, if a search is running.
     pub fn search_target(&self) -> Option<&StopCondition> {
         match &self.pending_job {
-            Some(PendingJob::Until { search, .. }) => Some(search.condition()),
+            Some(PendingJob::Search { search, .. }) => Some(search.condition()),
             _ => None,
         }
     }
 
-    /// Whether the runs together use more memory than a run may.
+    /// Whether the estimated memory use of all runs together has reached `MAX_MEGABYTES`.
     fn is_too_large(&self) -> bool {
         self.branches.iter().map(|branch| branch.simulation().estimated_bytes()).sum::<u64>() >> 20
             >= MAX_MEGABYTES
@@ -162,11 +162,11 @@ impl Simulator {
         Some((*to, (done * 100 / total.max(1)).min(100) as u64))
     }
 
-    /// Advances by one animation frame. `real` is the duration of the previous frame, and `has_budget` is
-    /// called after each slice of work.
-    pub fn frame(&mut self, real: Duration, mut has_budget: impl FnMut() -> bool) -> FrameResult {
-        let mut frame = FrameResult::default();
-        let before = (self.now(), self.simulation().steps());
+    /// Advances by one animation frame. `real_time` is the duration of the previous frame, and `has_budget`
+    /// is called after each slice of work.
+    pub fn advance_frame(&mut self, real_time: Duration, mut has_budget: impl FnMut() -> bool) -> FrameResult {
+        let mut result = FrameResult::default();
+        let position_before = (self.now(), self.simulation().event_count());
         match self.pending_job.take() {
             Some(PendingJob::Seek { from, to }) => {
                 let is_done = self.branches[self.current].advance(to, &mut has_budget);
@@ -175,8 +175,8 @@ impl Simulator {
                     self.refollow_after_seek();
                 }
             }
-            Some(PendingJob::Step(steps)) => self.go_to_step(steps, &mut has_budget),
-            Some(PendingJob::Until { mut search, before }) => {
+            Some(PendingJob::Step(target_step)) => self.go_to_step(target_step, &mut has_budget),
+            Some(PendingJob::Search { mut search, saved_branch }) => {
                 let branch = &mut self.branches[self.current];
                 let progress = loop {
                     let progress = search.run(branch, WORK_SLICE);
@@ -185,58 +185,58 @@ impl Simulator {
                     }
                 };
                 match progress {
-                    SearchProgress::Found(found) => {
+                    SearchProgress::Found(hit) => {
                         self.clock.playing = false;
-                        frame.found = Some(Ok(found));
+                        result.found = Some(Ok(hit));
                     }
                     SearchProgress::Nothing(reason) => {
                         self.clock.playing = false;
-                        frame.found = Some(Err(search.condition().not_met_message(&reason)));
-                        *branch = *before;
+                        result.found = Some(Err(search.condition().not_met_message(&reason)));
+                        *branch = *saved_branch;
                     }
-                    SearchProgress::Going => self.pending_job = Some(PendingJob::Until { search, before }),
+                    SearchProgress::Going => self.pending_job = Some(PendingJob::Search { search, saved_branch }),
                 }
             }
-            None if self.clock.playing => self.play(real, &mut has_budget),
+            None if self.clock.playing => self.play(real_time, &mut has_budget),
             None => {}
         }
-        let to = self.now();
+        let now = self.now();
         if let Some(compared) = self.compared {
-            let other = &mut self.branches[compared];
-            if other.now() > to {
-                other.rewind(to);
+            let compared_branch = &mut self.branches[compared];
+            if compared_branch.now() > now {
+                compared_branch.rewind(now);
             }
-            if other.now() < to {
-                other.advance(to, &mut has_budget);
-                frame.changed = true;
+            if compared_branch.now() < now {
+                compared_branch.advance(now, &mut has_budget);
+                result.changed = true;
             }
         }
         if (self.is_busy() || self.clock.playing) && self.is_too_large() {
             self.pause();
-            frame.is_full = true;
+            result.is_full = true;
         }
-        if (self.now(), self.simulation().steps()) != before || frame.found.is_some() || frame.is_full {
-            frame.changed = true;
+        if (self.now(), self.simulation().event_count()) != position_before || result.found.is_some() || result.is_full {
+            result.changed = true;
         }
-        self.version += u64::from(frame.changed);
-        frame
+        self.version += u64::from(result.changed);
+        result
     }
 
-    fn play(&mut self, real: Duration, has_budget: &mut impl FnMut() -> bool) {
-        if self.following.play(&mut self.branches[self.current], &mut self.clock, real, has_budget) {
+    fn play(&mut self, real_time: Duration, has_budget: &mut impl FnMut() -> bool) {
+        if self.following.play(&mut self.branches[self.current], &mut self.clock, real_time, has_budget) {
             return;
         }
-        self.update_auto_speed(real);
+        self.update_auto_speed(real_time);
         let branch = &mut self.branches[self.current];
         let from = branch.now();
-        branch.advance(from + self.clock.frame_budget(real), has_budget);
-        self.clock.record_frame(real, branch.now().since(from));
+        branch.advance(from + self.clock.frame_budget(real_time), has_budget);
+        self.clock.record_frame(real_time, branch.now().since(from));
     }
 
     /// Adjusts the speed to what is happening in the scenario, unless the user has chosen a speed.
-    fn update_auto_speed(&mut self, real: Duration) {
+    fn update_auto_speed(&mut self, real_time: Duration) {
         if self.clock.skips_idle {
-            let speed = self.pace.speed(&self.branches[self.current], real);
+            let speed = self.auto_speed.speed(&self.branches[self.current], real_time);
             if speed != self.clock.speed {
                 self.clock.speed = speed;
                 self.clock.reset();
@@ -259,8 +259,8 @@ impl Simulator {
     /// visited in this run, recomputing it if necessary.
     pub fn seek_end(&mut self) {
         let from = self.seek_progress().map_or(self.now(), |(to, _)| to);
-        let end = Instant::START + self.current().until().0;
-        self.seek(if from < end { end } else { self.current().reached().max(from) });
+        let end = Instant::START + self.current().duration().0;
+        self.seek(if from < end { end } else { self.current().furthest_visited().max(from) });
     }
 
     /// Seeks ahead by `seconds`, or back if negative. During a seek, this counts from that seek's target.
@@ -272,13 +272,13 @@ impl Simulator {
 
     /// Runs until a condition is met, over several frames. If it is never met, the run returns to the current
     /// instant.
-    pub fn run_until(&mut self, until: StopCondition) {
-        let search = Box::new(ConditionSearch::new(until, self.simulation()));
-        self.pending_job = Some(PendingJob::Until { search, before: Box::new(self.current().clone()) });
+    pub fn run_until(&mut self, condition: StopCondition) {
+        let search = Box::new(ConditionSearch::new(condition, self.simulation()));
+        self.pending_job = Some(PendingJob::Search { search, saved_branch: Box::new(self.current().clone()) });
         self.mark_changed();
     }
 
-    /// Cancels the work in progress.
+    /// Pauses the clock, and cancels any seek or search in progress.
     pub fn stop(&mut self) {
         self.pending_job = None;
         self.clock.playing = false;
@@ -296,7 +296,7 @@ impl Simulator {
     pub fn step_back(&mut self) {
         let current_step = match self.pending_job {
             Some(PendingJob::Step(target_step)) => target_step,
-            _ => self.simulation().steps(),
+            _ => self.simulation().event_count(),
         };
         self.pause();
         let previous_step = current_step.saturating_sub(1);
@@ -307,17 +307,17 @@ impl Simulator {
         self.mark_changed();
     }
 
-    fn go_to_step(&mut self, steps: u64, has_budget: &mut impl FnMut() -> bool) {
-        let is_done = self.branches[self.current].advance_to_step(steps, has_budget);
-        self.pending_job = (!is_done).then_some(PendingJob::Step(steps));
+    fn go_to_step(&mut self, target_step: u64, has_budget: &mut impl FnMut() -> bool) {
+        let is_done = self.branches[self.current].advance_to_step(target_step, has_budget);
+        self.pending_job = (!is_done).then_some(PendingJob::Step(target_step));
     }
 
-    /// Starts or pauses the clock, and cancels the work in progress.
+    /// Starts or pauses the clock, and cancels any seek or search in progress.
     pub fn toggle_playing(&mut self) {
         self.pending_job = None;
         self.clock.playing = !self.clock.playing;
         self.clock.reset();
-        self.pace = AutoSpeed::new();
+        self.auto_speed = AutoSpeed::new();
         self.mark_changed();
     }
 
@@ -329,12 +329,12 @@ impl Simulator {
     /// Applies commands at the current instant. If the run has already been simulated beyond it, this creates
     /// a branch.
     pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
-        let at = Span(Duration::from_nanos(self.now().nanos().saturating_add(1)));
+        let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
         let new_steps = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
         let steps: Vec<_> = self.current().steps().iter().cloned().chain(new_steps).collect();
         self.replace_steps(steps)?;
         // While the clock is paused, the effect must still be visible.
-        if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Until { .. })) {
+        if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Search { .. })) {
             self.seek(Instant::START + at.0);
         }
         Ok(())
@@ -357,8 +357,8 @@ impl Simulator {
             branch.left = forked_from;
             // A running search continues. If it finds nothing, the run returns to this instant and keeps the
             // new commands.
-            if let Some(PendingJob::Until { before, .. }) = &mut self.pending_job {
-                **before = branch.clone();
+            if let Some(PendingJob::Search { saved_branch, .. }) = &mut self.pending_job {
+                **saved_branch = branch.clone();
             }
             let old = std::mem::replace(&mut self.branches[self.current], branch);
             self.push_undo(UndoEntry::StepsChanged {
@@ -385,13 +385,13 @@ impl Simulator {
         self.push_undo(UndoEntry::ScenarioOpened {
             runs,
             current: self.current,
-            name_counter: self.branches_created,
+            branches_created: self.branches_created,
             at,
         });
         (self.current, self.compared, self.branches_created) = (0, None, 1);
         self.pause();
         self.clock.reset();
-        self.pace = AutoSpeed::new();
+        self.auto_speed = AutoSpeed::new();
         self.mark_changed();
         Ok(())
     }
@@ -413,8 +413,8 @@ impl Simulator {
     }
 
     fn add_branch(&mut self, branch: Branch) {
-        let (created, current) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
-        let undo = UndoEntry::BranchCreated { created, current, at: self.now() };
+        let (created_name, previous_name) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
+        let undo = UndoEntry::BranchCreated { created: created_name, current: previous_name, at: self.now() };
         self.push_undo(undo);
         self.branches_created += 1;
         self.branches.push(branch);
@@ -429,11 +429,11 @@ impl Simulator {
         self.pending_job = None;
     }
 
-    fn drop_branch(&mut self, place: usize) {
-        self.branches.remove(place);
-        let shift = |index: usize| if index > place { index - 1 } else { index };
+    fn drop_branch(&mut self, removed_index: usize) {
+        self.branches.remove(removed_index);
+        let shift = |index: usize| if index > removed_index { index - 1 } else { index };
         self.current = shift(self.current).min(self.branches.len() - 1);
-        self.compared = self.compared.filter(|compared| *compared != place).map(shift);
+        self.compared = self.compared.filter(|compared| *compared != removed_index).map(shift);
     }
 
     fn push_undo(&mut self, undo: UndoEntry) {
@@ -455,8 +455,8 @@ impl Simulator {
         };
         match self.undo_stack.pop() {
             None => return,
-            Some(UndoEntry::BranchCreated { created: made, current, at }) => {
-                if let (Some(created_index), Some(_)) = (index_of(&made, self), index_of(&current, self)) {
+            Some(UndoEntry::BranchCreated { created: created_name, current, at }) => {
+                if let (Some(created_index), Some(_)) = (index_of(&created_name, self), index_of(&current, self)) {
                     self.drop_branch(created_index);
                     self.current = index_of(&current, self).unwrap_or(0);
                     self.seek(at);
@@ -464,21 +464,21 @@ impl Simulator {
             }
             Some(UndoEntry::StepsChanged { branch, steps, at }) => {
                 if let Some(index) = index_of(&branch, self)
-                    && let Ok(mut before) = self.branches[index].with_steps(&branch, steps)
+                    && let Ok(mut restored) = self.branches[index].with_steps(&branch, steps)
                 {
-                    before.left = self.branches[index].left.clone();
-                    before.reached = at;
-                    self.branches[index] = before;
+                    restored.left = self.branches[index].left.clone();
+                    restored.visited_until = at;
+                    self.branches[index] = restored;
                     self.current = index;
                     self.seek(at);
                 }
             }
             Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
-            Some(UndoEntry::ScenarioOpened { runs, current, name_counter: named, at }) => {
+            Some(UndoEntry::ScenarioOpened { runs, current, branches_created: saved_count, at }) => {
                 let runs: Vec<_> = runs.into_iter().filter_map(DeletedBranch::restore).collect();
                 if current < runs.len() {
                     (self.branches, self.current, self.compared) = (runs, current, None);
-                    self.branches_created = named;
+                    self.branches_created = saved_count;
                     self.seek(at);
                 }
             }
@@ -507,8 +507,8 @@ impl Simulator {
     /// Deletes a branch that is not shown.
     pub fn discard(&mut self, index: usize) {
         if index < self.branches.len() && index != self.current {
-            let gone = DeletedBranch::new(&self.branches[index]);
-            self.push_undo(UndoEntry::BranchDeleted(Box::new(gone)));
+            let deleted = DeletedBranch::new(&self.branches[index]);
+            self.push_undo(UndoEntry::BranchDeleted(Box::new(deleted)));
             self.drop_branch(index);
             self.mark_changed();
         }
@@ -517,8 +517,8 @@ impl Simulator {
     /// The instant from which the two compared runs differ, if they do.
     pub fn diverges_at(&self) -> Option<Instant> {
         let (current, compared) = (self.current(), self.compared()?);
-        let cluster = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
-        if cluster(current) == cluster(compared) {
+        let seed_and_options = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
+        if seed_and_options(current) == seed_and_options(compared) {
             first_difference(current.steps(), compared.steps())
         } else {
             Some(Instant::START)

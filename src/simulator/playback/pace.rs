@@ -17,7 +17,7 @@ const IDLE_SPEED: Speed = Speed::TEN;
 pub(crate) struct AutoSpeed {
     /// How much of `REAL_TIME_HOLD` remains.
     hold_remaining: Duration,
-    /// The number of events and of health transitions at the previous frame.
+    /// The numbers of scripted events and of health transitions that had happened by the previous frame.
     last_counts: (usize, usize),
 }
 
@@ -27,30 +27,31 @@ impl AutoSpeed {
         Self { hold_remaining: REAL_TIME_HOLD, last_counts: (0, 0) }
     }
 
-    /// The speed for the next frame. `real` is the duration of the previous one.
-    pub(crate) fn speed(&mut self, run: &Branch, real: Duration) -> Speed {
+    /// The speed for the next frame. `real_time` is the duration of the previous frame.
+    pub(crate) fn speed(&mut self, run: &Branch, real_time: Duration) -> Speed {
         let now = run.now();
-        let happened = events(run.steps()).filter(|(at, _)| *at <= now).count();
-        let counts = (happened, run.record().course.transitions(now).len());
+        let past_event_count = events(run.steps()).filter(|(at, _)| *at <= now).count();
+        let counts = (past_event_count, run.record().course.transitions(now).len());
         self.hold_remaining = if counts == self.last_counts {
-            self.hold_remaining.saturating_sub(real)
+            self.hold_remaining.saturating_sub(real_time)
         } else {
             REAL_TIME_HOLD
         };
         self.last_counts = counts;
-        if self.hold_remaining.is_zero() && has_pending_changes(run) { IDLE_SPEED } else { Speed::REAL }
+        if self.hold_remaining.is_zero() && has_pending_changes(run) { IDLE_SPEED } else { Speed::REAL_TIME }
     }
 }
 
 /// Whether anything else is going to happen. If not, there is no reason to speed up.
 fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
-    let is_planned = events(run.steps()).any(|(at, _)| at > now);
+    let has_scheduled_event = events(run.steps()).any(|(at, _)| at > now);
     let is_unsettled = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
-        // The ring hasn't noticed yet which pod is missing, or requests fail though none is.
+        // The ring doesn't mark the missing pods as UNHEALTHY yet, or requests fail although no pod is
+        // missing.
         health.missing != health.unhealthy || health.missing == 0 && !health.all_requests_work()
     });
-    is_planned || is_unsettled && !run.is_over()
+    has_scheduled_event || is_unsettled && !run.is_over()
 }
 
 #[cfg(test)]
@@ -58,15 +59,15 @@ mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
-    use crate::simulator::story::opens_at;
+    use crate::simulator::story::opening_time;
     use crate::simulator::tests::go_to;
 
     const FRAME: Duration = Duration::from_millis(50);
 
     /// Opens a scenario at its default instant and starts playback.
-    fn playing(name: &str) -> Simulator {
+    fn start_playing(name: &str) -> Simulator {
         let scenario = catalog::find(name).unwrap();
-        let at = opens_at(&scenario);
+        let at = opening_time(&scenario);
         let mut simulator = Simulator::new(scenario).unwrap();
         simulator.clock.skips_idle = true;
         go_to(&mut simulator, at);
@@ -75,11 +76,11 @@ mod tests {
     }
 
     /// Plays for `seconds` of real time, and returns each speed with the virtual second at which it began.
-    fn speeds(simulator: &mut Simulator, seconds: u32) -> Vec<(u64, f64)> {
+    fn record_speeds(simulator: &mut Simulator, seconds: u32) -> Vec<(u64, f64)> {
         let mut speeds = Vec::new();
         for _ in 0..seconds * 20 {
             let at = simulator.now().nanos() / 1_000_000_000;
-            simulator.frame(FRAME, || true);
+            simulator.advance_frame(FRAME, || true);
             let speed = simulator.clock.speed.factor();
             if speeds.last().is_none_or(|(_, last)| *last != speed) {
                 speeds.push((at, speed));
@@ -90,11 +91,12 @@ mod tests {
 
     #[test]
     fn playback_speeds_up_between_events_and_slows_for_ten_seconds_at_each() {
-        let mut simulator = playing("second-ghost");
-        let speeds = speeds(&mut simulator, 60);
+        let mut simulator = start_playing("second-ghost");
+        let speeds = record_speeds(&mut simulator, 60);
         let (starts, factors): (Vec<_>, Vec<_>) = speeds.into_iter().unzip();
         assert_eq!(factors[..5], [1.0, 10.0, 1.0, 10.0, 1.0], "{starts:?}");
-        // A death at 1:00, the ring notices it a minute after the last heartbeat, and the second one dies at 3:00.
+        // An ingester dies at 1:00, its entry becomes UNHEALTHY a minute after its last heartbeat, and a
+        // second ingester dies at 3:00.
         assert_eq!(starts[0], 55);
         assert!((69..=72).contains(&starts[1]), "{starts:?}");
         assert!((110..=122).contains(&starts[2]), "{starts:?}");
@@ -103,15 +105,15 @@ mod tests {
 
     #[test]
     fn an_uneventful_cluster_plays_in_real_time() {
-        let mut simulator = playing("six-ingesters");
-        assert_eq!(speeds(&mut simulator, 30), [(60, 1.0)]);
+        let mut simulator = start_playing("six-ingesters");
+        assert_eq!(record_speeds(&mut simulator, 30), [(60, 1.0)]);
     }
 
     #[test]
     fn a_speed_chosen_by_the_user_is_kept() {
-        let mut simulator = playing("second-ghost");
-        simulator.choose_speed(Speed::REAL.faster());
-        assert_eq!(speeds(&mut simulator, 30), [(55, 2.0)]);
+        let mut simulator = start_playing("second-ghost");
+        simulator.set_manual_speed(Speed::REAL_TIME.faster());
+        assert_eq!(record_speeds(&mut simulator, 30), [(55, 2.0)]);
         assert!(!simulator.clock.skips_idle);
     }
 }

@@ -9,6 +9,8 @@ use crate::simulator::run::branch::Branch;
 /// A user action, with the state needed to undo it.
 #[derive(Debug)]
 pub(crate) enum UndoEntry {
+    /// A branch was created. `created` is its name, and `current` is the name of the branch that was current
+    /// before.
     BranchCreated {
         created: Arc<str>,
         current: Arc<str>,
@@ -25,7 +27,7 @@ pub(crate) enum UndoEntry {
     ScenarioOpened {
         runs: Vec<DeletedBranch>,
         current: usize,
-        name_counter: u32,
+        branches_created: u32,
         at: Instant,
     },
 }
@@ -45,14 +47,14 @@ impl DeletedBranch {
             name: Arc::clone(&branch.name),
             forked_from: branch.left.clone(),
             scenario: branch.scenario(),
-            explored_until: branch.reached(),
+            explored_until: branch.furthest_visited(),
         }
     }
 
     /// Recreates the branch, at its start.
     pub(crate) fn restore(self) -> Option<Branch> {
         let mut branch = Branch::new(&self.name, self.scenario).ok()?;
-        (branch.left, branch.reached) = (self.forked_from, self.explored_until);
+        (branch.left, branch.visited_until) = (self.forked_from, self.explored_until);
         Some(branch)
     }
 }

@@ -1,10 +1,12 @@
+//! `Branch`: a simulation's timeline together with the record of what happened in it.
+
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::record::RunRecord;
 use crate::base::time::Instant;
 use crate::sim::{
-    AdvanceResult, Scenario, Simulation, SimulationError, Span, TimedCommand, Timeline, first_difference,
+    AdvanceResult, Scenario, Simulation, SimulationError, GoDuration, TimedCommand, Timeline, first_difference,
 };
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
@@ -17,15 +19,15 @@ pub struct Branch {
     timeline: Timeline,
     record: RunRecord,
     /// The furthest instant that the user had reached before the run had to be recomputed.
-    pub(crate) reached: Instant,
+    pub(crate) visited_until: Instant,
     /// The journal size that the scenario specifies, before clamping.
     requested_journal_size: usize,
 }
 
 /// The amount of work between two checks of the journal and the time budget: about two milliseconds.
 pub(crate) const WORK_SLICE: u64 = 2_000;
-/// Extra checkpoints are kept within this much virtual time of a target, so that stepping back from it is
-/// fast.
+/// Extra checkpoints are saved within this much virtual time before a seek's target, so that stepping back
+/// from the target is fast.
 const CHECKPOINT_WINDOW: Duration = Duration::from_millis(300);
 /// The minimum and maximum journal size. The minimum exceeds the number of messages in one slice of work. The
 /// maximum guards against links, which can ask for any size.
@@ -37,14 +39,14 @@ impl Branch {
         let requested_journal_size = scenario.options.journal;
         scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
         let mut timeline = Timeline::new(scenario)?;
-        timeline.present_mut().world.watch_packets = true;
-        let record = RunRecord::new(timeline.present());
+        timeline.simulation_mut().world.watch_packets = true;
+        let record = RunRecord::new(timeline.simulation());
         let mut branch = Self {
             name: name.into(),
             left: None,
             timeline,
             record,
-            reached: Instant::START,
+            visited_until: Instant::START,
             requested_journal_size,
         };
         branch.record_events();
@@ -53,12 +55,12 @@ impl Branch {
 
     /// The cluster at the cursor.
     pub fn simulation(&self) -> &Simulation {
-        self.timeline.present()
+        self.timeline.simulation()
     }
 
     /// The cluster at the cursor, for queries that need `&mut` but don't change the run.
     pub fn simulation_mut(&mut self) -> &mut Simulation {
-        self.timeline.present_mut()
+        self.timeline.simulation_mut()
     }
 
     pub fn timeline_mut(&mut self) -> &mut Timeline {
@@ -81,29 +83,29 @@ impl Branch {
 
     /// Exports the run as a scenario.
     pub fn scenario(&self) -> Scenario {
-        let mut scenario = self.timeline.export();
+        let mut scenario = self.timeline.to_scenario();
         scenario.options.journal = self.requested_journal_size;
         scenario
     }
 
     /// All commands, applied and scheduled, in the order in which they were given.
     pub fn steps(&self) -> &[TimedCommand] {
-        self.timeline.steps()
+        self.timeline.commands()
     }
 
     /// The length of the scenario.
-    pub fn until(&self) -> Span {
+    pub fn duration(&self) -> GoDuration {
         self.timeline.until()
     }
 
     /// Whether the scenario is over at the cursor.
     pub fn is_over(&self) -> bool {
-        self.now() >= Instant::START + self.until().0
+        self.now() >= Instant::START + self.duration().0
     }
 
     /// The latest instant that the user has visited.
-    pub fn reached(&self) -> Instant {
-        self.reached.max(self.record.history.explored)
+    pub fn furthest_visited(&self) -> Instant {
+        self.visited_until.max(self.record.history.explored)
     }
 
     /// Whether the cursor is at the latest instant reached.
@@ -117,16 +119,16 @@ impl Branch {
         let window_start = until.saturating_sub(CHECKPOINT_WINDOW);
         loop {
             // An overdue sample must not keep time from passing.
-            let sample = Some(self.record.series.next_at()).filter(|at| *at > self.now());
-            let mut to = sample.map_or(until, |at| at.min(until));
+            let next_sample_at = Some(self.record.series.next_at()).filter(|at| *at > self.now());
+            let mut to = next_sample_at.map_or(until, |at| at.min(until));
             if self.now() < window_start {
                 to = to.min(window_start);
             } else {
                 self.timeline.save_checkpoint_if_far();
             }
-            let reached = self.timeline.advance(to, WORK_SLICE) == AdvanceResult::Reached;
+            let has_reached = self.timeline.advance(to, WORK_SLICE) == AdvanceResult::Reached;
             self.record_events();
-            if reached && to >= until {
+            if has_reached && to >= until {
                 return true;
             }
             if !has_budget() {
@@ -145,17 +147,17 @@ impl Branch {
     ) {
         const EVENTS_PER_BUDGET_CHECK: u32 = 200;
 
-        let present = self.timeline.present_mut();
-        let mut steps = 0;
-        while !is_target(present)
-            && (steps % EVENTS_PER_BUDGET_CHECK != EVENTS_PER_BUDGET_CHECK - 1 || has_budget())
+        let simulation = self.timeline.simulation_mut();
+        let mut step_count = 0;
+        while !is_target(simulation)
+            && (step_count % EVENTS_PER_BUDGET_CHECK != EVENTS_PER_BUDGET_CHECK - 1 || has_budget())
         {
-            if present.next_at().is_none_or(|at| at > until) {
+            if simulation.next_event_at().is_none_or(|at| at > until) {
                 self.advance(until, || true);
                 return;
             }
-            present.step();
-            steps += 1;
+            simulation.step();
+            step_count += 1;
         }
         self.record_events();
     }
@@ -166,17 +168,18 @@ impl Branch {
         self.record_events();
     }
 
-    /// Goes back to the nearest checkpoint with at most this many events. Continue with [`Self::advance_to_step`].
-    pub fn rewind_to_step(&mut self, steps: u64) {
-        self.timeline.rewind_to_step(steps);
-        self.record.on_rewind(self.timeline.present());
+    /// Goes back to the latest checkpoint at which at most `target_step` events had been executed. Continue
+    /// with [`Self::advance_to_step`].
+    pub fn rewind_to_step(&mut self, target_step: u64) {
+        self.timeline.rewind_to_step(target_step);
+        self.record.on_rewind(self.timeline.simulation());
     }
 
-    /// Advances in slices of work until `steps` events have happened, while `has_budget` returns true.
-    /// Returns whether it reached that step.
-    pub fn advance_to_step(&mut self, steps: u64, mut has_budget: impl FnMut() -> bool) -> bool {
+    /// Advances in slices of work until `target_step` events have been executed, while `has_budget` returns
+    /// true. Returns whether it reached that step.
+    pub fn advance_to_step(&mut self, target_step: u64, mut has_budget: impl FnMut() -> bool) -> bool {
         loop {
-            let is_done = self.timeline.advance_to_step(steps, WORK_SLICE);
+            let is_done = self.timeline.advance_to_step(target_step, WORK_SLICE);
             self.record_events();
             if is_done || !has_budget() {
                 return is_done;
@@ -187,13 +190,13 @@ impl Branch {
     /// Goes back to the nearest checkpoint at or before an instant. Continue with [`Self::advance`].
     pub fn rewind(&mut self, to: Instant) {
         self.timeline.rewind(to);
-        self.record.on_rewind(self.timeline.present());
+        self.record.on_rewind(self.timeline.simulation());
     }
 
     /// Records new events.
     pub fn record_events(&mut self) {
-        self.record.collect(self.timeline.present());
-        self.record.sample(self.timeline.present());
+        self.record.read_journal(self.timeline.simulation());
+        self.record.sample_if_due(self.timeline.simulation());
     }
 
     /// A copy of this run up to the cursor, which can continue differently.
@@ -208,9 +211,9 @@ impl Branch {
     pub fn truncate_at_cursor(&mut self) {
         // Finish all events at this instant before anything is changed.
         while self.timeline.advance(self.now(), u64::MAX) == AdvanceResult::OutOfBudget {}
-        self.record.collect(self.timeline.present());
-        self.record.truncate(self.timeline.present());
-        self.reached = self.now();
+        self.record.read_journal(self.timeline.simulation());
+        self.record.truncate(self.timeline.simulation());
+        self.visited_until = self.now();
     }
 
     /// A copy of this run with different commands. If the first difference is before the cursor, the cursor
@@ -220,16 +223,16 @@ impl Branch {
         let differs = first_difference(self.steps(), &steps).is_some();
         let timeline = self.timeline.with_steps(steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
-        let (record, reached) = (self.record.clone(), self.reached);
+        let (record, visited_until) = (self.record.clone(), self.visited_until);
         let mut branch = Self {
             name: name.into(),
             left: forked_from,
             timeline,
             record,
-            reached,
+            visited_until,
             requested_journal_size: self.requested_journal_size,
         };
-        branch.record.on_rewind(branch.timeline.present());
+        branch.record.on_rewind(branch.timeline.simulation());
         if differs {
             branch.truncate_at_cursor();
         }

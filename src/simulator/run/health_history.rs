@@ -17,11 +17,12 @@ use crate::simulator::view::snapshot::observe_ring;
 /// A cluster's health at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ClusterHealth {
-    /// Which streams' pushes fail. `Some` if they only fail in part of the cluster.
+    /// How many streams can't be pushed. `Some` is also used if pushes only fail in part of the cluster.
     pub pushes: AffectedStreams,
-    /// Which queries fail. `Some` if they only fail in part of the cluster.
+    /// Whether queries fail: `All` if they fail in any partition or no querier is left, `Some` if they only
+    /// fail in processes with cut links.
     pub queries: AffectedStreams,
-    /// How many ingesters are down or frozen.
+    /// The number of ingesters that are down or paused.
     pub missing: usize,
     /// How many entries of the ring are UNHEALTHY.
     pub unhealthy: usize,
@@ -31,7 +32,7 @@ pub struct ClusterHealth {
 #[derive(Debug, Clone, Default)]
 pub struct HealthProbe {
     rings: Vec<(Option<Ring>, PushOutcomeCache)>,
-    reach: CutOffFinder,
+    cut_off_finder: CutOffFinder,
     /// The IDs of the instances that are UNHEALTHY in any ring.
     pub(crate) unhealthy: LiteMap<Arc<str>, ()>,
 }
@@ -43,7 +44,8 @@ pub struct HealthHistory {
     transitions: Vec<(Instant, ClusterHealth)>,
 }
 
-/// The instant at which failing requests began to work again, and which kinds did.
+/// The instant at which failing requests began to work again, with a flag for each kind of request that
+/// recovered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Recovery {
     pub at: Instant,
@@ -68,51 +70,51 @@ impl HealthProbe {
         let partitions = find_islands(simulation);
         self.rings.resize_with(partitions.len(), Default::default);
         let missing = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
-        let mut condition = ClusterHealth { missing, ..ClusterHealth::default() };
-        let mut pushes = Vec::with_capacity(partitions.len());
+        let mut health = ClusterHealth { missing, ..ClusterHealth::default() };
+        let mut pushes_by_partition = Vec::with_capacity(partitions.len());
         let mut cut_off = Vec::new();
         self.unhealthy.clear();
         for (partition, (ring, push_cache)) in partitions.iter().zip(&mut self.rings) {
             let now = observe_ring(simulation, partition.observer, ring);
             let Some(ring) = ring else {
-                pushes.push(AffectedStreams::All);
-                condition.queries = AffectedStreams::All;
+                pushes_by_partition.push(AffectedStreams::All);
+                health.queries = AffectedStreams::All;
                 continue;
             };
             let responding = responding_instances(simulation, partition.observer, ring);
             let responds = |instance: u32| responding[instance as usize];
-            pushes.push(push_cache.failing_streams(ring, now, responds));
-            if service::query_outlook(ring, now, responds).service == Availability::Fails {
-                condition.queries = AffectedStreams::All;
+            pushes_by_partition.push(push_cache.failing_streams(ring, now, responds));
+            if service::predict_query(ring, now, responds).service == Availability::Fails {
+                health.queries = AffectedStreams::All;
             }
             // In a partitioned cluster, each partition is already evaluated from its own view.
             if partitions.len() == 1 {
-                cut_off = self.reach.find(simulation, ring, now, responds);
+                cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
             }
-            let health = ring.health_at(now);
-            for (id, _) in ring.instances().iter().filter(|(_, entry)| !health.is_recent(entry.timestamp)) {
-                condition.unhealthy += 1;
+            let heartbeat_health = ring.health_at(now);
+            for (id, _) in ring.instances().iter().filter(|(_, entry)| !heartbeat_health.is_recent(entry.timestamp)) {
+                health.unhealthy += 1;
                 self.unhealthy.insert(Arc::clone(id), ());
             }
         }
-        condition.pushes = match pushes.first() {
-            Some(first) if pushes.iter().all(|streams| streams == first) => *first,
+        health.pushes = match pushes_by_partition.first() {
+            Some(first) if pushes_by_partition.iter().all(|streams| streams == first) => *first,
             _ => AffectedStreams::Some,
         };
-        for isolated in cut_off {
-            condition.pushes = condition.pushes.max(isolated.pushes.min(AffectedStreams::Some));
-            if isolated.queries_fail {
-                condition.queries = condition.queries.max(AffectedStreams::Some);
+        for process in cut_off {
+            health.pushes = health.pushes.max(process.pushes.min(AffectedStreams::Some));
+            if process.queries_fail {
+                health.queries = health.queries.max(AffectedStreams::Some);
             }
         }
-        let [no_pushes, no_queries] = missing_entry_points(simulation);
-        if no_pushes {
-            condition.pushes = AffectedStreams::All;
+        let [no_distributor, no_querier] = missing_entry_points(simulation);
+        if no_distributor {
+            health.pushes = AffectedStreams::All;
         }
-        if no_queries {
-            condition.queries = AffectedStreams::All;
+        if no_querier {
+            health.queries = AffectedStreams::All;
         }
-        condition
+        health
     }
 }
 
@@ -124,9 +126,9 @@ pub fn is_missing(simulation: &Simulation, pod: &Pod) -> bool {
 impl HealthHistory {
     /// Records the cluster's current health if it has changed.
     pub fn record(&mut self, simulation: &Simulation) {
-        let condition = self.probe.measure(simulation);
-        if self.transitions.last().is_none_or(|(_, last)| *last != condition) {
-            self.transitions.push((simulation.now(), condition));
+        let health = self.probe.measure(simulation);
+        if self.transitions.last().is_none_or(|(_, last)| *last != health) {
+            self.transitions.push((simulation.now(), health));
         }
     }
 
@@ -164,24 +166,24 @@ impl HealthHistory {
 mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
-    use crate::sim::{Command, Span};
+    use crate::sim::{Command, GoDuration};
 
-    fn history(fails: &[(bool, bool)]) -> HealthHistory {
-        let streams = |fail: bool| if fail { AffectedStreams::All } else { AffectedStreams::None };
-        let condition = |&(pushes, queries): &(bool, bool)| ClusterHealth {
-            pushes: streams(pushes),
-            queries: streams(queries),
+    fn history_from(failures: &[(bool, bool)]) -> HealthHistory {
+        let affected_streams = |is_failing: bool| if is_failing { AffectedStreams::All } else { AffectedStreams::None };
+        let to_health = |&(pushes, queries): &(bool, bool)| ClusterHealth {
+            pushes: affected_streams(pushes),
+            queries: affected_streams(queries),
             ..ClusterHealth::default()
         };
         let transitions =
-            fails.iter().map(condition).zip(1..).map(|(health, at)| (Instant::from_nanos(at), health));
+            failures.iter().map(to_health).zip(1..).map(|(health, at)| (Instant::from_nanos(at), health));
         HealthHistory { probe: HealthProbe::default(), transitions: transitions.collect() }
     }
 
     #[test]
-    fn requests_work_again_only_if_they_have_worked_before() {
+    fn a_recovery_is_only_reported_if_requests_worked_earlier() {
         let recovery =
-            |fails: &[(bool, bool)], now: u64| history(fails).last_recovery(Instant::from_nanos(now));
+            |failures: &[(bool, bool)], now: u64| history_from(failures).last_recovery(Instant::from_nanos(now));
         let startup = [(true, true), (false, false)];
         assert_eq!(recovery(&startup, 9), None);
         let outage =
@@ -193,13 +195,13 @@ mod tests {
     }
 
     #[test]
-    fn pods_that_were_scaled_away_are_not_missing_even_if_there_are_as_many_as_at_first() {
+    fn a_pod_removed_by_scaling_back_to_the_initial_count_is_not_missing() {
         let mut simulation = Simulation::from_scenario(&catalog::find("healthy-3").unwrap()).unwrap();
         for (second, count) in [(60, 4), (120, 3)] {
-            simulation.run_until(Instant::START + Span::secs(second).0);
+            simulation.run_until(Instant::START + GoDuration::secs(second).0);
             simulation.apply(Command::Scale { group: "loki".into(), count }).unwrap();
         }
-        simulation.run_until(Instant::START + Span::secs(180).0);
+        simulation.run_until(Instant::START + GoDuration::secs(180).0);
         assert!(!simulation.pods[3].is_up());
         assert_eq!(HealthProbe::default().measure(&simulation).missing, 0);
     }

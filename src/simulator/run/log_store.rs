@@ -6,8 +6,8 @@ use std::sync::Arc;
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::{Instant, WallTime};
 
-/// The latest lines of a run, oldest first. Going back in time removes nothing; only [`Self::truncate`] does,
-/// when the run continues differently.
+/// The latest log lines of a run, oldest first. Rewinding removes nothing. Lines are only removed by
+/// [`Self::truncate`], when the run diverges, or evicted beyond `MAX_LINES`.
 #[derive(Debug, Clone, Default)]
 pub struct LogStore {
     lines: VecDeque<StoredLogLine>,
@@ -26,7 +26,7 @@ pub struct StoredLogLine {
     pub at: Instant,
     pub pod: u32,
     pub line: Arc<LogLine>,
-    /// The writer's own clock.
+    /// The timestamp according to the clock of the process that logged the line.
     pub clock: WallTime,
 }
 
@@ -35,9 +35,9 @@ pub struct StoredLogLine {
 pub struct LogFilter {
     /// Minimum level.
     pub level: Option<Level>,
-    /// Only this pod.
+    /// If set, only lines of the pod with this index match.
     pub pod: Option<u32>,
-    /// Words that must all be in the line, in any case.
+    /// Search terms, separated by whitespace. A line must contain all of them, ignoring case.
     pub text: String,
 }
 
@@ -61,7 +61,7 @@ impl LogStore {
         }
     }
 
-    /// Removes lines after an instant, as the run continues differently from there.
+    /// Removes the lines after an instant, because the run diverges there.
     pub fn truncate(&mut self, after: Instant) {
         self.lines.truncate(self.lines.partition_point(|line| line.at <= after));
         self.next_unfiltered = self.next_unfiltered.min(self.end_number());
@@ -79,8 +79,8 @@ impl LogStore {
         self.lines.is_empty()
     }
 
-    /// Number of lines dropped because of the limit.
-    pub fn dropped(&self) -> u64 {
+    /// The number of lines evicted because of `MAX_LINES`.
+    pub fn dropped_count(&self) -> u64 {
         self.first_number
     }
 
@@ -94,11 +94,11 @@ impl LogStore {
         while self.matching.front().is_some_and(|number| *number < self.first_number) {
             self.matching.pop_front();
         }
-        let words: Vec<_> = filter.text.split_whitespace().map(str::to_ascii_lowercase).collect();
-        let mut text = String::new();
+        let terms: Vec<_> = filter.text.split_whitespace().map(str::to_ascii_lowercase).collect();
+        let mut buffer = String::new();
         for number in self.next_unfiltered.max(self.first_number)..self.end_number() {
             let line = &self.lines[(number - self.first_number) as usize];
-            if filter.matches(line, &words, &mut text) {
+            if filter.matches(line, &terms, &mut buffer) {
                 self.matching.push_back(number);
             }
         }
@@ -109,10 +109,10 @@ impl LogStore {
     /// A pod's last `limit` lines up to an instant, oldest first.
     pub fn last_lines(&self, pod: u32, at: Instant, limit: usize) -> Vec<&StoredLogLine> {
         let end = self.lines.partition_point(|line| line.at <= at);
-        let before = self.lines.range(..end).rev().take(MAX_LINES_SCANNED);
-        let mut found: Vec<_> = before.filter(|line| line.pod == pod).take(limit).collect();
-        found.reverse();
-        found
+        let earlier_lines = self.lines.range(..end).rev().take(MAX_LINES_SCANNED);
+        let mut pod_lines: Vec<_> = earlier_lines.filter(|line| line.pod == pod).take(limit).collect();
+        pod_lines.reverse();
+        pod_lines
     }
 
     /// The sequence number that the next added line gets.
@@ -136,32 +136,32 @@ impl LogView<'_> {
         self.store.lines.get(number.checked_sub(self.store.first_number)? as usize)
     }
 
-    /// A stable number for the line in this row.
-    pub fn number(&self, row: usize) -> Option<u64> {
+    /// The sequence number of the line in this row. Unlike the row, it doesn't change with the filter.
+    pub fn sequence_number(&self, row: usize) -> Option<u64> {
         self.store.matching.get(row).copied()
     }
 
-    /// The row of the line with this number.
+    /// The row of the line with this sequence number.
     pub fn row_of(&self, number: u64) -> Option<usize> {
         self.store.matching.binary_search(&number).ok()
     }
 
-    /// Number of lines up to an instant, which is the row after the cursor.
+    /// The number of matching lines up to `at`, which is also the row of the first later line.
     pub fn index_at(&self, at: Instant) -> usize {
         let lines = &self.store.lines;
-        let first = self.store.first_number;
-        self.store.matching.partition_point(|number| lines[(number - first) as usize].at <= at)
+        let first_number = self.store.first_number;
+        self.store.matching.partition_point(|number| lines[(number - first_number) as usize].at <= at)
     }
 }
 
 impl StoredLogLine {
-    /// The line without the writer's clock and source location.
+    /// The line without its `ts` and `caller` fields.
     pub fn message(&self) -> String {
         let text = self.text();
-        let is_stamp = |word: &&str| word.starts_with("ts=") || word.starts_with("caller=");
+        let is_omitted_field = |field: &&str| field.starts_with("ts=") || field.starts_with("caller=");
         // `ts` and `caller` come before `msg`, where no value is quoted.
-        let (head, rest) = text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
-        let mut message = head.split(' ').filter(|word| !is_stamp(word)).collect::<Vec<_>>().join(" ");
+        let (prefix, rest) = text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
+        let mut message = prefix.split(' ').filter(|field| !is_omitted_field(field)).collect::<Vec<_>>().join(" ");
         if let Some(rest) = rest {
             message.push_str(" msg=");
             message.push_str(rest);
@@ -206,14 +206,14 @@ impl StoredLogLine {
 /// Splits `text` into pieces, each with a flag for whether it matches a word of `query`.
 pub fn highlight(text: &str, query: &str) -> Vec<(bool, String)> {
     let lower = text.to_ascii_lowercase();
-    let mut found = Vec::new();
+    let mut ranges = Vec::new();
     for word in query.split_whitespace().map(str::to_ascii_lowercase) {
-        found.extend(lower.match_indices(&word).map(|(start, word)| (start, start + word.len())));
+        ranges.extend(lower.match_indices(&word).map(|(start, word)| (start, start + word.len())));
     }
-    found.sort_unstable();
+    ranges.sort_unstable();
     let mut pieces = Vec::new();
     let mut offset = 0;
-    for (start, end) in found {
+    for (start, end) in ranges {
         let start = start.max(offset);
         if end <= start {
             continue;
@@ -231,32 +231,32 @@ pub fn highlight(text: &str, query: &str) -> Vec<(bool, String)> {
 }
 
 impl LogFilter {
-    fn matches(&self, line: &StoredLogLine, words: &[String], text: &mut String) -> bool {
+    fn matches(&self, line: &StoredLogLine, terms: &[String], buffer: &mut String) -> bool {
         if self.level.is_some_and(|level| line.level() < level) || self.pod.is_some_and(|pod| line.pod != pod)
         {
             return false;
         }
-        if words.is_empty() {
+        if terms.is_empty() {
             return true;
         }
-        write_searchable(&line.line, text);
-        words.iter().all(|word| text.contains(&**word))
+        write_searchable(&line.line, buffer);
+        terms.iter().all(|term| buffer.contains(&**term))
     }
 }
 
-/// Writes the line into `text` in lower case, without its timestamp and quotes.
-fn write_searchable(line: &LogLine, text: &mut String) {
-    text.clear();
+/// Writes the line into `buffer` in lower case, without its timestamp and quotes.
+fn write_searchable(line: &LogLine, buffer: &mut String) {
+    buffer.clear();
     for part in ["level=", line.level.name(), " caller=", line.caller] {
-        text.push_str(part);
+        buffer.push_str(part);
     }
     let message = ("msg", line.message.clone());
     for (key, value) in line.context.iter().chain([&message]).chain(&line.fields) {
         for part in [" ", key, "=", value] {
-            text.push_str(part);
+            buffer.push_str(part);
         }
     }
-    text.make_ascii_lowercase();
+    buffer.make_ascii_lowercase();
 }
 
 #[cfg(test)]
@@ -264,65 +264,65 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::sim::{Command, Scenario, Span, TimedCommand};
+    use crate::sim::{Command, Scenario, GoDuration, TimedCommand};
     use crate::simulator::Branch;
 
-    fn at(secs: u64) -> Instant {
+    fn at_secs(secs: u64) -> Instant {
         Instant::START + Duration::from_secs(secs)
     }
 
-    fn branch() -> Branch {
+    fn new_branch() -> Branch {
         Branch::new("run", Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap()).unwrap()
     }
 
-    fn play(branch: &mut Branch, until: u64) -> &mut LogStore {
-        assert!(branch.advance(at(until), || true));
+    fn advance_to(branch: &mut Branch, until: u64) -> &mut LogStore {
+        assert!(branch.advance(at_secs(until), || true));
         &mut branch.record_mut().log
     }
 
-    fn killed(dark: bool) -> Branch {
-        let command = Command::Kill { pod: "loki-1".into(), dark };
-        let step = TimedCommand { at: Span::secs(30), command, note: String::new() };
-        branch().with_steps("run", vec![step]).unwrap()
+    fn branch_with_kill(is_node_lost: bool) -> Branch {
+        let command = Command::Kill { pod: "loki-1".into(), dark: is_node_lost };
+        let step = TimedCommand { at: GoDuration::secs(30), command, note: String::new() };
+        new_branch().with_steps("run", vec![step]).unwrap()
     }
 
-    fn texts(store: &mut LogStore, filter: &LogFilter) -> Vec<String> {
+    fn matching_lines(store: &mut LogStore, filter: &LogFilter) -> Vec<String> {
         let view = store.view(filter);
         (0..view.len()).map(|row| view.line(row).unwrap().text()).collect()
     }
 
     #[test]
-    fn every_line_is_kept_once_however_often_time_goes_back() {
-        let mut straight = branch();
-        let all = texts(play(&mut straight, 40), &LogFilter::default());
+    fn rewinding_does_not_duplicate_lines() {
+        let mut forward_only = new_branch();
+        let all = matching_lines(advance_to(&mut forward_only, 40), &LogFilter::default());
         assert!(all.len() > 30, "{}", all.len());
-        let mut wandering = branch();
+        let mut rewound = new_branch();
         for until in [25, 10, 40] {
-            wandering.rewind(at(until));
-            play(&mut wandering, until);
+            rewound.rewind(at_secs(until));
+            advance_to(&mut rewound, until);
         }
-        assert_eq!(texts(&mut wandering.record_mut().log, &LogFilter::default()), all);
+        assert_eq!(matching_lines(&mut rewound.record_mut().log, &LogFilter::default()), all);
     }
 
     #[test]
     fn a_diverging_run_keeps_earlier_lines_and_replaces_later_ones() {
-        let mut run = branch();
-        play(&mut run, 60).view(&LogFilter::default());
-        run.rewind(at(20));
-        play(&mut run, 20);
+        let mut run = new_branch();
+        advance_to(&mut run, 60).view(&LogFilter::default());
+        run.rewind(at_secs(20));
+        advance_to(&mut run, 20);
         let mut steps = run.steps().to_vec();
         steps.push(TimedCommand {
-            at: Span::secs(21),
+            at: GoDuration::secs(21),
             command: Command::Terminate { pod: "loki-1".into() },
             note: String::new(),
         });
         let mut other = run.with_steps("other", steps.clone()).unwrap();
-        play(&mut other, 60);
-        let mut from_scratch = branch().with_steps("whole", steps).unwrap();
-        play(&mut from_scratch, 60);
+        advance_to(&mut other, 60);
+        let mut from_scratch = new_branch().with_steps("whole", steps).unwrap();
+        advance_to(&mut from_scratch, 60);
         assert_eq!(
-            texts(&mut other.record_mut().log, &LogFilter::default()),
-            texts(&mut from_scratch.record_mut().log, &LogFilter::default())
+            matching_lines(&mut other.record_mut().log, &LogFilter::default()),
+            matching_lines(&mut from_scratch.record_mut().log, &LogFilter::default())
         );
         let filter = LogFilter { text: "received SIGINT/SIGTERM".into(), ..LogFilter::default() };
         assert_eq!(other.record_mut().log.view(&filter).len(), 1);
@@ -331,10 +331,10 @@ mod tests {
 
     #[test]
     fn a_filter_matches_level_pod_and_words_in_any_order_and_case() {
-        let mut run = killed(true);
-        let store = play(&mut run, 100);
+        let mut run = branch_with_kill(true);
+        let store = advance_to(&mut run, 100);
         let warnings = LogFilter { level: Some(Level::Warn), ..LogFilter::default() };
-        let warning_lines = texts(store, &warnings);
+        let warning_lines = matching_lines(store, &warnings);
         assert!(
             !warning_lines.is_empty() && warning_lines.iter().all(|line| !line.contains("level=info")),
             "{warning_lines:?}"
@@ -342,39 +342,39 @@ mod tests {
         let one_pod = LogFilter { pod: Some(2), ..LogFilter::default() };
         let view = store.view(&one_pod);
         assert!(!view.is_empty() && (0..view.len()).all(|row| view.line(row).unwrap().pod == 2));
-        let words = LogFilter { text: "FAILED  suspect loki-1".into(), ..LogFilter::default() };
-        let found = texts(store, &words);
-        let all = texts(store, &LogFilter::default()).into_iter();
+        let by_terms = LogFilter { text: "FAILED  suspect loki-1".into(), ..LogFilter::default() };
+        let found = matching_lines(store, &by_terms);
+        let all = matching_lines(store, &LogFilter::default()).into_iter();
         let has_all_words = |line: &String| {
             ["failed", "suspect", "loki-1"].iter().all(|word| line.to_lowercase().contains(word))
         };
         assert_eq!(found, all.filter(has_all_words).into_iter().collect::<Vec<_>>());
         assert!(found.iter().any(|line| line.contains("Suspect loki-1")), "{found:?}");
-        let none = LogFilter { text: "suspect loki-99".into(), ..LogFilter::default() };
-        assert!(store.view(&none).is_empty());
+        let no_match = LogFilter { text: "suspect loki-99".into(), ..LogFilter::default() };
+        assert!(store.view(&no_match).is_empty());
     }
 
     #[test]
     fn an_incrementally_updated_view_equals_a_fresh_one() {
         let filter = LogFilter { text: "memberlist".into(), ..LogFilter::default() };
-        let mut growing = branch();
+        let mut incremental = new_branch();
         for until in [5, 20, 60] {
-            play(&mut growing, until).view(&filter);
+            advance_to(&mut incremental, until).view(&filter);
         }
-        let mut whole = branch();
-        let all = texts(play(&mut whole, 60), &filter);
-        assert_eq!(texts(&mut growing.record_mut().log, &filter), all);
+        let mut fresh = new_branch();
+        let all = matching_lines(advance_to(&mut fresh, 60), &filter);
+        assert_eq!(matching_lines(&mut incremental.record_mut().log, &filter), all);
     }
 
     #[test]
-    fn the_cursor_is_before_the_first_future_line() {
-        let mut run = branch();
-        let store = play(&mut run, 60);
+    fn index_at_returns_the_row_of_the_first_later_line() {
+        let mut run = new_branch();
+        let store = advance_to(&mut run, 60);
         let filter = LogFilter::default();
         let view = store.view(&filter);
-        let index = view.index_at(at(10));
-        assert!(view.line(index - 1).unwrap().at <= at(10));
-        assert!(view.line(index).is_none_or(|line| line.at > at(10)));
+        let index = view.index_at(at_secs(10));
+        assert!(view.line(index - 1).unwrap().at <= at_secs(10));
+        assert!(view.line(index).is_none_or(|line| line.at > at_secs(10)));
     }
 
     #[test]
@@ -392,8 +392,8 @@ mod tests {
 
     #[test]
     fn every_line_of_a_run_has_a_known_component() {
-        let mut run = killed(true);
-        let store = play(&mut run, 100);
+        let mut run = branch_with_kill(true);
+        let store = advance_to(&mut run, 100);
         let view = store.view(&LogFilter::default());
         let lines = (0..view.len()).map(|row| view.line(row).unwrap());
         let unknown_callers: Vec<_> = lines
@@ -406,28 +406,28 @@ mod tests {
 
     #[test]
     fn the_last_lines_of_a_pod_are_those_before_the_cursor() {
-        let mut run = branch();
-        let store = play(&mut run, 60);
-        let last = store.last_lines(1, at(10), 3);
-        assert!(last.len() == 3 && last.iter().all(|line| line.pod == 1 && line.at <= at(10)));
-        let last = last[2].text();
+        let mut run = new_branch();
+        let store = advance_to(&mut run, 60);
+        let last = store.last_lines(1, at_secs(10), 3);
+        assert!(last.len() == 3 && last.iter().all(|line| line.pod == 1 && line.at <= at_secs(10)));
+        let last_text = last[2].text();
         let view = store.view(&LogFilter { pod: Some(1), ..LogFilter::default() });
-        assert_eq!(view.line(view.index_at(at(10)) - 1).unwrap().text(), last);
+        assert_eq!(view.line(view.index_at(at_secs(10)) - 1).unwrap().text(), last_text);
     }
 
     #[test]
-    fn the_oldest_lines_go_first_and_rows_keep_their_numbers() {
+    fn the_oldest_lines_are_evicted_and_sequence_numbers_are_stable() {
         let line = |secs| StoredLogLine {
-            at: at(secs),
+            at: at_secs(secs),
             pod: 0,
             line: Arc::new(LogLine::new(Level::Info, "a.go:1", "hello")),
             clock: WallTime::from_unix_secs(0),
         };
         let mut store = LogStore::default();
         (0..MAX_LINES as u64 + 10).for_each(|secs| store.push(line(secs)));
-        assert_eq!((store.len(), store.dropped()), (MAX_LINES, 10));
+        assert_eq!((store.len(), store.dropped_count()), (MAX_LINES, 10));
         let view = store.view(&LogFilter::default());
-        assert_eq!((view.line(0).unwrap().at, view.number(0)), (at(10), Some(10)));
+        assert_eq!((view.line(0).unwrap().at, view.sequence_number(0)), (at_secs(10), Some(10)));
         assert_eq!((view.row_of(12), view.row_of(9)), (Some(2), None));
     }
 }

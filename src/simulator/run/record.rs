@@ -1,3 +1,6 @@
+//! Records a run as it advances: turns journal entries into log lines, phases and milestones, and takes the
+//! samples for the charts.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -25,20 +28,21 @@ pub struct RunRecord {
     pub series: Series,
     /// The log of all pods.
     pub log: LogStore,
-    /// The cluster's health over time, checked with each chart sample.
+    /// The cluster's health history, updated with each chart sample.
     pub course: HealthHistory,
     /// Which entries are UNHEALTHY and which requests fail, also updated with each sample.
-    effects: FailureLog,
+    failure_log: FailureLog,
     /// The time, pod index and reason of each process exit.
     exits: Vec<(Instant, u32, ExitReason)>,
-    /// Number of journal events recorded, since the start.
+    /// The number of journal events (entries other than messages) recorded since the start of the run.
     events_recorded: u64,
     /// Number of entries read from the current journal, and how many of them were events.
     journal_cursor: (u64, u64),
     /// The last known state of each unhealthy member.
-    members: LiteMap<Arc<str>, MemberState>,
+    member_states: LiteMap<Arc<str>, MemberState>,
     was_paused: Vec<bool>,
-    /// The cached minimum and maximum share of the ring. Cleared when an instance changes state.
+    /// The cached smallest and largest fraction of the ring that an instance owns. Cleared when an instance
+    /// changes state.
     ownership_spread: Option<(f64, f64)>,
 }
 
@@ -63,7 +67,7 @@ impl RunRecord {
     }
 
     /// Records new entries of the simulation's journal.
-    pub fn collect(&mut self, simulation: &Simulation) {
+    pub fn read_journal(&mut self, simulation: &Simulation) {
         let journal = &simulation.world.journal;
         let (entries_read, mut events_read) = self.journal_cursor;
         if journal.total_written() > entries_read {
@@ -84,12 +88,12 @@ impl RunRecord {
     }
 
     /// Takes a sample for the charts, if one is due.
-    pub fn sample(&mut self, simulation: &Simulation) {
+    pub fn sample_if_due(&mut self, simulation: &Simulation) {
         if simulation.now() >= self.series.next_at() && simulation.now() >= self.history.explored {
             let spread = *self.ownership_spread.get_or_insert_with(|| snapshot::ownership_spread(simulation));
-            self.series.push(snapshot::sample(simulation, spread));
+            self.series.push(snapshot::take_sample(simulation, spread));
             self.course.record(simulation);
-            self.record_effects(simulation);
+            self.record_health_changes(simulation);
         }
     }
 
@@ -108,14 +112,14 @@ impl RunRecord {
         let start_times =
             lanes.iter().filter_map(|lane| Some(lane.phases().first()?.0)).filter(|at| *at <= now);
         start_times.max().is_none_or(|at| now.since(at) < STARTUP_GRACE)
-            && self.course.transitions(now).iter().all(|(_, condition)| !condition.all_requests_work())
+            && self.course.transitions(now).iter().all(|(_, health)| !health.all_requests_work())
             && lanes.iter().all(|lane| lane.phase_at(now) != Phase::Down)
     }
 
-    /// `[pushes, queries]`: true where some requests were refused in the 30 s before `now`, although the ring
+    /// For `[pushes, queries]`: whether some requests failed in the 30 s before `now`, although the ring
     /// looks healthy.
-    pub fn refusals(&self, now: Instant) -> [bool; 2] {
-        self.effects.unexplained_refusals(now, &self.course)
+    pub fn recent_failures(&self, now: Instant) -> [bool; 2] {
+        self.failure_log.unexplained_failures(now, &self.course)
     }
 
     /// Call this after rewinding the simulation. Events that are replayed from there aren't recorded twice.
@@ -133,10 +137,10 @@ impl RunRecord {
         self.series.truncate(now);
         self.log.truncate(now);
         self.course.truncate(now);
-        self.effects.truncate(now);
+        self.failure_log.truncate(now);
         self.exits.retain(|(at, ..)| *at <= now);
         self.events_recorded = simulation.world.journal.non_message_count();
-        self.members.clear();
+        self.member_states.clear();
         self.ownership_spread = None;
         self.was_paused = simulation.pods.iter().map(|pod| pod.paused).collect();
         self.on_rewind(simulation);
@@ -165,9 +169,9 @@ impl RunRecord {
                 }
                 self.record_pauses(at, simulation);
             }
-            JournalEvent::Started { run } => {
+            JournalEvent::Started { run: start_count } => {
                 self.enter_phase(entry.pod, at, Phase::Up);
-                if *run > 1 && !self.is_covered_by_command(entry) {
+                if *start_count > 1 && !self.is_covered_by_command(entry) {
                     self.add_milestone(
                         entry,
                         MilestoneTopic::Other,
@@ -209,10 +213,10 @@ impl RunRecord {
             }
             JournalEvent::Readiness { ready, .. } => self.record_readiness(entry, *ready, simulation),
             JournalEvent::Push { error: Some(error), .. } => {
-                self.record_refusal(ClientRequest::Push, error, at)
+                self.record_failed_request(ClientRequest::Push, error, at)
             }
             JournalEvent::Query { error: Some(error), .. } => {
-                self.record_refusal(ClientRequest::Query, error, at)
+                self.record_failed_request(ClientRequest::Query, error, at)
             }
             JournalEvent::Push { .. }
             | JournalEvent::Query { .. }
@@ -230,16 +234,16 @@ impl RunRecord {
     ) {
         let is_new_state = match state {
             MemberState::Alive | MemberState::Left => {
-                self.members.remove(member);
+                self.member_states.remove(member);
                 return;
             }
-            _ => self.members.insert(Arc::clone(member), state) != Some(state),
+            _ => self.member_states.insert(Arc::clone(member), state) != Some(state),
         };
         if is_new_state {
-            let (name, other) = (pod_name(entry, simulation), member_display_name(member, simulation));
+            let (observer_name, member_name) = (pod_name(entry, simulation), member_display_name(member, simulation));
             let text = match state {
-                MemberState::Suspect => format!("{name} suspects {other}"),
-                _ => format!("{name} declares {other} dead"),
+                MemberState::Suspect => format!("{observer_name} suspects {member_name}"),
+                _ => format!("{observer_name} declares {member_name} dead"),
             };
             self.add_milestone(entry, MilestoneTopic::Detail, text);
             let pod = simulation.world.pod_of_member(member).map(|(pod, _)| pod);
@@ -284,21 +288,21 @@ impl RunRecord {
 
     /// Records a failed client request. If the last milestone about requests has no explanation yet, Loki's
     /// error becomes its explanation.
-    fn record_refusal(&mut self, request: ClientRequest, error: &str, at: Instant) {
-        self.effects.record_refusal(request, error, at);
+    fn record_failed_request(&mut self, request: ClientRequest, error: &str, at: Instant) {
+        self.failure_log.record_failure(request, error, at);
         let mut newest_first = self.history.milestones.iter_mut().rev();
         let last = newest_first.find(|milestone| milestone.topic == MilestoneTopic::Requests);
         if let Some(last) = last.filter(|last| last.why.is_none()) {
-            last.why = self.effects.recent_error(at).map(MilestoneCause::Loki);
+            last.why = self.failure_log.recent_error(at).map(MilestoneCause::Loki);
         }
     }
 
     /// Adds milestones for changes in health: first entries that became UNHEALTHY, then the impact on
     /// requests.
-    fn record_effects(&mut self, simulation: &Simulation) {
+    fn record_health_changes(&mut self, simulation: &Simulation) {
         let at = simulation.now();
-        let [marked, cleared] = self.effects.update_unhealthy(at, &self.course.probe.unhealthy);
-        let pod_index = |id: &Arc<str>| simulation.pod(id).map(|pod_index| pod_index.index);
+        let [marked, cleared] = self.failure_log.update_unhealthy(at, &self.course.probe.unhealthy);
+        let pod_index = |id: &Arc<str>| simulation.pod(id).map(|pod| pod.index);
         let is_single_ring = self.course.probe.partition_count() == 1;
         let changes = [
             (&marked, Phase::Active, Phase::Unhealthy, is_single_ring),
@@ -325,14 +329,15 @@ impl RunRecord {
             self.history.milestones.push(Milestone { at, node, others, text, ..Milestone::default() });
         }
         let is_starting = !is_single_ring && self.is_starting(at);
-        if let Some(text) = (!is_starting).then(|| self.effects.update_failing(at, &self.course)).flatten() {
-            let why = self.effects.recent_error(at).map(MilestoneCause::Loki);
+        if let Some(text) = (!is_starting).then(|| self.failure_log.update_failing(at, &self.course)).flatten() {
+            let cause = self.failure_log.recent_error(at).map(MilestoneCause::Loki);
             let (topic, text) = (MilestoneTopic::Requests, text.into());
-            self.history.milestones.push(Milestone { at, topic, text, why, ..Milestone::default() });
+            self.history.milestones.push(Milestone { at, topic, text, why: cause, ..Milestone::default() });
         }
     }
 
-    /// A fault may have paused or resumed processes, which continue in their previous phase.
+    /// Records the processes that a fault has paused or resumed. A resumed process continues in its previous
+    /// phase.
     fn record_pauses(&mut self, at: Instant, simulation: &Simulation) {
         for (pod, lane) in simulation.pods.iter().zip(&mut self.history.lanes) {
             let was_paused = std::mem::replace(&mut self.was_paused[pod.index as usize], pod.paused);

@@ -10,9 +10,9 @@ use crate::base::text::format_list;
 use crate::base::time::Instant;
 use crate::simulator::health::verdicts::AffectedStreams;
 
-/// How long requests count as failing after a refusal. Successes between two refusals would otherwise make
-/// the verdict flicker.
-const REFUSAL_HOLD: Duration = Duration::from_secs(30);
+/// How long a kind of request counts as failing after one has failed. Successes between two failures would
+/// otherwise make the verdict flicker.
+const FAILURE_HOLD: Duration = Duration::from_secs(30);
 /// Requests that were in flight when the cluster changed can still fail this much later.
 const IN_FLIGHT_GRACE: Duration = Duration::from_secs(10);
 
@@ -31,33 +31,34 @@ pub(crate) enum ClientRequest {
 /// A log of changes in failing requests and UNHEALTHY entries.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FailureLog {
-    /// Each change in which requests fail. Empty until the cluster has served or refused a request.
-    failing: Vec<(Instant, FailingRequests)>,
+    /// The history of which kinds of request fail, with one entry per change. Empty until the cluster has
+    /// served or failed a request.
+    failure_changes: Vec<(Instant, FailingRequests)>,
     /// When an entry became UNHEALTHY (`true`) or recovered (`false`).
     health_changes: Vec<(Instant, Arc<str>, bool)>,
     /// The IDs of the entries that are currently UNHEALTHY.
     unhealthy: LiteMap<Arc<str>, ()>,
-    /// The time and the error of the last refused push and query, indexed by `ClientRequest`.
-    last_refusals: [Option<(Instant, Arc<str>)>; 2],
+    /// The time and the error of the last failed push and query, indexed by `ClientRequest`.
+    last_failures: [Option<(Instant, Arc<str>)>; 2],
 }
 
 impl FailureLog {
-    pub(crate) fn record_refusal(&mut self, request: ClientRequest, error: &str, at: Instant) {
-        self.last_refusals[request as usize] = Some((at, error.into()));
+    pub(crate) fn record_failure(&mut self, request: ClientRequest, error: &str, at: Instant) {
+        self.last_failures[request as usize] = Some((at, error.into()));
     }
 
     /// Loki's error for a very recent request of a kind that is currently failing.
     pub(crate) fn recent_error(&self, now: Instant) -> Option<Arc<str>> {
         const MAX_ERROR_AGE: Duration = Duration::from_secs(1);
 
-        let (_, FailingRequests { pushes, queries }) = *self.failing.last()?;
-        let refusals = self
-            .last_refusals
+        let (_, FailingRequests { pushes, queries }) = *self.failure_changes.last()?;
+        let failures = self
+            .last_failures
             .iter()
             .zip([pushes, queries])
             .filter(|(_, streams)| *streams != AffectedStreams::None);
-        let mut refusals = refusals.filter_map(|(refusals, _)| refusals.as_ref());
-        refusals.find(|(at, _)| now.since(*at) <= MAX_ERROR_AGE).map(|(_, error)| Arc::clone(error))
+        let mut failures = failures.filter_map(|(refusals, _)| refusals.as_ref());
+        failures.find(|(at, _)| now.since(*at) <= MAX_ERROR_AGE).map(|(_, error)| Arc::clone(error))
     }
 
     /// Records which entries are UNHEALTHY. Returns the newly UNHEALTHY ones, and those that have recovered.
@@ -75,40 +76,40 @@ impl FailureLog {
         changes
     }
 
-    /// Records which requests fail, either according to the ring or because clients are being refused anyway.
-    /// Returns a description of the change, if there is one.
+    /// Records which requests fail, either according to the ring or because client requests have recently
+    /// failed anyway. Returns a description of the change, if there is one.
     pub(crate) fn update_failing(&mut self, now: Instant, history: &HealthHistory) -> Option<String> {
         let (since, health) = *history.transitions(now).last()?;
-        // A cluster that is starting has not failed.
-        if self.failing.is_empty()
+        // Requests that don't work yet while the cluster starts don't count as a failure.
+        if self.failure_changes.is_empty()
             && !health.all_requests_work()
-            && self.last_refusals.iter().all(Option::is_none)
+            && self.last_failures.iter().all(Option::is_none)
         {
             return None;
         }
-        let from_refusals = self.last_refusals.each_ref().map(|refusal| match refusal {
-            Some((at, _)) if now.since(*at) < REFUSAL_HOLD && *at >= since + IN_FLIGHT_GRACE => {
+        let from_clients = self.last_failures.each_ref().map(|failure| match failure {
+            Some((at, _)) if now.since(*at) < FAILURE_HOLD && *at >= since + IN_FLIGHT_GRACE => {
                 AffectedStreams::Some
             }
             _ => AffectedStreams::None,
         });
         let failing = FailingRequests {
-            pushes: health.pushes.max(from_refusals[0]),
-            queries: health.queries.max(from_refusals[1]),
+            pushes: health.pushes.max(from_clients[0]),
+            queries: health.queries.max(from_clients[1]),
         };
-        let before = self.failing.last().map(|(_, before)| *before);
+        let before = self.failure_changes.last().map(|(_, before)| *before);
         if before == Some(failing) {
             return None;
         }
-        self.failing.push((now, failing));
+        self.failure_changes.push((now, failing));
         // The state of a cluster that was already running at the start isn't a change.
         (now > Instant::START).then(|| failing.describe_change(before))
     }
 
-    /// Whether some pushes, and whether some queries, were refused within `REFUSAL_HOLD` although the ring
-    /// says that everything works.
-    pub(crate) fn unexplained_refusals(&self, now: Instant, history: &HealthHistory) -> [bool; 2] {
-        let past = &self.failing[..self.failing.partition_point(|(at, _)| *at <= now)];
+    /// For `[pushes, queries]`: whether some requests failed within `FAILURE_HOLD` although the ring says
+    /// that everything works.
+    pub(crate) fn unexplained_failures(&self, now: Instant, history: &HealthHistory) -> [bool; 2] {
+        let past = &self.failure_changes[..self.failure_changes.partition_point(|(at, _)| *at <= now)];
         let all_work = history.transitions(now).last().is_some_and(|(_, health)| health.all_requests_work());
         match past.last() {
             Some((_, failing)) if all_work => {
@@ -120,9 +121,9 @@ impl FailureLog {
 
     /// Drops everything after an instant.
     pub(crate) fn truncate(&mut self, after: Instant) {
-        self.failing.retain(|(at, _)| *at <= after);
+        self.failure_changes.retain(|(at, _)| *at <= after);
         self.health_changes.retain(|(at, ..)| *at <= after);
-        self.last_refusals.iter_mut().for_each(|refusal| _ = refusal.take_if(|(at, _)| *at > after));
+        self.last_failures.iter_mut().for_each(|failure| _ = failure.take_if(|(at, _)| *at > after));
         self.unhealthy.clear();
         for (_, id, is_marked) in &self.health_changes {
             if *is_marked {
@@ -181,16 +182,16 @@ mod tests {
 
     #[test]
     fn an_entry_is_reported_once_even_after_truncation() {
-        let mut effects = FailureLog::default();
+        let mut log = FailureLog::default();
         let mut mark = |nanos: u64, unhealthy: &str| {
             let ids = unhealthy.split_terminator(' ').map(|id| (Arc::<str>::from(id), ())).collect();
-            let changes = effects.update_unhealthy(Instant::from_nanos(nanos), &ids);
+            let changes = log.update_unhealthy(Instant::from_nanos(nanos), &ids);
             changes.map(|ids| ids.join(" "))
         };
         assert_eq!(mark(1, "a"), ["a", ""]);
         assert_eq!(mark(2, "a b"), ["b", ""]);
-        effects.truncate(Instant::from_nanos(1));
-        let changes = effects.update_unhealthy(
+        log.truncate(Instant::from_nanos(1));
+        let changes = log.update_unhealthy(
             Instant::from_nanos(2),
             &[("b".into(), ())].into_iter().collect::<LiteMap<_, _>>(),
         );

@@ -49,7 +49,7 @@ impl DemoCluster {
     }
 
     /// The response to `GET url` at `now`; `None` if the URL isn't one of this cluster's.
-    pub fn get(&mut self, url: &str, now: WallTime) -> Option<Response> {
+    pub fn handle_get(&mut self, url: &str, now: WallTime) -> Option<Response> {
         let (host, path) = url.strip_prefix("http://")?.split_once('/')?;
         let pod = self.simulation.find_pod(host.strip_suffix(".demo")?).ok()?;
         self.simulation.run_until(Instant::START + now.since(self.started_at).unwrap_or_default());
@@ -67,8 +67,8 @@ mod tests {
         let start = WallTime::from_unix_secs(1_790_000_000);
         let mut demo = DemoCluster::start(start);
         let mut responding = |seconds: i64| {
-            let now = start.offset(seconds * 1_000_000_000);
-            let responses = PODS.map(|pod| demo.get(&ring_url(pod), now).unwrap());
+            let now = start.add_nanos(seconds * 1_000_000_000);
+            let responses = PODS.map(|pod| demo.handle_get(&ring_url(pod), now).unwrap());
             let ring = ring::parse(&responses[0].body).unwrap();
             assert_eq!(ring.now.unwrap().unix_secs(), now.unix_secs(), "it has the reader's clock");
             responses.map(|response| response.status == 200)
@@ -77,6 +77,6 @@ mod tests {
         assert_eq!(responding(20), [true, true, false]);
         assert_eq!(responding(50), [true, false, false]);
         assert_eq!(responding(240), [true; 3]);
-        assert!(demo.get("http://loki-0/ring", start).is_none(), "the address of another cluster");
+        assert!(demo.handle_get("http://loki-0/ring", start).is_none(), "the address of another cluster");
     }
 }

@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{DisplayedState, ReplicationStrategy, Ring};
-use crate::sim::{Command, Options, PodGroup, Scenario, Span, Target, TimedCommand};
+use crate::sim::{Command, Options, PodGroup, Scenario, GoDuration, Target, TimedCommand};
 
 /// When unhealthy instances are stopped.
-const STOPPED_AT: Span = Span::secs(1);
+const STOPPED_AT: GoDuration = GoDuration::secs(1);
 /// Larger rings would be too slow to use.
 pub const MAX_INSTANCES: usize = 1_000;
 
@@ -27,7 +27,7 @@ pub enum FromRingError {
     NotIngesters,
 }
 
-/// A scenario, and the instant at which it looks like the ring.
+/// A scenario, and the instant at which its ring matches the real ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScenarioAt {
     pub scenario: Scenario,
@@ -46,7 +46,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
     }
     let health = ring.health_at(now);
     let mut options = Options {
-        groups: groups(ring),
+        groups: pod_groups(ring),
         replication_factor: ring.config().replication_factor,
         zone_awareness_enabled: ring.config().zone_awareness_enabled,
         tokens_files: tokens_files(ring),
@@ -54,11 +54,11 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
         ..Options::default()
     };
     options.lifecycler.persist_tokens = true;
-    options.lifecycler.heartbeat_timeout = Span(ring.config().heartbeat_timeout);
+    options.lifecycler.heartbeat_timeout = GoDuration(ring.config().heartbeat_timeout);
     let max_tokens = ring.instances().iter().map(|(_, instance)| instance.tokens.len()).max().unwrap_or(0);
     options.lifecycler.num_tokens = max_tokens.clamp(1, 4096);
     // Killed pods stay down, as in the real cluster.
-    options.deployment.restart_backoff = Span::ZERO;
+    options.deployment.restart_backoff = GoDuration::ZERO;
 
     let mut steps = Vec::new();
     for (id, instance) in ring.instances() {
@@ -77,7 +77,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
     let at = if steps.is_empty() {
         STOPPED_AT
     } else {
-        Span(STOPPED_AT.0 + ring.config().heartbeat_timeout + Span::secs(20).0)
+        GoDuration(STOPPED_AT.0 + ring.config().heartbeat_timeout + GoDuration::secs(20).0)
     };
     let scenario = Scenario {
         name: "observed".to_owned(),
@@ -87,7 +87,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
              Everything a ring page does not show has Loki's defaults."
         ),
         seed: 1,
-        until: Span(at.0 + Span::secs(600).0),
+        until: GoDuration(at.0 + GoDuration::secs(600).0),
         options,
         steps,
         watch: Vec::new(),
@@ -97,7 +97,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
 }
 
 /// One group per zone. Ingesters alone cannot take pushes and queries, so other pods are added.
-fn groups(ring: &Ring) -> Vec<PodGroup> {
+fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
     let target = guess_target(ring);
     let mut zones: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (id, instance) in ring.instances() {
@@ -130,7 +130,7 @@ fn groups(ring: &Ring) -> Vec<PodGroup> {
 
 /// Guesses the target from the instances' names.
 fn guess_target(ring: &Ring) -> Target {
-    let all_contain = |word: &str| ring.instances().iter().all(|(id, _)| id.contains(word));
+    let all_contain = |substring: &str| ring.instances().iter().all(|(id, _)| id.contains(substring));
     if all_contain("ingester") {
         Target::Ingester
     } else if all_contain("write") {
@@ -171,13 +171,13 @@ mod tests {
 
     /// One line for each instance of a ring, with its name, zone, state and tokens.
     fn describe_ring(ring: &Ring, now: WallTime) -> Vec<String> {
-        let states = RingStats::new(ring, now).instances;
+        let instance_stats = RingStats::new(ring, now).instances;
         let describe_instance =
-            |((id, instance), share): (
+            |((id, instance), stats): (
                 &(std::sync::Arc<str>, crate::dskit::ring::InstanceDesc),
                 &InstanceStats,
-            )| { format!("{id} {} {} {:?}", instance.zone, share.shown_state, instance.tokens) };
-        ring.instances().iter().zip(&states).map(describe_instance).collect()
+            )| { format!("{id} {} {} {:?}", instance.zone, stats.shown_state, instance.tokens) };
+        ring.instances().iter().zip(&instance_stats).map(describe_instance).collect()
     }
 
     fn describe_rebuilt(ring: &Ring, now: WallTime) -> Vec<String> {
@@ -187,8 +187,8 @@ mod tests {
         let simulation = simulator.simulation();
         let observer = simulation.pods.iter().find(|pod| pod.process.is_some()).unwrap().index;
         let mut observed = None;
-        let wall = observe_ring(simulation, Some(observer), &mut observed);
-        describe_ring(&observed.unwrap(), wall)
+        let wall_time = observe_ring(simulation, Some(observer), &mut observed);
+        describe_ring(&observed.unwrap(), wall_time)
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! What a run starts from: its settings, also as Loki's YAML, or a real ring.
+//! The setup of a run: its settings, their form as Loki YAML, clusters built from a real ring, and the demo
+//! cluster.
 
 pub mod demo;
 pub mod from_ring;

@@ -9,12 +9,12 @@ use serde_json::Value;
 use super::settings::{self, Setting};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::settings::{self as loki, RingSection};
-use crate::sim::{LifecyclerOptions, Options, Span, StoreKind};
+use crate::sim::{LifecyclerOptions, Options, GoDuration, StoreKind};
 
 /// Renders the settings that differ from Loki's defaults, or with `include_defaults` every setting that
 /// Ringside models. Changed values get a comment. Per-pod settings are listed in the header comment.
 pub fn to_loki_yaml(options: &Options, include_defaults: bool) -> String {
-    let mut configuration = Mapping::default();
+    let mut configuration = YamlMapping::default();
     let values = serde_json::to_value(options).unwrap_or_default();
     for setting in settings::all() {
         let Some(path) = setting.loki.filter(|_| !is_written_separately(setting, options)) else { continue };
@@ -37,10 +37,10 @@ pub fn to_loki_yaml(options: &Options, include_defaults: bool) -> String {
 
 /// A YAML mapping whose entries are in output order.
 #[derive(Default)]
-struct Mapping(Vec<(String, YamlNode)>);
+struct YamlMapping(Vec<(String, YamlNode)>);
 
 enum YamlNode {
-    Mapping(Mapping),
+    Mapping(YamlMapping),
     Value { value: Value, comment: String },
 }
 
@@ -64,22 +64,22 @@ fn default_of(key: &str) -> Value {
 }
 
 /// Loki has no join members by default, so they are always written.
-fn add_join_members(options: &Options, include_defaults: bool, configuration: &mut Mapping) {
+fn add_join_members(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
     if options.store == StoreKind::Memberlist {
         let members = Value::from(options.memberlist.join_members.clone());
         configuration.add_setting(include_defaults, "memberlist.join_members", members);
     }
 }
 
-fn add_token_persistence(options: &Options, configuration: &mut Mapping) {
+fn add_token_persistence(options: &Options, configuration: &mut YamlMapping) {
     if options.lifecycler.persist_tokens {
         configuration.insert("common.path_prefix", "/var/loki".into(), "persist_tokens needs it".into());
         configuration.add_setting(false, "common.persist_tokens", true.into());
     }
 }
 
-fn add_ring_switches(options: &Options, include_defaults: bool, configuration: &mut Mapping) {
-    for (ring, is_on) in ring_locations(options) {
+fn add_ring_switches(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
+    for (ring, is_on) in ring_sections(options) {
         let Some(switch) = ring.switch else { continue };
         let text = if is_on { switch.on } else { switch.off };
         let value = text.parse().map_or_else(|_| text.into(), Value::Bool);
@@ -92,25 +92,25 @@ fn add_ring_switches(options: &Options, include_defaults: bool, configuration: &
     }
 }
 
-/// Where each ring is configured, and whether it is enabled.
-fn ring_locations(options: &Options) -> impl Iterator<Item = (&'static RingSection, bool)> {
-    let locations = RingKind::ALL.into_iter().filter_map(RingSection::for_kind);
-    locations.map(|location| {
-        let is_listed = options.lifecycler.rings.iter().any(|ring| ring == location.kind.name());
-        (location, location.kind == RingKind::Ingester || is_listed)
+/// The config section of each ring, and whether the ring is enabled.
+fn ring_sections(options: &Options) -> impl Iterator<Item = (&'static RingSection, bool)> {
+    let sections = RingKind::ALL.into_iter().filter_map(RingSection::for_kind);
+    sections.map(|section| {
+        let is_listed = options.lifecycler.rings.iter().any(|ring| ring == section.kind.name());
+        (section, section.kind == RingKind::Ingester || is_listed)
     })
 }
 
 /// Adds the store and the heartbeat settings. `common.ring` ties them together: setting anything in it sets
 /// all of it for all rings.
-fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configuration: &mut Mapping) {
-    const DEFAULT_PERIOD: Span = LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD;
+fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
+    const DEFAULT_PERIOD: GoDuration = LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD;
 
     let (period, timeout) = (options.lifecycler.heartbeat_period, options.lifecycler.heartbeat_timeout);
-    let rings = ring_locations(options).filter(|(_, is_on)| *is_on).map(|(ring, _)| {
-        (ring, ring.key("heartbeat_period"), Span(ring.kind.preset(false).heartbeat_period))
+    let rings = ring_sections(options).filter(|(_, is_on)| *is_on).map(|(ring, _)| {
+        (ring, ring.key_path("heartbeat_period"), GoDuration(ring.kind.preset(false).heartbeat_period))
     });
-    let to_value = |span: Span| Value::from(span.to_string());
+    let to_value = |value: GoDuration| Value::from(value.to_string());
     let is_store_implied =
         options.store == StoreKind::Memberlist && !options.memberlist.join_members.is_empty();
     if is_store_implied && period == DEFAULT_PERIOD {
@@ -121,7 +121,7 @@ fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configura
                 to_value(ring_default),
                 &to_value(ring_default),
             );
-            configuration.add_setting(include_defaults, &ring.key("heartbeat_timeout"), to_value(timeout));
+            configuration.add_setting(include_defaults, &ring.key_path("heartbeat_timeout"), to_value(timeout));
         }
         return;
     }
@@ -150,10 +150,10 @@ fn header_comment(options: &Options) -> String {
             let items: Vec<_> = items.into_iter().filter_map(Value::as_str).map(escape_for_comment).collect();
             (!items.is_empty()).then(|| Some(format!("{}: {}", setting.loki?, items.join(", "))))?
         });
-        let foreign = if group.foreign { ", another cluster" } else { "" };
+        let foreign_note = if group.foreign { ", another cluster" } else { "" };
         let fields = fields.collect::<Vec<_>>().join("; ");
         header.push_str(&format!(
-            "#   {} ({} pods{foreign}): {fields}\n",
+            "#   {} ({} pods{foreign_note}): {fields}\n",
             escape_for_comment(&group.name),
             group.count
         ));
@@ -173,7 +173,7 @@ fn escape_for_comment(text: &str) -> String {
     if !text.is_empty() && text.chars().all(is_plain) { text.to_owned() } else { format!("{text:?}") }
 }
 
-impl Mapping {
+impl YamlMapping {
     /// Adds a value. Loki's default is skipped unless `include_defaults` is set.
     fn add_setting(&mut self, include_defaults: bool, path: &str, value: Value) {
         self.add_with_default(include_defaults, path, value, &default_of(path));
@@ -238,12 +238,12 @@ impl Mapping {
         }
     }
 
-    /// Sorts scalars before mappings, and `common`, `memberlist` and `ingester` before other keys.
+    /// Sorts scalars before mappings, and `expected`, `memberlist` and `ingester` before other keys.
     fn sort(&mut self) {
         const LEADING_KEYS: [&str; 3] = ["common", "memberlist", "ingester"];
 
         self.0.sort_by_key(|(name, node)| {
-            let rank = LEADING_KEYS.iter().position(|first| first == name).unwrap_or(LEADING_KEYS.len());
+            let rank = LEADING_KEYS.iter().position(|key| key == name).unwrap_or(LEADING_KEYS.len());
             (matches!(node, YamlNode::Mapping(_)), rank)
         });
         for (_, node) in &mut self.0 {
@@ -274,7 +274,7 @@ fn is_safe_unquoted(text: &str) -> bool {
         && !RESERVED_WORDS.contains(&&*text.to_ascii_lowercase());
     is_name
         || crate::base::go::duration::parse(text)
-            .is_ok_and(|span| Span(span).to_string() == text && text.is_ascii())
+            .is_ok_and(|parsed| GoDuration(parsed).to_string() == text && text.is_ascii())
 }
 
 /// Quotes a string, and escapes the characters that YAML would change or reject.
@@ -347,18 +347,18 @@ mod tests {
     fn only_differences_from_lokis_defaults_are_written() {
         let mut options = Options::default();
         let text = to_loki_yaml(&options, false);
-        let short = "memberlist:\n  join_members:  # default: none\n    - dns+gossip-ring:7946\n\
+        let expected_minimal = "memberlist:\n  join_members:  # default: none\n    - dns+gossip-ring:7946\n\
                      index_gateway:\n  mode: ring  # default: simple\n";
-        assert_eq!(without_header(&text), short, "{text}");
+        assert_eq!(without_header(&text), expected_minimal, "{text}");
         assert!(text.starts_with("# The part of Loki's configuration"), "{text}");
         assert!(text.contains("\n#   loki (3 pods): target: all\n"), "{text}");
         options.replication_factor = 1;
-        options.memberlist.gossip_interval = Span::secs(1);
+        options.memberlist.gossip_interval = GoDuration::secs(1);
         options.memberlist.cluster_label = "on".into();
-        options.lifecycler.heartbeat_timeout = Span::secs(120);
+        options.lifecycler.heartbeat_timeout = GoDuration::secs(120);
         options.lifecycler.persist_tokens = true;
         options.lifecycler.rings = vec!["ruler".into()];
-        let long = "common:
+        let expected_text = "common:
   path_prefix: /var/loki  # persist_tokens needs it
   persist_tokens: true  # default: false
   replication_factor: 1  # default: 3
@@ -387,16 +387,16 @@ ruler:
         assert!(actual.iter().all(|line| full.contains(line)), "{actual:#?}\n{full:#?}");
         assert!(full.contains(&"  max_join_retries: 10".to_owned()), "{full:#?}");
         actual.sort();
-        let mut expected = lines(long);
+        let mut expected = lines(expected_text);
         expected.sort();
         assert_eq!(actual, expected);
     }
 
     #[test]
-    fn common_ring_is_written_whole_once_it_is_needed() {
+    fn writing_common_ring_preserves_the_defaults_of_other_rings() {
         let mut options = Options { store: StoreKind::Etcd, ..Options::default() };
         let text = to_loki_yaml(&options, false);
-        let common = "common:
+        let expected = "common:
   ring:
     heartbeat_period: 5s  # default: 15s
     kvstore:
@@ -412,11 +412,11 @@ query_scheduler:
   scheduler_ring:
     heartbeat_period: 15s  # its default, which common.ring would change
 ";
-        assert_eq!(without_header(&text), common, "{text}");
+        assert_eq!(without_header(&text), expected, "{text}");
         options.store = StoreKind::Memberlist;
-        options.lifecycler.heartbeat_period = Span::secs(60);
+        options.lifecycler.heartbeat_period = GoDuration::secs(60);
         let text = to_loki_yaml(&options, false);
-        let common = "common:
+        let expected = "common:
   ring:
     heartbeat_period: 1m0s  # default: 15s
     kvstore:
@@ -427,7 +427,7 @@ memberlist:
 index_gateway:
   mode: ring  # default: simple
 ";
-        assert_eq!(without_header(&text), common, "{text}");
+        assert_eq!(without_header(&text), expected, "{text}");
     }
 
     #[test]

@@ -17,8 +17,8 @@ impl Permalink {
     pub fn anonymized(&self) -> Option<Self> {
         let groups = &self.scenario.options.groups;
         let mut names = BTreeMap::new();
-        for (number, PodGroup { name, zones, .. }) in groups.iter().enumerate() {
-            names.insert(name.clone(), format!("group-{number}"));
+        for (index, PodGroup { name, zones, .. }) in groups.iter().enumerate() {
+            names.insert(name.clone(), format!("group-{index}"));
             for zone in zones.iter().filter(|zone| !zone.is_empty()) {
                 let number = names.len();
                 names.entry(zone.clone()).or_insert_with(|| format!("zone-{number}"));
@@ -27,7 +27,7 @@ impl Permalink {
         names.extend(
             self.custom_pod_names()
                 .enumerate()
-                .map(|(number, name)| (name.to_owned(), format!("pod-{number}"))),
+                .map(|(index, name)| (name.to_owned(), format!("pod-{index}"))),
         );
         let mut value = serde_json::to_value(&self.scenario).ok()?;
         rename(&mut value, &names);
@@ -58,8 +58,8 @@ fn rename(value: &mut Value, names: &BTreeMap<String, String>) {
         }
         Value::Array(items) => items.iter_mut().for_each(|item| rename(item, names)),
         Value::Object(fields) => {
-            let old = std::mem::take(fields);
-            fields.extend(old.into_iter().map(|(key, mut value)| {
+            let old_fields = std::mem::take(fields);
+            fields.extend(old_fields.into_iter().map(|(key, mut value)| {
                 rename(&mut value, names);
                 (renamed(&key).unwrap_or(key), value)
             }));
@@ -77,7 +77,7 @@ mod tests {
     use crate::simulator::setup::from_ring::scenario_from_ring;
 
     #[test]
-    fn no_name_of_a_real_cluster_is_left_and_the_run_still_runs() {
+    fn anonymizing_removes_real_names_and_keeps_the_scenario_valid() {
         let instance = |number: u32| {
             let desc = InstanceDesc {
                 timestamp: 1_000,
@@ -88,9 +88,9 @@ mod tests {
             (format!("loki-payments-{number}"), desc)
         };
         let ring = Ring::new(&(0..3).map(instance).collect::<Desc>(), RingConfig::default());
-        let real = scenario_from_ring(&ring, WallTime::from_unix_secs(1_003)).unwrap();
+        let from_ring = scenario_from_ring(&ring, WallTime::from_unix_secs(1_003)).unwrap();
         let permalink =
-            Permalink { observer: Some("loki-payments-1".into()), ..Permalink::new(real.scenario) };
+            Permalink { observer: Some("loki-payments-1".into()), ..Permalink::new(from_ring.scenario) };
         assert!(permalink.custom_pod_names().any(|name| name == "loki-payments-2"));
         let anonymized = permalink.anonymized().unwrap();
         let text = anonymized.to_file();

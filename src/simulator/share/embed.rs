@@ -10,10 +10,13 @@ use crate::draw::svg::escape_xml;
 /// How a run is embedded. Different sites allow different formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum EmbedFormat {
+    /// An `<iframe>`.
     Frame,
+    /// A `<ringside-figure>` custom element.
     Element,
     /// A fenced code block in Markdown.
     Block,
+    /// A static image.
     Picture,
     /// A self-contained HTML file.
     File,
@@ -60,13 +63,13 @@ impl EmbedOptions {
         lines.into_iter().filter(|(_, text)| !text.is_empty())
     }
 
-    /// The height in pixels that an iframe needs in addition to the ring.
+    /// The height in pixels that an iframe needs in addition to the ring diagram.
     pub(super) fn extra_height(&self) -> u32 {
         150 + 32 * self.lines().count() as u32
     }
 }
 
-/// The height in pixels of the ring in an iframe that is wide enough not to limit it.
+/// The height in pixels of the ring diagram in an iframe, provided that the iframe is wide enough.
 const RING_HEIGHT: u32 = 410;
 
 /// The opening `<ringside-figure>` tag with these attributes.

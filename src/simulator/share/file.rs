@@ -14,6 +14,7 @@ pub const MAX_FILE_BYTES: usize = 20_000_000;
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct PermalinkFile<S> {
+    /// The version of the file format.
     ringside: u64,
     at: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]

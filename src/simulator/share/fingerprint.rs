@@ -52,7 +52,7 @@ mod tests {
     use crate::simulator::Simulator;
     use crate::simulator::tests::go_to;
 
-    fn open(permalink: &Permalink) -> Simulator {
+    fn open_permalink(permalink: &Permalink) -> Simulator {
         let mut simulator = Simulator::new(permalink.scenario.clone()).unwrap();
         go_to(&mut simulator, permalink.at);
         simulator
@@ -78,7 +78,7 @@ mod tests {
             let parsed = Permalink::from_link(&link).unwrap().unwrap();
             assert_eq!(parsed, permalink);
             let fingerprint = permalink.fingerprint.unwrap();
-            let reopened = open(&parsed);
+            let reopened = open_permalink(&parsed);
             assert_eq!(
                 FingerprintCheck::compare(reopened.current(), fingerprint),
                 FingerprintCheck::Same(fingerprint)

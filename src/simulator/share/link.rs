@@ -1,3 +1,5 @@
+//! Encodes a `Permalink` as a URL query string, and parses it back.
+
 use super::packed::{UnpackedText, pack, unpack};
 use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, Permalink, minimal_json};
 use crate::base::go::duration;
@@ -38,8 +40,8 @@ impl Permalink {
         };
         let view_params = [
             Some(("t", &*at)),
-            Some(("view", &*self.picture)).filter(|(_, picture)| !picture.is_empty()),
-            self.second.as_deref().map(|second| ("view2", second)),
+            Some(("view", &*self.picture)).filter(|(_, view)| !view.is_empty()),
+            self.second.as_deref().map(|view| ("view2", view)),
             self.observer.as_deref().map(|observer| ("observer", observer)),
             self.selected.as_deref().map(|selected| ("selected", selected)),
             self.follow.as_deref().map(|follow| ("follow", follow)),
@@ -110,7 +112,7 @@ pub(super) fn format_instant(at: Instant) -> String {
 }
 
 pub(super) fn parse_instant(text: &str) -> Option<Instant> {
-    duration::parse(text).ok().map(|since| Instant::START + since)
+    duration::parse(text).ok().map(|elapsed| Instant::START + elapsed)
 }
 
 pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
@@ -121,17 +123,18 @@ pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
 /// Unpacks and parses the scenario in a link's `s` parameter.
 fn unpack_scenario(packed: &str) -> Result<Scenario, LinkError> {
     // URL-safe Base64 contains no punctuation besides `-` and `_`, so trimming is safe.
-    let UnpackedText { text, is_verified: is_checked } = unpack(packed.trim_end_matches(is_punctuation))?;
+    let UnpackedText { text, is_verified: has_checksum } = unpack(packed.trim_end_matches(is_punctuation))?;
     Scenario::parse(&text).map_err(|error| match error {
         // Only valid scenarios are packed, so an unknown field means that the link is corrupted.
-        ScenarioError::Shape { .. } if !is_checked => {
+        ScenarioError::Shape { .. } if !has_checksum => {
             LinkError::Packed { reason: "it is not a valid scenario".to_owned() }
         }
         error => error.into(),
     })
 }
 
-/// Only the web UI writes fingerprints, so an invalid one means that the link is damaged.
+/// Parses the `fp` parameter. Only the web UI writes fingerprints, so an invalid one means that the link is
+/// damaged.
 fn fingerprint_param(link: &str) -> Result<Option<u64>, LinkError> {
     let value = text_param(link, "fp", MAX_NAME_BYTES)?;
     let parse = |value: String| {

@@ -57,22 +57,22 @@ mod tests {
     #[test]
     fn minimal_json_parses_as_the_same_scenario() {
         for scenario in catalog::all().chain((0..200).map(swarm::scenario)) {
-            let short = minimal_json(&scenario);
-            assert_eq!(Scenario::from_value(&short).unwrap(), scenario);
-            assert!(short.to_string().len() < scenario.to_json().len());
+            let minimal = minimal_json(&scenario);
+            assert_eq!(Scenario::from_value(&minimal).unwrap(), scenario);
+            assert!(minimal.to_string().len() < scenario.to_json().len());
         }
     }
 
     #[test]
     fn minimal_json_has_only_non_default_values() {
         let minimal = |json: &str| minimal_json(&Scenario::parse(json).unwrap()).to_string();
-        for short in [
+        for json in [
             r#"{"name":"x","until":"2m0s"}"#,
             r#"{"name":"","seed":7,"until":"0s"}"#,
             r#"{"name":"x","options":{"groups":[{"count":5},{"name":"q"}]},"until":"2m0s"}"#,
             r#"{"name":"x","options":{"memberlist":{"gossip_interval":"1s","join_members":[]}},"until":"2m0s"}"#,
         ] {
-            assert_eq!(minimal(short), short);
+            assert_eq!(minimal(json), json);
         }
     }
 }

@@ -67,7 +67,7 @@ impl Permalink {
 /// The longest link that browsers, mail and chat clients all handle.
 pub const MAX_LINK_BYTES: usize = 8_000;
 
-/// The link would be longer than [`LONGEST_LINK`]. Files have no such limit.
+/// The link would be longer than [`MAX_LINK_BYTES`]. Files have no such limit.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "the link would have {length} characters; more than {MAX_LINK_BYTES} do not work everywhere, so save a file instead"
@@ -79,15 +79,16 @@ pub struct LinkTooLong {
 /// Why a link or a file can't be opened.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
-    /// Longer than anything Ringside writes.
+    /// The input exceeds its size limit.
     #[error("{what} is too long: {length} bytes; the limit is {most}")]
     TooLong {
+        /// The name of the input that is too long, such as "the link".
         what: &'static str,
         length: usize,
         /// The size limit in bytes.
         most: usize,
     },
-    /// A value with broken escapes.
+    /// A parameter has invalid percent-encoding.
     #[error("the link's {name} is damaged: its %-escapes are not valid text; copy the whole link again")]
     Escape { name: &'static str },
     /// An invalid value.

@@ -38,13 +38,13 @@ pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     loop {
         let length = bytes.len();
         bytes.resize((2 * length).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);
-        let (status, read, written) = decompress(&mut decoder, rest, &mut bytes, length, IN_ONE_PIECE);
-        bytes.truncate(length + written);
-        rest = rest.get(read..).unwrap_or_default();
+        let (status, bytes_read, bytes_written) = decompress(&mut decoder, rest, &mut bytes, length, IN_ONE_PIECE);
+        bytes.truncate(length + bytes_written);
+        rest = rest.get(bytes_read..).unwrap_or_default();
         match status {
             _ if bytes.len() > MAX_UNPACKED_BYTES => {
-                let (what, length) = ("the link's scenario", bytes.len());
-                return Err(LinkError::TooLong { what, length, most: MAX_UNPACKED_BYTES });
+                let (subject, length) = ("the link's scenario", bytes.len());
+                return Err(LinkError::TooLong { what: subject, length, most: MAX_UNPACKED_BYTES });
             }
             TINFLStatus::HasMoreOutput => {}
             TINFLStatus::Done => break,
@@ -74,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn a_small_link_cannot_fill_the_memory() {
+    fn a_decompression_bomb_is_rejected() {
         let bomb = pack(&" ".repeat(MAX_UNPACKED_BYTES + 1));
         assert!(bomb.len() < 4_000);
         let error = unpack(&bomb).unwrap_err();
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn no_changed_character_goes_unnoticed() {
+    fn changing_any_character_is_detected() {
         let text = crate::sim::experiment::catalog::find("second-ghost").unwrap().to_json();
         let packed = pack(&text);
         for offset in 0..packed.len() {

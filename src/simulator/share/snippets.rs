@@ -10,11 +10,11 @@ use crate::draw::svg::escape_xml;
 /// The snippets that a page's author can copy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EmbedSnippets {
-    /// HTML for pages that allow no scripts from other sites.
+    /// An `<iframe>`, for pages that allow no scripts from other sites.
     pub frame: String,
-    /// HTML for pages that allow scripts. The figure becomes part of the page.
+    /// A `<ringside-figure>` element, for pages that allow scripts. The figure becomes part of the host page.
     pub element: String,
-    /// Markdown for sites that allow neither iframes nor scripts.
+    /// A linked image in Markdown, for sites that allow neither iframes nor scripts.
     pub picture: String,
 }
 
@@ -36,13 +36,14 @@ impl EmbedSnippets {
 
 impl EmbedFormat {
     /// The snippet that embeds a run in this format; empty for `File`, which isn't a snippet. `site` is the
-    /// web UI's URL, with a trailing slash. The images are `NAME.svg` and, for dark pages, `NAME-dark.svg`.
+    /// web UI's URL, with a trailing slash. The images are `{image_name}.svg` and, for dark pages,
+    /// `{image_name}-dark.svg`.
     pub fn snippet(
         self,
         site: &str,
         permalink: &Permalink,
         options: &EmbedOptions,
-        name: &str,
+        image_name: &str,
     ) -> Result<String, LinkTooLong> {
         let title = embed_title(permalink, options);
         let element_attributes = || figure_attributes(permalink, options, self);
@@ -54,7 +55,7 @@ impl EmbedFormat {
                     element_attributes()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
                 code_block(&lines.collect::<String>(), "ringside")
             }
-            Self::Picture => image_snippet(site, title, &permalink.to_link()?, options, name),
+            Self::Picture => image_snippet(site, title, &permalink.to_link()?, options, image_name),
             Self::File => String::new(),
         })
     }
@@ -65,7 +66,7 @@ fn embed_title<'a>(permalink: &'a Permalink, options: &'a EmbedOptions) -> &'a s
     titles.into_iter().find(|title| !title.trim().is_empty()).map_or("", |title| title.trim())
 }
 
-/// The iframe's URL carries the element's attributes as link parameters.
+/// Builds the `<iframe>`. Its URL carries the element's attributes as query parameters.
 fn iframe_snippet(
     site: &str,
     title: &str,
@@ -99,17 +100,17 @@ fn element_snippet(site: &str, title: &str, attributes: &[(String, String)], lin
     )
 }
 
-/// Prefers Markdown, because documentation tools find images that Markdown references. A pair of images for
-/// light and dark pages needs HTML, in the form that GitHub allows.
-fn image_snippet(site: &str, title: &str, link: &str, options: &EmbedOptions, name: &str) -> String {
+/// Builds a linked image. Markdown is preferred, because documentation tools find images that Markdown
+/// references. A pair of images for light and dark pages needs HTML, in the form that GitHub allows.
+fn image_snippet(site: &str, title: &str, link: &str, options: &EmbedOptions, image_name: &str) -> String {
     let markdown =
-        |suffix: &str| format!("[![{}]({name}{suffix}.svg)]({site}#/simulate?{link})", escape(title));
+        |suffix: &str| format!("[![{}]({image_name}{suffix}.svg)]({site}#/simulate?{link})", escape(title));
     let image = match options.theme(EmbedFormat::Picture) {
         EmbedTheme::Light => markdown(""),
         EmbedTheme::Dark => markdown("-dark"),
         EmbedTheme::Around => format!(
-            "<a href=\"{}#/simulate?{}\"><picture>\n  <source media=\"(prefers-color-scheme: dark)\" srcset=\"{name}-dark.svg\">\n  \
-             <img src=\"{name}.svg\" alt=\"{}\">\n</picture></a>",
+            "<a href=\"{}#/simulate?{}\"><picture>\n  <source media=\"(prefers-color-scheme: dark)\" srcset=\"{image_name}-dark.svg\">\n  \
+             <img src=\"{image_name}.svg\" alt=\"{}\">\n</picture></a>",
             escape_xml(site),
             escape_xml(link),
             escape_xml(title)
@@ -165,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn every_snippet_opens_like_its_preview() {
+    fn every_snippet_has_the_same_options_as_its_preview() {
         for permalink in sample_permalinks() {
             for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block, EmbedFormat::File] {
                 let preview = figure_attributes(&permalink, &custom_options(), format).unwrap();
@@ -176,12 +177,12 @@ mod tests {
                     EmbedFormat::Frame => {
                         let url = html_attribute(&snippet, "src")?;
                         let link = url.split_once('?')?.1;
-                        let found = query::decode(link).find(|(key, _)| *key == name);
+                        let param = query::decode(link).find(|(key, _)| *key == name);
                         // `embed.html` adds these two attributes.
                         match name {
                             "state" => Some(link.to_owned()),
                             "controls" => Some("time".into()),
-                            _ => found?.1,
+                            _ => param?.1,
                         }
                     }
                     EmbedFormat::Block => snippet
@@ -199,16 +200,16 @@ mod tests {
                     (&opened.stream, opened.play, opened.controls),
                     "{snippet}"
                 );
-                let run = |figure_options: &FigureOptions| {
+                let run_identity = |figure_options: &FigureOptions| {
                     (
                         figure_options.shared.scenario.clone(),
                         figure_options.shared.at,
                         figure_options.shared.observer.clone(),
                     )
                 };
-                assert_eq!(run(&previewed), run(&opened), "{snippet}");
+                assert_eq!(run_identity(&previewed), run_identity(&opened), "{snippet}");
                 assert_eq!(
-                    run(&previewed),
+                    run_identity(&previewed),
                     (permalink.scenario.clone(), permalink.at, permalink.observer.clone())
                 );
                 for name in ["caption", "hint", "goal", "theme"] {

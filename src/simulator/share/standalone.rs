@@ -19,15 +19,15 @@ pub struct FigureAssets<'a> {
 }
 
 /// The file names of the glue script and the WASM module that `ringside.js` loads.
-pub fn asset_file_names(element: &str) -> [&str; 2] {
+pub fn asset_file_names(element_source: &str) -> [&str; 2] {
     [".js", "_bg.wasm"].map(|suffix| {
-        let mut literals = element.split('"');
+        let mut literals = element_source.split('"');
         literals.find(|literal| literal.ends_with(suffix)).unwrap_or_default().trim_start_matches("./")
     })
 }
 
 impl FigureAssets<'_> {
-    /// A script that embeds the glue code and the WASM module. The element's script comes after it, and so
+    /// A script that embeds the glue code and the WASM module. `ringside.js` runs after this script, and so
     /// has nothing to fetch.
     pub fn inline_script(&self) -> String {
         format!(

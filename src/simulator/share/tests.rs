@@ -1,3 +1,5 @@
+//! Tests for writing and parsing links and files.
+
 use std::time::Duration;
 
 use proptest::prelude::*;
@@ -22,8 +24,8 @@ fn a_built_in_scenario_gives_a_readable_link() {
     let link = permalink.to_link().unwrap();
     assert_eq!(link, "scenario=final-sleep&seed=7&t=42.18s&view=mesh&observer=loki-2&fp=0123456789abcdef");
     assert_eq!(Permalink::from_link(&link), Ok(Some(permalink)));
-    let short = Permalink::from_link("scenario=final-sleep").unwrap().unwrap();
-    assert_eq!(short, Permalink::new(catalog::find("final-sleep").unwrap()));
+    let name_only = Permalink::from_link("scenario=final-sleep").unwrap().unwrap();
+    assert_eq!(name_only, Permalink::new(catalog::find("final-sleep").unwrap()));
 }
 
 #[test]
@@ -49,7 +51,7 @@ fn a_link_without_a_scenario_is_none_and_unknown_parameters_are_ignored() {
 }
 
 #[test]
-fn a_link_may_leave_the_instant_to_the_simulator() {
+fn the_instant_can_be_removed_from_a_link() {
     let link = built_in_permalink().to_link().unwrap();
     assert!(Permalink::has_instant(&link));
     let without_instant = Permalink::without_instant(&link);
@@ -77,9 +79,9 @@ fn invalid_links_give_specific_errors() {
     let packed = pack(r#"{"name":"x","until":"1m","options":{"replication_factor":0}}"#);
     assert!(error(&format!("s={packed}")).starts_with("options.replication_factor: 0 is not allowed"));
     assert!(error(&format!("s={}", pack("[]"))).starts_with("scenario: "));
-    let deep = "[".repeat(100_000);
-    assert!(error(&format!("s={}", pack(&deep))).contains("invalid type"));
-    assert!(Permalink::from_file(&deep).unwrap_err().to_string().contains("recursion limit"));
+    let deeply_nested = "[".repeat(100_000);
+    assert!(error(&format!("s={}", pack(&deeply_nested))).contains("invalid type"));
+    assert!(Permalink::from_file(&deeply_nested).unwrap_err().to_string().contains("recursion limit"));
 }
 
 #[test]
@@ -139,7 +141,7 @@ fn a_scenario_too_long_for_a_link_fits_a_file() {
 }
 
 #[test]
-fn a_file_holds_everything_and_a_bare_scenario_also_opens() {
+fn a_file_round_trips_and_a_bare_scenario_also_opens() {
     let permalink = Permalink { second: Some("beliefs".into()), ..built_in_permalink() };
     let text = permalink.to_file();
     assert!(text.contains("\n  \"at\": \"42.18s\","), "{text}");
@@ -162,7 +164,7 @@ fn invalid_files_give_specific_errors() {
 
 proptest! {
     #[test]
-    fn no_text_makes_a_link_or_a_file_panic(text in "\\PC{0,200}", tail in "[-_A-Za-z0-9%&=+]{0,200}") {
+    fn parsing_arbitrary_text_never_panics(text in "\\PC{0,200}", tail in "[-_A-Za-z0-9%&=+]{0,200}") {
         let _ = Permalink::from_link(&text);
         let _ = Permalink::from_link(&format!("s={tail}"));
         let _ = Permalink::from_link(&format!("scenario=final-sleep&{tail}"));
@@ -171,14 +173,14 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_unpack_to_a_panic(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
+    fn unpacking_arbitrary_bytes_never_panics(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         use base64::Engine as _;
         let packed = base64::prelude::BASE64_URL_SAFE_NO_PAD.encode(bytes);
         let _ = Permalink::from_link(&format!("s={packed}"));
     }
 
     #[test]
-    fn whatever_the_run_the_link_brings_it_back(
+    fn any_permalink_round_trips_as_a_link_and_as_a_file(
         seed in 0..100_000u64,
         nanos in any::<u64>(),
         names in prop::collection::vec(prop::option::of("\\PC{0,20}"), 5),

@@ -5,7 +5,7 @@ use litemap::LiteMap;
 use crate::base::text::{capitalize_ascii, format_list, plural};
 use crate::sim::{Pod, Simulation};
 
-/// Longer lists of names are replaced by a count.
+/// The maximum number of names that are listed. A longer list is replaced by a count.
 pub(crate) const MAX_NAMES: usize = 4;
 
 /// Lists ingesters: `ingester-4 and ingester-5`. A complete zone is named instead of its ingesters:
@@ -26,20 +26,20 @@ pub(crate) fn list_ingesters(names: &[&str], simulation: &Simulation) -> String 
         complete_zones.clear();
     }
     let is_ungrouped = |name: &&&str| complete_zones.iter().all(|(_, members)| !members.contains(*name));
-    let rest: Vec<_> = names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()).collect();
+    let ungrouped: Vec<_> = names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()).collect();
     let mut parts: Vec<_> = complete_zones
         .iter()
-        .map(|(zone, members)| format!("all {} {}", count_ingesters(members.len()), in_zone(zone)))
+        .map(|(zone, members)| format!("all {} {}", format_ingester_count(members.len()), in_zone(zone)))
         .collect();
-    match rest.len() {
-        0..=MAX_NAMES => parts.extend(rest),
-        count => parts.push(count_ingesters(count)),
+    match ungrouped.len() {
+        0..=MAX_NAMES => parts.extend(ungrouped),
+        count => parts.push(format_ingester_count(count)),
     }
     format_list(&parts)
 }
 
 /// For example, `3 ingesters`.
-pub(crate) fn count_ingesters(count: usize) -> String {
+pub(crate) fn format_ingester_count(count: usize) -> String {
     plural(count as u64, "ingester")
 }
 
@@ -53,10 +53,10 @@ pub(crate) fn zone_label(name: &str) -> String {
     if name.contains("zone") { name.to_owned() } else { format!("zone {name}") }
 }
 
-/// Capitalizes the start of a sentence, unless it is a pod's name.
+/// Capitalizes the start of a sentence, unless the sentence starts with a pod's name.
 pub(crate) fn sentence_case(text: &str) -> String {
-    let starts_with_word = ["the ", "a ", "every ", "all "].iter().any(|prefix| text.starts_with(prefix));
-    if starts_with_word { capitalize_ascii(text) } else { text.to_owned() }
+    let starts_with_article = ["the ", "a ", "every ", "all "].iter().any(|prefix| text.starts_with(prefix));
+    if starts_with_article { capitalize_ascii(text) } else { text.to_owned() }
 }
 
 #[cfg(test)]
@@ -64,17 +64,17 @@ mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
 
-    fn listed(scenario: &str, numbers: &[u32]) -> String {
+    fn format_ingesters(scenario: &str, numbers: &[u32]) -> String {
         let simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
         let names: Vec<_> = numbers.iter().map(|number| format!("ingester-{number}")).collect();
         list_ingesters(&names.iter().map(String::as_str).collect::<Vec<_>>(), &simulation)
     }
 
     #[test]
-    fn a_whole_zone_is_named_as_such() {
-        assert_eq!(listed("zone-outage", &[1, 4, 7]), "all 3 ingesters in zone-b");
-        assert_eq!(listed("zone-outage", &[1, 2, 4, 7]), "all 3 ingesters in zone-b and ingester-2");
-        assert_eq!(listed("zone-outage", &[1, 4]), "ingester-1 and ingester-4");
-        assert_eq!(listed("six-ingesters", &[0, 1, 2, 3, 4]), "5 ingesters");
+    fn a_complete_zone_is_named_instead_of_its_ingesters() {
+        assert_eq!(format_ingesters("zone-outage", &[1, 4, 7]), "all 3 ingesters in zone-b");
+        assert_eq!(format_ingesters("zone-outage", &[1, 2, 4, 7]), "all 3 ingesters in zone-b and ingester-2");
+        assert_eq!(format_ingesters("zone-outage", &[1, 4]), "ingester-1 and ingester-4");
+        assert_eq!(format_ingesters("six-ingesters", &[0, 1, 2, 3, 4]), "5 ingesters");
     }
 }

@@ -1,4 +1,4 @@
-//! Presents a scenario as a story: its main events, the stream to trace, and the time at which it opens.
+//! How a scenario is presented: its main events, the stream to trace, and the time at which it opens.
 
 pub(super) mod ingester_names;
 pub(super) mod phrases;
@@ -6,10 +6,10 @@ pub(super) mod phrases;
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::sim::{Command, Scenario, Span, TimedCommand};
+use crate::sim::{Command, Scenario, GoDuration, TimedCommand};
 
 /// Expectations and commands before this time are about the pods' startup.
-const STARTUP_PERIOD: Span = Span::secs(20);
+const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
 /// A scenario without events opens this long after its start.
 const SETTLE_TIME: Duration = Duration::from_secs(60);
 /// How long before its first event a scenario opens.
@@ -21,13 +21,13 @@ pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
 const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
 /// The labels of the stream to trace in a scenario.
-pub fn stream_of(scenario: &str) -> &'static str {
+pub fn stream_to_trace(scenario: &str) -> &'static str {
     let entry = FAILING_STREAMS.iter().find(|(name, _)| *name == scenario);
     entry.map_or(DEFAULT_STREAM, |(_, stream)| stream)
 }
 
-/// Whether a command is an event of the story. Client requests aren't, nor are commands that only take effect
-/// at a pod's next start.
+/// Whether a command is one of the scenario's main events. Client requests aren't, nor are commands that only
+/// take effect at a pod's next start.
 pub fn is_event(command: &Command) -> bool {
     !matches!(
         command,
@@ -49,14 +49,14 @@ pub fn events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command
 
 /// The default time at which the simulator opens a scenario: shortly before the first event, with the cluster
 /// running. A scenario about startup opens at its start.
-pub fn opens_at(scenario: &Scenario) -> Instant {
+pub fn opening_time(scenario: &Scenario) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
-    let is_about_start =
-        scenario.expect.iter().any(|expected| expected.at.is_some_and(|at| at < STARTUP_PERIOD));
+    let is_about_startup =
+        scenario.expect.iter().any(|expectation| expectation.at.is_some_and(|at| at < STARTUP_PERIOD));
     match events(&scenario.steps).map(|(at, _)| at).min() {
-        _ if is_about_start => Instant::START,
-        Some(first) if first < startup_end => Instant::START,
-        Some(first) => first.saturating_sub(LEAD_TIME),
+        _ if is_about_startup => Instant::START,
+        Some(first_event_at) if first_event_at < startup_end => Instant::START,
+        Some(first_event_at) => first_event_at.saturating_sub(LEAD_TIME),
         // The only commands are client requests, which begin once the cluster has started.
         None if scenario.steps.iter().any(|step| step.at >= STARTUP_PERIOD) => Instant::START + SETTLE_TIME,
         None => Instant::START,
@@ -122,38 +122,38 @@ mod tests {
 
     #[test]
     fn every_scenario_opens_at_its_start_or_shortly_before_its_first_event() {
-        let actual = catalog::all().map(|scenario| (scenario.name.clone(), opens_at(&scenario)));
+        let actual = catalog::all().map(|scenario| (scenario.name.clone(), opening_time(&scenario)));
         let expected =
-            OPENING_TIMES.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + Span::secs(*at).0));
+            OPENING_TIMES.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + GoDuration::secs(*at).0));
         assert_eq!(actual.into_iter().collect::<Vec<_>>(), expected.into_iter().collect::<Vec<_>>());
     }
 
     #[test]
-    fn a_cluster_that_is_opened_running_serves_its_clients() {
-        for scenario in catalog::all().filter(|scenario| opens_at(scenario) > Instant::START) {
+    fn the_cluster_is_healthy_at_any_opening_time_after_the_start() {
+        for scenario in catalog::all().filter(|scenario| opening_time(scenario) > Instant::START) {
             let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-            simulation.run_until(opens_at(&scenario));
-            let condition = HealthProbe::default().measure(&simulation);
+            simulation.run_until(opening_time(&scenario));
+            let health = HealthProbe::default().measure(&simulation);
             assert!(
-                condition.all_requests_work() && condition.missing == 0,
-                "{}: {condition:?}",
+                health.all_requests_work() && health.missing == 0,
+                "{}: {health:?}",
                 scenario.name
             );
         }
     }
 
     #[test]
-    fn a_scenario_about_streams_that_fail_shows_one_of_them() {
+    fn a_scenario_with_failing_streams_traces_a_failing_stream() {
         for (name, stream) in FAILING_STREAMS {
-            let opening = FigureOptions::from_attributes(|key| match key {
+            let options = FigureOptions::from_attributes(|key| match key {
                 "scenario" => Some((*name).to_owned()),
                 "t" => Some("1m".to_owned()),
                 _ => None,
             });
-            let mut figure = Figure::new(opening.unwrap()).unwrap();
-            figure.finish();
+            let mut figure = Figure::new(options.unwrap()).unwrap();
+            figure.finish_pending_work();
             assert!(
-                figure.services().all(|side| side.push.service == Availability::Fails),
+                figure.service_statuses().all(|status| status.push.service == Availability::Fails),
                 "{name}: {stream}"
             );
         }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::base::text::plain_plural;
 use crate::base::time::DurationStyle;
-use crate::sim::{Command, Simulation, Span, StoreKind};
+use crate::sim::{Command, Simulation, GoDuration, StoreKind};
 
 /// The display name of the store that holds the rings.
 pub(crate) fn store_name(simulation: &Simulation) -> &'static str {
@@ -58,7 +58,7 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
             let direction = if *step_ms < 0 { "back" } else { "ahead" };
             let step = Duration::from_millis(step_ms.unsigned_abs());
             let step = if step < Duration::from_secs(1) {
-                Span(step).to_string()
+                GoDuration(step).to_string()
             } else {
                 DurationStyle::Elapsed.format(step)
             };
@@ -103,10 +103,10 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
 }
 
 /// Describes a command's target: one pod, or all pods of a zone or group.
-fn describe_target(pod: &str) -> String {
-    match pod.split_once(':') {
+fn describe_target(selector: &str) -> String {
+    match selector.split_once(':') {
         Some(("zone", zone)) => format!("every pod in {zone}"),
         Some((_, group)) => format!("every {group} pod"),
-        None => pod.to_owned(),
+        None => selector.to_owned(),
     }
 }

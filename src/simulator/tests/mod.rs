@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::actions::script;
 use super::view::inspect;
-use super::view::snapshot::{SnapshotObserver, SnapshotRequest};
+use super::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use super::{Simulator, StopCondition, observe_ring};
 use crate::base::time::Instant;
 use crate::draw::snapshot::{Phase, ProcessState, Snapshot};
@@ -17,22 +17,22 @@ use crate::dskit::ring::DisplayedState;
 use crate::sim::experiment::catalog;
 use crate::sim::{Command, Scenario};
 
-fn healthy() -> Simulator {
+fn healthy_simulator() -> Simulator {
     Simulator::new(catalog::find("healthy-3").unwrap()).unwrap()
 }
 
-fn at_second(at_second: u64) -> Instant {
-    Instant::START + Duration::from_secs(at_second)
+fn at_second(second: u64) -> Instant {
+    Instant::START + Duration::from_secs(second)
 }
 
 /// Finishes pending work without a limit per frame.
 pub(crate) fn finish(simulator: &mut Simulator) {
     while simulator.is_busy() {
-        simulator.frame(Duration::ZERO, || true);
+        simulator.advance_frame(Duration::ZERO, || true);
     }
 }
 
-/// Seeks to an instant and finishes the work that takes.
+/// Seeks to an instant and runs frames until the seek is complete.
 pub(crate) fn go_to(simulator: &mut Simulator, to: Instant) {
     simulator.seek(to);
     finish(simulator);
@@ -41,14 +41,14 @@ pub(crate) fn go_to(simulator: &mut Simulator, to: Instant) {
 /// Finishes pending work, one slice per frame.
 fn finish_in_slices(simulator: &mut Simulator) {
     while simulator.is_busy() {
-        simulator.frame(Duration::from_millis(16), || false);
+        simulator.advance_frame(Duration::from_millis(16), || false);
     }
 }
 
-fn go_to_second(simulator: &mut Simulator, to: u64) {
-    simulator.seek(at_second(to));
+fn go_to_second(simulator: &mut Simulator, seconds: u64) {
+    simulator.seek(at_second(seconds));
     finish_in_slices(simulator);
-    assert_eq!(simulator.now(), at_second(to));
+    assert_eq!(simulator.now(), at_second(seconds));
 }
 
 fn kill(simulator: &mut Simulator, pod: &str) {
@@ -59,13 +59,13 @@ fn kill(simulator: &mut Simulator, pod: &str) {
 fn snapshot_of(simulator: &Simulator, observer: Option<u32>) -> Snapshot {
     let mut snapshot = Snapshot::default();
     let request = SnapshotRequest { observer, beliefs: true, messages: Duration::from_secs(1) };
-    SnapshotObserver::default().observe(simulator.simulation(), request, &mut snapshot);
+    SnapshotBuilder::default().update(simulator.simulation(), request, &mut snapshot);
     snapshot
 }
 
 #[test]
 fn commands_take_effect_immediately_while_paused() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);
     simulator.apply_commands(vec![Command::Pause { pod: "loki-1".into() }]).unwrap();
     finish_in_slices(&mut simulator);
@@ -81,19 +81,19 @@ fn commands_take_effect_immediately_while_paused() {
 
 #[test]
 fn seeking_back_and_forth_gives_the_same_run_and_records_nothing_twice() {
-    let (mut straight, mut zigzag) = (healthy(), healthy());
-    go_to_second(&mut straight, 90);
+    let (mut forward_only, mut back_and_forth) = (healthy_simulator(), healthy_simulator());
+    go_to_second(&mut forward_only, 90);
     for to in [50, 20, 70, 5, 90, 31, 90] {
-        go_to_second(&mut zigzag, to);
+        go_to_second(&mut back_and_forth, to);
     }
     for _ in 0..7 {
-        zigzag.step();
-        zigzag.step_back();
+        back_and_forth.step();
+        back_and_forth.step_back();
     }
-    finish_in_slices(&mut zigzag);
-    assert_eq!(zigzag.now(), straight.now());
-    assert_eq!(zigzag.simulation().fingerprint(), straight.simulation().fingerprint());
-    let (a, b) = (zigzag.current().record(), straight.current().record());
+    finish_in_slices(&mut back_and_forth);
+    assert_eq!(back_and_forth.now(), forward_only.now());
+    assert_eq!(back_and_forth.simulation().fingerprint(), forward_only.simulation().fingerprint());
+    let (a, b) = (back_and_forth.current().record(), forward_only.current().record());
     assert_eq!(a.history.lanes, b.history.lanes);
     assert_eq!(a.history.milestones, b.history.milestones);
     assert_eq!(a.series.samples(), b.series.samples());
@@ -123,17 +123,17 @@ fn a_search_that_finds_nothing_leaves_the_run_where_it_was() {
     };
     let before = state(&simulator);
     simulator.run_until(StopCondition::NextMilestone);
-    let mut found = None;
+    let mut search_result = None;
     while simulator.is_busy() {
-        found = simulator.frame(Duration::from_millis(16), || true).found;
+        search_result = simulator.advance_frame(Duration::from_millis(16), || true).found;
     }
-    let message = found.unwrap().unwrap_err();
+    let message = search_result.unwrap().unwrap_err();
     assert!(message.starts_with("Nothing more will happen"), "{message}");
     assert_eq!(state(&simulator), before);
 
     go_to_second(&mut simulator, 90);
     simulator.run_until(StopCondition::FirstFailedPush);
-    simulator.frame(Duration::from_millis(16), || false);
+    simulator.advance_frame(Duration::from_millis(16), || false);
     let at = simulator.now();
     simulator.apply_commands(vec![Command::Query { via: "loki-0".into() }]).unwrap();
     finish_in_slices(&mut simulator);
@@ -142,7 +142,7 @@ fn a_search_that_finds_nothing_leaves_the_run_where_it_was() {
 
 #[test]
 fn branching_keeps_the_old_run_and_truncates_the_new_one() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 100);
     let final_fingerprint = simulator.simulation().fingerprint();
     go_to_second(&mut simulator, 60);
@@ -159,7 +159,7 @@ fn branching_keeps_the_old_run_and_truncates_the_new_one() {
     assert_ne!(simulator.simulation().fingerprint(), final_fingerprint);
     simulator.compare(Some(0));
     finish_in_slices(&mut simulator);
-    simulator.frame(Duration::ZERO, || true);
+    simulator.advance_frame(Duration::ZERO, || true);
     let compared = simulator.compared().unwrap();
     assert_eq!((compared.now(), compared.simulation().fingerprint()), (at_second(100), final_fingerprint));
     simulator.select(0);
@@ -171,8 +171,8 @@ fn branching_keeps_the_old_run_and_truncates_the_new_one() {
 }
 
 #[test]
-fn another_note_changes_nothing_about_the_run() {
-    let mut simulator = healthy();
+fn editing_a_note_does_not_create_a_branch() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 30);
     kill(&mut simulator, "loki-1");
     go_to_second(&mut simulator, 60);
@@ -192,8 +192,8 @@ fn another_note_changes_nothing_about_the_run() {
 
 #[test]
 fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_explored_time() {
-    let mut simulator = healthy();
-    let end = simulator.current().until().0.as_secs();
+    let mut simulator = healthy_simulator();
+    let end = simulator.current().duration().0.as_secs();
     let to_end = |simulator: &mut Simulator| {
         simulator.seek_end();
         finish_in_slices(simulator);
@@ -211,24 +211,24 @@ fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_explored_time() {
 }
 
 #[test]
-fn undoing_goes_back_run_by_run_and_a_deleted_one_comes_back_first() {
-    let mut simulator = healthy();
+fn undo_restores_a_deleted_branch_and_then_reverts_each_fork() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 30);
     simulator.fork();
     simulator.fork();
     assert_eq!(simulator.current_index(), 2);
     simulator.discard(0);
-    for (name, runs) in [("run 3", 3), ("run 2", 2), ("run 1", 1)] {
+    for (name, run_count) in [("run 3", 3), ("run 2", 2), ("run 1", 1)] {
         simulator.undo();
         finish_in_slices(&mut simulator);
-        assert_eq!((&*simulator.current().name, simulator.branches().len()), (name, runs));
+        assert_eq!((&*simulator.current().name, simulator.branches().len()), (name, run_count));
     }
     assert!(!simulator.can_undo());
 }
 
 #[test]
-fn a_command_that_is_refused_changes_nothing() {
-    let mut simulator = healthy();
+fn a_rejected_command_changes_nothing() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 30);
     let before = (simulator.simulation().fingerprint(), simulator.current().steps().len());
     let error =
@@ -240,13 +240,13 @@ fn a_command_that_is_refused_changes_nothing() {
 
 #[test]
 fn a_kill_shows_in_the_true_state_at_once_and_to_observers_later() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 60);
-    assert_eq!(snapshot_of(&simulator, None).beliefs.agreement(), (3, 3));
+    assert_eq!(snapshot_of(&simulator, None).beliefs.agreement_counts(), (3, 3));
     kill(&mut simulator, "loki-1");
     let after_kill = snapshot_of(&simulator, None);
     assert_eq!(after_kill.nodes[1].process, ProcessState::Down);
-    assert_eq!(after_kill.beliefs.truth()[1].member, Some(MemberState::Dead));
+    assert_eq!(after_kill.beliefs.true_states()[1].member, Some(MemberState::Dead));
     assert_eq!(after_kill.beliefs.row(0).unwrap()[1].member, Some(MemberState::Alive));
     assert!(after_kill.beliefs.row(1).is_none(), "a process that is down has no beliefs");
 
@@ -261,7 +261,7 @@ fn a_kill_shows_in_the_true_state_at_once_and_to_observers_later() {
 
 #[test]
 fn only_harmful_commands_are_faults_on_the_timeline() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);
     kill(&mut simulator, "loki-1");
     simulator
@@ -276,7 +276,7 @@ fn only_harmful_commands_are_faults_on_the_timeline() {
 
 #[test]
 fn a_replaced_process_is_declared_dead_once_as_the_old_one() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);
     kill(&mut simulator, "loki-1");
     go_to_second(&mut simulator, 41);
@@ -292,8 +292,8 @@ fn a_replaced_process_is_declared_dead_once_as_the_old_one() {
 }
 
 #[test]
-fn the_next_milestone_is_always_one_of_the_timeline() {
-    let mut simulator = healthy();
+fn next_milestone_always_stops_at_a_recorded_milestone() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);
     kill(&mut simulator, "loki-1");
     let mut stops = Vec::new();
@@ -302,11 +302,11 @@ fn the_next_milestone_is_always_one_of_the_timeline() {
         go_to_second(&mut simulator, 0);
         while simulator.now() < at_second(90) {
             simulator.run_until(StopCondition::NextMilestone);
-            let mut found = None;
+            let mut search_result = None;
             while simulator.is_busy() {
-                found = simulator.frame(Duration::from_millis(16), || false).found;
+                search_result = simulator.advance_frame(Duration::from_millis(16), || false).found;
             }
-            let Some(Ok(found)) = found else { break };
+            let Some(Ok(found)) = search_result else { break };
             assert_eq!(found.at, simulator.now());
             let milestones = &simulator.current().record().history.milestones;
             let is_milestone =
@@ -316,13 +316,13 @@ fn the_next_milestone_is_always_one_of_the_timeline() {
         }
         stops.dedup();
     }
-    let (first, again) = stops.split_at(stops.len() / 2);
-    assert!(first.len() > 3 && first == again, "{first:?} {again:?}");
+    let (first_pass, second_pass) = stops.split_at(stops.len() / 2);
+    assert!(first_pass.len() > 3 && first_pass == second_pass, "{first_pass:?} {second_pass:?}");
 }
 
 #[test]
 fn a_partitioned_observer_sees_a_ring_that_differs_from_the_true_one() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 60);
     let parts = vec![vec!["loki-0".into()], vec!["loki-1".into(), "loki-2".into()]];
     simulator.apply_commands(vec![Command::Partition { parts }]).unwrap();
@@ -334,12 +334,12 @@ fn a_partitioned_observer_sees_a_ring_that_differs_from_the_true_one() {
         snapshot.nodes.iter().filter(is_unhealthy).count()
     };
     assert_eq!((count_unhealthy(&isolated_view), count_unhealthy(&snapshot_of(&simulator, None))), (2, 0));
-    assert_eq!(isolated_view.beliefs.agreement().0, 0, "every process misses another one");
+    assert_eq!(isolated_view.beliefs.agreement_counts().0, 0, "every process misses another one");
 }
 
 #[test]
-fn heartbeats_leave_the_topology_of_a_ring_alone() {
-    let mut simulator = healthy();
+fn heartbeats_do_not_rebuild_the_ring_topology() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 60);
     let mut ring = None;
     observe_ring(simulator.simulation(), None, &mut ring);
@@ -358,7 +358,7 @@ fn heartbeats_leave_the_topology_of_a_ring_alone() {
 
 #[test]
 fn a_snapshot_has_only_recent_messages() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 60);
     let snapshot = snapshot_of(&simulator, None);
     assert!(!snapshot.messages.is_empty());
@@ -370,7 +370,7 @@ fn a_snapshot_has_only_recent_messages() {
 }
 
 #[test]
-fn a_frame_may_stop_anywhere_and_the_run_is_the_same() {
+fn the_run_does_not_depend_on_frame_boundaries() {
     let scenario = Scenario { seed: 9, ..catalog::find("second-ghost").unwrap() };
     let mut simulator = Simulator::new(scenario.clone()).unwrap();
     simulator.seek(at_second(150));
@@ -378,19 +378,19 @@ fn a_frame_may_stop_anywhere_and_the_run_is_the_same() {
     while simulator.is_busy() {
         frame_count += 1;
         let mut slices = frame_count % 4;
-        simulator.frame(Duration::from_millis(16), || {
+        simulator.advance_frame(Duration::from_millis(16), || {
             slices -= 1;
             slices > 0
         });
     }
     let mut uninterrupted = Simulator::new(scenario).unwrap();
     uninterrupted.seek(at_second(150));
-    uninterrupted.frame(Duration::ZERO, || true);
+    uninterrupted.advance_frame(Duration::ZERO, || true);
     assert_eq!(simulator.simulation().fingerprint(), uninterrupted.simulation().fingerprint());
 }
 
 /// A run in which every push is as much work as thousands of packets.
-fn heavy() -> Simulator {
+fn heavy_simulator() -> Simulator {
     let json = r#"{"name": "heavy", "until": "5m", "options": {"workload": {"pushes_per_second": 10,
         "streams_per_push": 600, "lines_per_stream": 3, "shards": 3}}}"#;
     Simulator::new(Scenario::parse(json).unwrap()).unwrap()
@@ -400,11 +400,11 @@ fn heavy() -> Simulator {
 fn a_long_seek_does_bounded_work_per_frame_and_can_be_cancelled() {
     const MAX_WORK_PER_FRAME: u64 = 50_000;
 
-    let mut simulator = heavy();
+    let mut simulator = heavy_simulator();
     simulator.seek(at_second(3_600));
     for _ in 0..100 {
         let before = simulator.simulation().work();
-        assert!(simulator.frame(Duration::ZERO, || false).changed);
+        assert!(simulator.advance_frame(Duration::ZERO, || false).changed);
         assert!(
             simulator.simulation().work() - before < MAX_WORK_PER_FRAME,
             "{} at {:?}",
@@ -421,21 +421,21 @@ fn a_long_seek_does_bounded_work_per_frame_and_can_be_cancelled() {
 
 #[test]
 fn a_slow_step_back_is_spread_over_frames() {
-    let mut simulator = heavy();
+    let mut simulator = heavy_simulator();
     go_to_second(&mut simulator, 29);
-    let steps = simulator.simulation().steps();
+    let steps = simulator.simulation().event_count();
     simulator.step_back();
     assert!(simulator.is_busy(), "from the beginning it is a long way");
     simulator.step_back();
     finish_in_slices(&mut simulator);
-    assert_eq!(simulator.simulation().steps(), steps - 2);
+    assert_eq!(simulator.simulation().event_count(), steps - 2);
 }
 
-/// Checks that undo reverts `act`, both at the end of a run and in a run that was rewound.
+/// Checks that undo reverts `action`, both at the end of a run and in a run that was rewound.
 #[track_caller]
-fn assert_undoable(label: &str, act: impl Fn(&mut Simulator)) {
+fn assert_undoable(label: &str, action: impl Fn(&mut Simulator)) {
     for explored_secs in [40, 45] {
-        let mut simulator = healthy();
+        let mut simulator = healthy_simulator();
         go_to_second(&mut simulator, explored_secs);
         go_to_second(&mut simulator, 40);
         let state = |simulator: &Simulator| {
@@ -449,7 +449,7 @@ fn assert_undoable(label: &str, act: impl Fn(&mut Simulator)) {
             )
         };
         let before = state(&simulator);
-        act(&mut simulator);
+        action(&mut simulator);
         finish_in_slices(&mut simulator);
         assert!(simulator.can_undo(), "{label}");
         simulator.undo();
@@ -460,7 +460,7 @@ fn assert_undoable(label: &str, act: impl Fn(&mut Simulator)) {
 
 #[test]
 fn every_action_can_be_undone() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);
     for (label, command) in script::templates(simulator.simulation()) {
         assert_undoable(label, |simulator| simulator.apply_commands(vec![command.clone()]).unwrap());
@@ -476,8 +476,8 @@ fn every_action_can_be_undone() {
 }
 
 #[test]
-fn a_run_that_was_deleted_comes_back() {
-    let mut simulator = healthy();
+fn undo_restores_a_deleted_branch() {
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 30);
     kill(&mut simulator, "loki-1");
     simulator.fork();
@@ -494,7 +494,7 @@ fn a_run_that_was_deleted_comes_back() {
 
 #[test]
 fn two_runs_diverge_at_the_first_command_that_one_of_them_lacks() {
-    let mut simulator = healthy();
+    let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 60);
     go_to_second(&mut simulator, 40);
     kill(&mut simulator, "loki-1");
@@ -516,7 +516,7 @@ fn a_settled_run_starts_with_uptime_but_no_milestones_or_log() {
     assert_eq!(record.history.lanes.len(), 100);
     assert!(record.history.lanes.iter().all(|lane| lane.phase_at(Instant::START) == Phase::Active));
     assert!(record.history.milestones.is_empty() && record.log.is_empty());
-    let facts = inspect::node(simulator.simulation(), 7, None);
-    let text = format!("{facts:?}");
+    let sections = inspect::inspect_node(simulator.simulation(), 7, None);
+    let text = format!("{sections:?}");
     assert!(text.contains("runs for 10m") && text.contains("before the run"), "{text}");
 }

@@ -22,7 +22,7 @@ use crate::sim::experiment::catalog;
 use crate::sim::{Command, Pod, Scenario};
 use crate::simulator::actions::menu::{MenuTarget, common_disabled_reason, menu_for, primary_actions};
 use crate::simulator::actions::partition::partition_command;
-use crate::simulator::narration::ending::ending;
+use crate::simulator::narration::ending::for_finished_run;
 use crate::simulator::setup::from_ring::scenario_from_ring;
 use crate::simulator::setup::settings;
 use crate::simulator::share::Permalink;
@@ -30,8 +30,8 @@ use crate::simulator::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::simulator::view::inspect;
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
-use crate::simulator::view::snapshot::{SnapshotObserver, SnapshotRequest};
-use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring, verdicts};
+use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
+use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring, compute_verdicts};
 
 const SIZE: Size = Size { width: 720.0, height: 480.0 };
 /// The latest time that a walk seeks to.
@@ -71,15 +71,16 @@ fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {
     simulator: Simulator,
-    snapshot_observer: SnapshotObserver,
+    snapshot_observer: SnapshotBuilder,
     snapshot: Snapshot,
-    cluster: ClusterDiagram,
+    cluster_diagram: ClusterDiagram,
     /// The diagram of the run that the current one is compared with.
-    compared: ClusterDiagram,
+    compared_diagram: ClusterDiagram,
     beliefs: BeliefMatrix,
     timeline: TimelineDiagram,
     ring: Option<Ring>,
-    sides: Vec<(Option<Ring>, PushOutcomeCache)>,
+    /// The ring and the cached push outcomes of each partition.
+    partition_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
     observer: Option<u32>,
     selected: Option<u32>,
     scene: Scene,
@@ -93,14 +94,14 @@ impl HeadlessUi {
     fn open(scenario: Scenario) -> Self {
         Self {
             simulator: Simulator::new(scenario).unwrap(),
-            snapshot_observer: SnapshotObserver::default(),
+            snapshot_observer: SnapshotBuilder::default(),
             snapshot: Snapshot::default(),
-            cluster: ClusterDiagram::new(traced_stream()),
-            compared: ClusterDiagram::new(traced_stream()),
+            cluster_diagram: ClusterDiagram::new(traced_stream()),
+            compared_diagram: ClusterDiagram::new(traced_stream()),
             beliefs: BeliefMatrix::new(),
             timeline: TimelineDiagram::new(),
             ring: None,
-            sides: Vec::new(),
+            partition_rings: Vec::new(),
             observer: None,
             selected: None,
             scene: Scene::default(),
@@ -172,10 +173,10 @@ impl HeadlessUi {
                 let factor = ["1", "3", "5"][prng.index(3)];
                 let scenario =
                     settings::set(&self.simulator.current().scenario(), "replication_factor", factor);
-                let changed = scenario
+                let restart_result = scenario
                     .map_err(SimulatorError::from)
                     .and_then(|scenario| self.simulator.restart(scenario));
-                (format!("replication factor {factor}"), changed)
+                (format!("replication factor {factor}"), restart_result)
             }
             16 => {
                 let name =
@@ -198,27 +199,27 @@ impl HeadlessUi {
                 (format!("follow {name:?}"), Ok(()))
             }
         };
-        // A refused command changes nothing.
-        let refused = result.err().map(|error| format!(" (refused: {error})")).unwrap_or_default();
+        // A rejected command changes nothing, so the walk continues.
+        let rejection_note = result.err().map(|error| format!(" (refused: {error})")).unwrap_or_default();
         if prng.index(4) == 0 {
             self.observer = Some(prng.index(all_pods.len()) as u32).filter(|_| prng.index(3) > 0);
         }
         if prng.index(2) == 0 {
             self.selected = Some(prng.index(all_pods.len()) as u32);
         }
-        description + &refused
+        description + &rejection_note
     }
 
     /// Computes everything that the UI shows. The selections may be left over from another run.
     fn render(&mut self) {
         finish_in_slices(&mut self.simulator);
-        self.simulator.frame(Duration::ZERO, || true);
+        self.simulator.advance_frame(Duration::ZERO, || true);
         let (observer, simulator) = (self.observer, &self.simulator);
         let (simulation, record) = (simulator.simulation(), simulator.current().record());
-        let flight = min_flight_time(Speed::REAL);
-        let request = SnapshotRequest { observer, messages: flight, beliefs: true };
-        self.snapshot_observer.observe(simulation, request, &mut self.snapshot);
-        let wall = observe_ring(simulation, observer, &mut self.ring);
+        let flight_time = min_flight_time(Speed::REAL_TIME);
+        let request = SnapshotRequest { observer, messages: flight_time, beliefs: true };
+        self.snapshot_observer.update(simulation, request, &mut self.snapshot);
+        let wall_time = observe_ring(simulation, observer, &mut self.ring);
 
         let interaction = Interaction {
             node: self.selected,
@@ -228,31 +229,31 @@ impl HeadlessUi {
             ..Interaction::default()
         };
         let runs = [Some(simulator.current()), simulator.compared()];
-        for (picture, run) in [&mut self.cluster, &mut self.compared].into_iter().zip(runs) {
+        for (diagram, run) in [&mut self.cluster_diagram, &mut self.compared_diagram].into_iter().zip(runs) {
             let Some(run) = run else { continue };
-            picture.observe(run.simulation(), observer, flight);
-            // Between two frames, the pointer is hit-tested against the previous painting.
-            let _ = (picture.hit(SIZE.center(), 300.0), picture.cut(SIZE.center(), Point::new(710.0, 20.0)));
-            picture.paint(&interaction, SIZE, &mut self.scene);
-            let _ = (picture.hit(SIZE.center(), 300.0), picture.facts(), picture.services().count());
+            diagram.update(run.simulation(), observer, flight_time);
+            // Between two frames, the pointer is hit-tested against the previous frame's layout.
+            let _ = (diagram.hit_test(SIZE.center(), 300.0), diagram.partition_gesture(SIZE.center(), Point::new(710.0, 20.0)));
+            diagram.paint(&interaction, SIZE, &mut self.scene);
+            let _ = (diagram.hit_test(SIZE.center(), 300.0), diagram.descriptions(), diagram.request_statuses().count());
         }
         self.beliefs.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
         let window = TimeWindow { from: Instant::START, to: record.history.explored };
         self.timeline.paint(&record.history, &self.snapshot, window, &interaction, SIZE, &mut self.scene);
 
-        let sides = match observer {
+        let partition_observers = match observer {
             Some(_) => vec![observer],
-            None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
+            None => find_islands(simulation).into_iter().map(|island| island.observer).collect(),
         };
-        self.sides.resize_with(sides.len(), Default::default);
-        for (side, (ring, push_cache)) in sides.into_iter().zip(&mut self.sides) {
-            let wall = observe_ring(simulation, side, ring);
+        self.partition_rings.resize_with(partition_observers.len(), Default::default);
+        for (partition_observer, (ring, push_cache)) in partition_observers.into_iter().zip(&mut self.partition_rings) {
+            let wall_time = observe_ring(simulation, partition_observer, ring);
             let responding =
-                ring.as_ref().map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
+                ring.as_ref().map(|ring| responding_instances(simulation, partition_observer, ring)).unwrap_or_default();
             let StreamSelection { tenant, labels } = traced_stream();
-            verdicts(
+            compute_verdicts(
                 ring.as_ref(),
-                wall,
+                wall_time,
                 &tenant,
                 &labels,
                 |instance| responding[instance as usize],
@@ -262,13 +263,13 @@ impl HeadlessUi {
 
         let node = self.selected.unwrap_or_default();
         let sections = [
-            inspect::node(simulation, node, self.ring.as_ref()),
-            inspect::link(simulation, node, 0),
+            inspect::inspect_node(simulation, node, self.ring.as_ref()),
+            inspect::inspect_link(simulation, node, 0),
             inspect::zone(simulation, node as u16),
-            inspect::cluster(simulation, record.series.samples()),
-            vec![inspect::summary(simulation, node, self.ring.as_ref().map(|ring| (ring, wall)))],
+            inspect::inspect_cluster(simulation, record.series.samples()),
+            vec![inspect::summary_section(simulation, node, self.ring.as_ref().map(|ring| (ring, wall_time)))],
         ];
-        assert!(sections.iter().all(|section| section.iter().all(|part| !part.title.is_empty())));
+        assert!(sections.iter().all(|group| group.iter().all(|section| !section.title.is_empty())));
         for target in [
             MenuTarget::Node(node),
             MenuTarget::Link { from: node, to: 0 },
@@ -286,7 +287,7 @@ impl HeadlessUi {
             timeline::summary(&record.history, &self.snapshot),
         ];
         assert!(summaries.iter().all(|summary| !summary.is_empty()));
-        let _ = (beliefs::disagreements(&self.snapshot, 8), ending(simulator.current()));
+        let _ = (beliefs::describe_wrong_beliefs(&self.snapshot, 8), for_finished_run(simulator.current()));
     }
 }
 
@@ -306,8 +307,8 @@ fn the_ui_renders_after_any_sequence_of_actions() {
 #[test]
 fn a_figure_always_renders_and_has_a_caption() {
     run_walks(|scenario, prng, actions| {
-        let opening = FigureOptions::from_permalink(Permalink::new(scenario), |_| None).unwrap();
-        let mut figure = Figure::new(opening).unwrap();
+        let options = FigureOptions::from_permalink(Permalink::new(scenario), |_| None).unwrap();
+        let mut figure = Figure::new(options).unwrap();
         let mut scene = Scene::default();
         for _ in 0..12 {
             let names: Vec<_> =
@@ -322,20 +323,20 @@ fn a_figure_always_renders_and_has_a_caption() {
                 6 => figure.toggle_partition().unwrap_or_default(),
                 7 => figure.follow(&target),
                 8 => figure.toggle_freeze(&target).unwrap_or_default(),
-                _ => figure.replay().unwrap(),
+                _ => figure.restart().unwrap(),
             }
             figure.look.node = Some(prng.index(9) as u32);
-            figure.finish();
+            figure.finish_pending_work();
             figure.set_playing(true);
             figure.frame(Duration::from_millis(100), || true);
-            let _ = figure.hit(SIZE.center(), 300.0);
+            let _ = figure.hit_test(SIZE.center(), 300.0);
             figure.paint(SIZE, &mut scene);
             assert!(!figure.narration().is_empty());
-            for question in ["pushes", "queries", "rings", "copies", "key"] {
-                let question: FigureProbe = question.parse().unwrap();
-                figure.evaluate(&question);
+            for probe_name in ["pushes", "queries", "rings", "copies", "key"] {
+                let probe: FigureProbe = probe_name.parse().unwrap();
+                figure.evaluate(&probe);
             }
-            let _ = (figure.facts(), figure.badges(), figure.victim(), figure.selected().cloned());
+            let _ = (figure.text_alternative(), figure.badges(), figure.pod_to_kill(), figure.selected().cloned());
         }
     });
 }

@@ -11,25 +11,25 @@ use crate::loki::{Labels, with_service_name};
 use crate::sim::{Command, Process, Scenario, Simulation};
 use crate::simulator::view::ring_view::responding_instances;
 use crate::simulator::view::snapshot::all_agree;
-use crate::simulator::{PushOutcomeCache, observe_ring, verdicts};
+use crate::simulator::{PushOutcomeCache, observe_ring, compute_verdicts};
 
 const SEED_COUNT: u64 = 20;
 const COMMAND_INTERVAL_SECS: u64 = 20;
 const COMMAND_COUNT: u64 = 12;
-/// The latest probe after a command. A request to a frozen process times out after 5 seconds, which has to
-/// happen before the next command.
+/// The time of the last probe after a command. A request to a paused process times out after 5 seconds, which
+/// has to happen before the next command.
 const LAST_PROBE_SECS: u64 = 14;
 
-/// A cluster whose pods are killed, stopped, frozen and started at random.
+/// A cluster whose pods are killed, stopped, paused and started at random.
 fn random_scenario(seed: u64) -> Scenario {
     let mut prng = Prng::stream(seed, "requests", 0);
     let mut one_of = |values: &[u64]| values[prng.index(values.len())];
-    let ingesters = one_of(&[3, 4, 6]);
+    let ingester_count = one_of(&[3, 4, 6]);
     let has_zones = one_of(&[0, 1]) == 1;
     let options = json!({
         "settled": true,
         "groups": [{
-            "name": "loki", "count": ingesters, "zones": if has_zones { &["a", "b", "c"][..] } else { &[] },
+            "name": "loki", "count": ingester_count, "zones": if has_zones { &["a", "b", "c"][..] } else { &[] },
         }],
         "zone_awareness_enabled": has_zones,
         "lifecycler": { "unregister_on_shutdown": one_of(&[0, 0, 1]) == 1 },
@@ -37,7 +37,7 @@ fn random_scenario(seed: u64) -> Scenario {
         "deployment": { "restart_backoff": "0s" },
     });
     let step = |index: u64| {
-        let pod = json!({ "pod": format!("loki-{}", one_of(&[0, 1, 2, ingesters - 1])) });
+        let pod = json!({ "pod": format!("loki-{}", one_of(&[0, 1, 2, ingester_count - 1])) });
         let command =
             ["kill", "terminate", "start", "start", "pause", "resume"][one_of(&[0, 1, 2, 3, 4, 5]) as usize];
         json!({ "at": format!("{}s", 5 + index * COMMAND_INTERVAL_SECS), "do": { command: pod } })
@@ -91,8 +91,8 @@ fn verdicts_predict_the_outcome_of_requests() {
             for labels in LABELS {
                 let stream = with_service_name(&Labels::parse(labels).unwrap());
                 let verdict =
-                    verdicts(Some(&ring), now, "fake", &stream, responds, &mut PushOutcomeCache::default());
-                let push = service::push_outlook(&ring, verdict.trace.unwrap().key, now, responds).service;
+                    compute_verdicts(Some(&ring), now, "fake", &stream, responds, &mut PushOutcomeCache::default());
+                let push = service::predict_push(&ring, verdict.trace.unwrap().key, now, responds).service;
                 let predicted = [push == Availability::Fails, verdict.read.service == Availability::Fails];
                 let failed = probe_failures(&simulation, &via.name, labels);
                 assert_eq!(

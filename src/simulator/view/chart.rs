@@ -13,7 +13,7 @@ use crate::sim::MessageKind;
 /// What a chart shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChartSubject {
-    /// How many processes have a correct ring.
+    /// How many processes have a correct copy of the ring.
     Agreement,
     /// Messages sent, by kind.
     Messages,
@@ -32,7 +32,7 @@ pub enum ChartSubject {
 pub struct LineStyle {
     pub name: &'static str,
     pub role: Role,
-    /// The marker on the line.
+    /// The shape of the markers drawn on the line.
     pub sign: Marker,
 }
 
@@ -64,10 +64,11 @@ pub struct TimeChart {
 /// A line of a chart.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ChartLine {
+    /// The line's name and style.
     pub trace: LineStyle,
     /// Whether the line belongs to the compared run.
     pub is_other: bool,
-    /// Pairs of seconds since the start and value.
+    /// The points, as `(seconds since the start, value)`.
     pub points: Vec<(f64, f64)>,
 }
 
@@ -147,7 +148,7 @@ impl ChartSubject {
 
     /// The value of a line at a sample. Rates are per second since the previous sample; memberlist's traffic comes in
     /// bursts and is averaged over a longer time.
-    fn value(self, series: &Series, index: usize, line: usize) -> f64 {
+    fn value(self, series: &Series, index: usize, line_index: usize) -> f64 {
         let samples = series.samples();
         let Some(sample) = samples.get(index) else { return 0.0 };
         let is_averaged = matches!(self, Self::Messages | Self::Bytes);
@@ -157,12 +158,12 @@ impl ChartSubject {
             } else {
                 0
             });
-            let first = samples[..index].partition_point(|sample| sample.at_nanos < since);
-            let before = samples.get(first.min(index.saturating_sub(1))).unwrap_or(sample);
-            let seconds = sample.at_nanos.saturating_sub(before.at_nanos) as f64 / 1e9;
-            count(sample).saturating_sub(count(before)) as f64 / seconds.max(1e-9)
+            let window_start_index = samples[..index].partition_point(|sample| sample.at_nanos < since);
+            let baseline = samples.get(window_start_index.min(index.saturating_sub(1))).unwrap_or(sample);
+            let seconds = sample.at_nanos.saturating_sub(baseline.at_nanos) as f64 / 1e9;
+            count(sample).saturating_sub(count(baseline)) as f64 / seconds.max(1e-9)
         };
-        match (self, line) {
+        match (self, line_index) {
             (Self::Agreement, 0) => f64::from(sample.agreeing),
             (Self::Agreement, _) => f64::from(sample.observers),
             (Self::Messages, kind) => rate(&|sample| sample.messages.get(kind).copied().unwrap_or(0)),
@@ -211,14 +212,14 @@ impl TimeChart {
     pub fn new(
         subject: ChartSubject,
         main: &Series,
-        other: Option<&Series>,
+        compared: Option<&Series>,
         until: Instant,
         columns: usize,
     ) -> Self {
         let styles = subject.line_styles();
         let window = Self::window(until);
         let mut lines = Vec::new();
-        for (series, is_other) in [(Some(main), false), (other, true)] {
+        for (series, is_other) in [(Some(main), false), (compared, true)] {
             let Some(series) = series else { continue };
             let rows: Vec<_> = (0..series.samples().len())
                 .map(|index| {
@@ -249,7 +250,7 @@ impl TimeChart {
     }
 
     /// The highest value that is shown.
-    pub fn top(&self) -> f64 {
+    pub fn axis_max(&self) -> f64 {
         self.scale.last().copied().unwrap_or(1.0)
     }
 
@@ -259,8 +260,9 @@ impl TimeChart {
         ticks.map(|(at, text)| (at.nanos() as f64 / 1e9, text)).collect()
     }
 
-    /// Highlights disagreement: the outline of the area between correct processes and all that have a ring.
-    pub fn disagreement(&self) -> Vec<(f64, f64)> {
+    /// The outline of the area between the two lines of the agreement chart, which is shaded to show
+    /// processes with an incorrect ring. Empty for other charts.
+    pub fn disagreement_outline(&self) -> Vec<(f64, f64)> {
         match (self.subject, self.lines.as_slice()) {
             (ChartSubject::Agreement, [agreeing, all, ..]) => {
                 all.points.iter().chain(agreeing.points.iter().rev()).copied().collect()
@@ -305,19 +307,19 @@ fn downsample(rows: &[(f64, Vec<f64>)], columns: usize) -> Vec<usize> {
         return (0..rows.len()).collect();
     }
     let mut indices = Vec::new();
-    for (chunk, first) in
+    for (chunk, chunk_start) in
         rows.chunks(rows.len().div_ceil(columns)).zip((0..).step_by(rows.len().div_ceil(columns)))
     {
-        let from = indices.len();
+        let first_new = indices.len();
         for line in 0..chunk[0].1.len() {
             let by_value = |a: &(usize, &(f64, Vec<f64>)), b: &(usize, &(f64, Vec<f64>))| {
                 a.1.1[line].total_cmp(&b.1.1[line])
             };
             let numbered = || chunk.iter().enumerate();
-            indices.extend(numbered().min_by(by_value).map(|(index, _)| first + index));
-            indices.extend(numbered().max_by(by_value).map(|(index, _)| first + index));
+            indices.extend(numbered().min_by(by_value).map(|(index, _)| chunk_start + index));
+            indices.extend(numbered().max_by(by_value).map(|(index, _)| chunk_start + index));
         }
-        indices[from..].sort_unstable();
+        indices[first_new..].sort_unstable();
     }
     indices.push(rows.len() - 1);
     indices.dedup();
@@ -333,11 +335,11 @@ fn value_ticks(highest: f64, integers_only: bool) -> Vec<f64> {
     (0..=tick_count).map(|tick| f64::from(tick) * step).collect()
 }
 
-/// The smallest round number that satisfies `fits`. A round number is one of `steps` times a power of ten,
-/// starting at `decade`.
-pub(crate) fn round_number(mut decade: f64, steps: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
+/// The smallest round number that satisfies `fits`. A round number is one of `mantissas` times a power of
+/// ten, starting at `decade`.
+pub(crate) fn round_number(mut decade: f64, mantissas: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
     loop {
-        if let Some(round) = steps.iter().map(|step| step * decade).find(|round| fits(*round)) {
+        if let Some(round) = mantissas.iter().map(|mantissa| mantissa * decade).find(|round| fits(*round)) {
             return round;
         }
         decade *= 10.0;
@@ -358,19 +360,19 @@ fn format_number(value: f64) -> String {
 mod tests {
     use super::*;
 
-    fn at(seconds: u64) -> Instant {
+    fn at_secs(seconds: u64) -> Instant {
         Instant::from_nanos(seconds * 1_000_000_000)
     }
 
-    /// A series with ten pings and one failed push per second, and a burst of 500 gossip messages in second
-    /// `burst`.
-    fn series(seconds: u64, burst: u64) -> Series {
+    /// A series with ten pings and one failed push per second, and a burst of 500 gossip messages at
+    /// `burst_second`.
+    fn sample_series(seconds: u64, burst_second: u64) -> Series {
         let mut series = Series::new();
         for second in 0..=seconds {
-            let gossip = if second >= burst { 500 } else { 0 };
+            let gossip = if second >= burst_second { 500 } else { 0 };
             series.push(Sample {
-                at_nanos: at(second).nanos(),
-                agreeing: if second == burst { 2 } else { 5 },
+                at_nanos: at_secs(second).nanos(),
+                agreeing: if second == burst_second { 2 } else { 5 },
                 observers: 5,
                 messages: [second * 10, 0, 0, 0, gossip, 0],
                 bytes: [second * 600, 0, 0, 0, gossip * 1_400, 0],
@@ -384,51 +386,51 @@ mod tests {
     }
 
     #[test]
-    fn counts_become_rates_of_the_time_between_two_samples() {
-        let series = series(60, 20);
-        let messages = |second: u64| ChartSubject::Messages.values_at(&series, at(second)).unwrap();
+    fn counters_are_converted_to_rates() {
+        let series = sample_series(60, 20);
+        let messages = |second: u64| ChartSubject::Messages.values_at(&series, at_secs(second)).unwrap();
         assert_eq!(messages(20), [10.0, 0.0, 0.0, 0.0, 50.0, 0.0], "a mean of ten seconds");
         assert_eq!([messages(19)[4], messages(29)[4], messages(30)[4]], [0.0, 50.0, 0.0]);
         assert_eq!(messages(3)[0], 10.0, "or of as much as there is");
-        assert_eq!(ChartSubject::Pushes.values_at(&series, at(42)).unwrap(), [0.0, 1.0]);
+        assert_eq!(ChartSubject::Pushes.values_at(&series, at_secs(42)).unwrap(), [0.0, 1.0]);
         assert_eq!(ChartSubject::Bytes.format_value(700_000.0), format!("{}/s", text::format_bytes(700_000)));
-        assert_eq!(ChartSubject::Messages.values_at(&series, at(0)).unwrap()[0], 0.0, "nothing was before");
+        assert_eq!(ChartSubject::Messages.values_at(&series, at_secs(0)).unwrap()[0], 0.0, "nothing was before");
     }
 
     #[test]
-    fn there_is_no_value_where_the_run_has_not_been() {
-        let series = series(60, 20);
+    fn there_are_no_values_beyond_the_last_sample() {
+        let series = sample_series(60, 20);
         assert_eq!(
-            ChartSubject::Agreement.values_at(&series, at(61)).unwrap(),
+            ChartSubject::Agreement.values_at(&series, at_secs(61)).unwrap(),
             [5.0, 5.0],
             "it is not due yet"
         );
-        assert_eq!(ChartSubject::Agreement.values_at(&series, at(62)), None);
-        assert_eq!(ChartSubject::Agreement.values_at(&Series::new(), at(0)), None);
+        assert_eq!(ChartSubject::Agreement.values_at(&series, at_secs(62)), None);
+        assert_eq!(ChartSubject::Agreement.values_at(&Series::new(), at_secs(0)), None);
     }
 
     #[test]
-    fn a_thinned_chart_still_shows_a_burst_of_one_second() {
-        let series = series(3_600, 1_234);
-        let chart = TimeChart::new(ChartSubject::Messages, &series, None, at(3_600), 200);
+    fn downsampling_preserves_a_one_second_burst() {
+        let series = sample_series(3_600, 1_234);
+        let chart = TimeChart::new(ChartSubject::Messages, &series, None, at_secs(3_600), 200);
         let gossip = &chart.lines[4];
         assert!(gossip.points.len() <= 200 * 12 + 1, "{}", gossip.points.len());
         assert!(gossip.points.iter().any(|point| point.1 == 50.0));
         assert!(gossip.points.is_sorted_by(|a, b| a.0 < b.0));
         assert_eq!(gossip.points.last().unwrap().0, 3_600.0);
-        assert_eq!(chart.top(), 60.0);
-        let agreement = TimeChart::new(ChartSubject::Agreement, &series, None, at(3_600), 200);
-        assert!(agreement.disagreement().contains(&(1_234.0, 2.0)));
+        assert_eq!(chart.axis_max(), 60.0);
+        let agreement = TimeChart::new(ChartSubject::Agreement, &series, None, at_secs(3_600), 200);
+        assert!(agreement.disagreement_outline().contains(&(1_234.0, 2.0)));
     }
 
     #[test]
     fn lines_of_the_compared_run_come_last_and_share_the_scale() {
-        let (main, other) = (series(30, 9), series(90, 40));
-        let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&other), at(90), 500);
+        let (main, compared) = (sample_series(30, 9), sample_series(90, 40));
+        let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&compared), at_secs(90), 500);
         let kinds: Vec<_> = chart.lines.iter().map(|line| (line.trace.name, line.is_other)).collect();
         assert_eq!(kinds, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
         assert_eq!((chart.lines[1].points.len(), chart.lines[3].points.len()), (31, 91));
-        assert_eq!(chart.window.to, at(90));
+        assert_eq!(chart.window.to, at_secs(90));
     }
 
     #[test]

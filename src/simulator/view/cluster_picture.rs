@@ -1,10 +1,10 @@
-//! Draws a simulated cluster at an instant, and finds the element under the pointer.
+//! `ClusterDiagram`: draws a simulated cluster at an instant, and finds the element under the pointer.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::islands::{Island, find_islands};
-use super::ring_view::{RingObserver, ServiceStatus, StreamSelection};
+use super::ring_view::{RingViewBuilder, RequestStatus, StreamSelection};
 use super::{heartbeat_spread, snapshot};
 use crate::base::text::format_list;
 use crate::base::time::Instant;
@@ -17,7 +17,7 @@ use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::Desc;
-use crate::loki::service::RequestOutlook;
+use crate::loki::service::RequestPrediction;
 use crate::sim::{Pod, Simulation};
 use crate::simulator::clock::Speed;
 
@@ -26,31 +26,32 @@ use crate::simulator::clock::Speed;
 pub struct ClusterDiagram {
     /// The stream whose path is shown.
     pub traced: StreamSelection,
-    sides: Vec<PartitionView>,
+    partitions: Vec<PartitionView>,
     /// The number of partitions that aren't shown.
-    hidden_sides: usize,
-    flight: FlightTiming,
+    hidden_count: usize,
+    flight_timing: FlightTiming,
 }
 
-/// With more rings than this, each is too small to read.
-const MAX_SIDES: usize = 6;
+/// The maximum number of partitions that are drawn. With more, each ring is too small to read.
+const MAX_PARTITIONS: usize = 6;
 
 /// The ring as one observer sees it.
 #[derive(Debug, Default)]
 struct PartitionView {
-    observer: RingObserver,
+    observer: RingViewBuilder,
     view: Arc<RingView>,
-    services: Option<ServiceStatus>,
+    status: Option<RequestStatus>,
     messages: Vec<Message>,
-    /// Says whose view this is. Only shown if there are several.
+    /// The caption that names the pods whose view this is. Only shown if there are several partitions.
     caption: String,
     painted: Option<PaintedRing>,
 }
 
-/// What is on the canvas. Hit tests use this even if a newer view exists, because it is what the user sees.
+/// A ring as it was last painted. Hit tests use it even if a newer view exists, because it is what the user
+/// sees.
 #[derive(Debug)]
 struct PaintedRing {
-    frame: Area,
+    bounds: Area,
     layout: RingLayout,
     view: Arc<RingView>,
 }
@@ -66,7 +67,7 @@ pub struct PartitionGesture {
 
 /// The minimum virtual time for which a message is shown in flight at this speed.
 pub fn min_flight_time(speed: Speed) -> Duration {
-    /// In real time.
+    /// The minimum real time for which a message is visible.
     const MIN_VISIBLE_TIME: Duration = Duration::from_millis(320);
 
     speed.virtual_time(MIN_VISIBLE_TIME)
@@ -77,121 +78,124 @@ impl ClusterDiagram {
     pub fn new(traced: StreamSelection) -> Self {
         Self {
             traced,
-            sides: vec![PartitionView::default()],
-            hidden_sides: 0,
-            flight: FlightTiming { now: Instant::START, least: Duration::ZERO },
+            partitions: vec![PartitionView::default()],
+            hidden_count: 0,
+            flight_timing: FlightTiming { now: Instant::START, least: Duration::ZERO },
         }
     }
 
     /// Updates the diagram with the cluster as `observer` sees it, or with its true state. Messages are shown
-    /// in flight for at least `flight`; see `min_flight_time`.
-    pub fn observe(&mut self, simulation: &Simulation, observer: Option<u32>, flight: Duration) {
-        self.update(simulation, None, observer, flight);
+    /// in flight for at least `flight_time`; see `min_flight_time`.
+    pub fn update(&mut self, simulation: &Simulation, observer: Option<u32>, flight_time: Duration) {
+        self.update_partitions(simulation, None, observer, flight_time);
     }
 
-    /// Like [`Self::observe`], for callers that already have the newest ring entries from `Observer::newest`.
-    pub fn observe_from(
+    /// Like `update`, for callers that have already merged the newest ring entries of all processes into
+    /// `merged_ring`.
+    pub fn update_from(
         &mut self,
-        newest: &Desc,
+        merged_ring: &Desc,
         simulation: &Simulation,
         observer: Option<u32>,
-        flight: Duration,
+        flight_time: Duration,
     ) {
-        self.update(simulation, Some(newest), observer, flight);
+        self.update_partitions(simulation, Some(merged_ring), observer, flight_time);
     }
 
-    /// Only updates what moves: messages and the followed heartbeat. In a large cluster, this is much faster
-    /// than a full update. Returns `false` if a full update is needed because the cluster is partitioned.
-    pub fn observe_traffic(&mut self, simulation: &Simulation, flight: Duration) -> bool {
-        let [side] = self.sides.as_mut_slice() else { return false };
-        self.flight = FlightTiming { now: simulation.now(), least: flight };
-        snapshot::collect_messages(simulation, flight * 2, &mut side.messages);
-        let followed = heartbeat_spread::followed_view(simulation, flight, &side.view);
-        if followed.is_some() || side.view.followed.is_some() {
-            Arc::make_mut(&mut side.view).followed = followed;
+    /// Updates only the animated parts: messages and the followed heartbeat. In a large cluster, this is much
+    /// faster than a full update. Returns `false` if a full update is needed because the cluster is
+    /// partitioned.
+    pub fn update_traffic(&mut self, simulation: &Simulation, flight_time: Duration) -> bool {
+        let [partition] = self.partitions.as_mut_slice() else { return false };
+        self.flight_timing = FlightTiming { now: simulation.now(), least: flight_time };
+        snapshot::collect_messages(simulation, flight_time * 2, &mut partition.messages);
+        let followed = heartbeat_spread::followed_view(simulation, flight_time, &partition.view);
+        if followed.is_some() || partition.view.followed.is_some() {
+            Arc::make_mut(&mut partition.view).followed = followed;
         }
         true
     }
 
-    fn update(
+    fn update_partitions(
         &mut self,
         simulation: &Simulation,
-        newest: Option<&Desc>,
+        merged_ring: Option<&Desc>,
         observer: Option<u32>,
-        flight: Duration,
+        flight_time: Duration,
     ) {
-        self.flight = FlightTiming { now: simulation.now(), least: flight };
+        self.flight_timing = FlightTiming { now: simulation.now(), least: flight_time };
         let mut messages = Vec::new();
-        snapshot::collect_messages(simulation, flight * 2, &mut messages);
-        let mut partitions = match observer {
+        snapshot::collect_messages(simulation, flight_time * 2, &mut messages);
+        let mut islands = match observer {
             Some(_) => vec![Island { observer, pods: Vec::new() }],
             None => find_islands(simulation),
         };
-        self.hidden_sides = partitions.len().saturating_sub(MAX_SIDES);
-        partitions.truncate(MAX_SIDES);
-        let is_partitioned = partitions.len() > 1;
-        self.sides.resize_with(partitions.len(), PartitionView::default);
+        self.hidden_count = islands.len().saturating_sub(MAX_PARTITIONS);
+        islands.truncate(MAX_PARTITIONS);
+        let is_partitioned = islands.len() > 1;
+        self.partitions.resize_with(islands.len(), PartitionView::default);
         let sender = simulation.world.followed.as_ref().and_then(|heartbeat| simulation.pod(&heartbeat.id));
-        for (side, Island { observer, pods }) in self.sides.iter_mut().zip(partitions) {
+        for (partition, Island { observer, pods }) in self.partitions.iter_mut().zip(islands) {
             let mut view = RingView::default();
-            side.services = match newest {
-                Some(newest) => {
-                    side.observer.observe_from(newest, simulation, observer, &self.traced, &mut view)
+            partition.status = match merged_ring {
+                Some(merged_ring) => {
+                    partition.observer.update_from(merged_ring, simulation, observer, &self.traced, &mut view)
                 }
-                None => side.observer.observe(simulation, observer, &self.traced, &mut view),
+                None => partition.observer.update(simulation, observer, &self.traced, &mut view),
             };
             if is_partitioned {
-                show_dead(simulation, observer, &mut view);
+                mark_dead_pods(simulation, observer, &mut view);
             }
             // A heartbeat doesn't leave its sender's partition.
             if !is_partitioned || sender.is_some_and(|sender| pods.binary_search(&sender.index).is_ok()) {
-                view.followed = heartbeat_spread::followed_view(simulation, flight, &view);
+                view.followed = heartbeat_spread::followed_view(simulation, flight_time, &view);
             }
-            // All sides share the messages, and each shows those of its own pods.
+            // Each partition shows only the messages that its own pods sent.
             let own_messages = messages
                 .iter()
                 .filter(|message| !is_partitioned || pods.binary_search(&message.from).is_ok());
-            side.messages.clear();
-            side.messages.extend(own_messages.copied());
-            side.caption = if is_partitioned { side_caption(&pods, &view) } else { String::new() };
-            side.view = Arc::new(view);
+            partition.messages.clear();
+            partition.messages.extend(own_messages.copied());
+            partition.caption = if is_partitioned { partition_caption(&pods, &view) } else { String::new() };
+            partition.view = Arc::new(view);
         }
     }
 
     /// The diagram's content as a list of sentences.
-    pub fn facts(&self) -> Vec<String> {
-        self.sides.iter().flat_map(|side| side.view.descriptions()).collect()
+    pub fn descriptions(&self) -> Vec<String> {
+        self.partitions.iter().flat_map(|partition| partition.view.descriptions()).collect()
     }
 
     /// The number of separate rings, including those that don't fit into the diagram.
     pub fn ring_count(&self) -> usize {
-        self.sides.len() + self.hidden_sides
+        self.partitions.len() + self.hidden_count
     }
 
-    /// The first side's view.
+    /// The view of the first partition.
     pub fn view(&self) -> &RingView {
-        &self.sides[0].view
+        &self.partitions[0].view
     }
 
     /// A sentence about the progress of the followed heartbeat.
     pub fn heartbeat_status(&self) -> Option<String> {
-        self.sides.iter().find_map(|side| heartbeat_spread::caption(&side.view))
+        self.partitions.iter().find_map(|partition| heartbeat_spread::caption(&partition.view))
     }
 
-    /// Whether requests work on each side.
-    pub fn services(&self) -> impl Iterator<Item = &ServiceStatus> {
-        self.sides.iter().filter_map(|side| side.services.as_ref())
+    /// The status of pushes and queries in each partition.
+    pub fn request_statuses(&self) -> impl Iterator<Item = &RequestStatus> {
+        self.partitions.iter().filter_map(|partition| partition.status.as_ref())
     }
 
-    /// The worst outlook on any side for pushes of the traced stream, and for queries; `None` without a ring.
-    pub fn worst_outlooks(&self) -> Option<(&RequestOutlook, &RequestOutlook)> {
-        let push = self.services().map(|services| &services.push).min_by_key(|push| push.service)?;
-        let query = self.services().map(|services| &services.query).min_by_key(|query| query.service)?;
+    /// The worst predicted outcome in any partition, for pushes of the traced stream and for queries; `None`
+    /// without a ring.
+    pub fn worst_outcomes(&self) -> Option<(&RequestPrediction, &RequestPrediction)> {
+        let push = self.request_statuses().map(|status| &status.push).min_by_key(|push| push.service)?;
+        let query = self.request_statuses().map(|status| &status.query).min_by_key(|query| query.service)?;
         Some((push, query))
     }
 
     /// The element within `radius` of `point`.
-    pub fn hit(&self, point: Point, radius: f64) -> Option<Hover> {
+    pub fn hit_test(&self, point: Point, radius: f64) -> Option<Hover> {
         let PaintedRing { layout, view, .. } = self.painted_at(point)?;
         match layout.hit_test(view, point, radius)? {
             RingTarget::Ingester(index) => {
@@ -205,16 +209,16 @@ impl ClusterDiagram {
     }
 
     fn painted_at(&self, point: Point) -> Option<&PaintedRing> {
-        let mut painted = self.sides.iter().filter_map(|side| side.painted.as_ref());
-        painted.find(|painted| painted.frame.distance(point) <= 0.0)
+        let mut painted = self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
+        painted.find(|painted| painted.bounds.distance(point) <= 0.0)
     }
 
     /// The pods that a line from `from` to `to` separates from all others.
-    pub fn cut(&self, from: Point, to: Point) -> Option<PartitionGesture> {
+    pub fn partition_gesture(&self, from: Point, to: Point) -> Option<PartitionGesture> {
         let PaintedRing { layout, view, .. } = self.painted_at(from)?;
         let RingCut { beyond, near, .. } = layout.cut(from, to)?;
-        let is_beyond = |index: &Option<u32>| index.is_some_and(|index| beyond.contains(&index));
-        let pods = view.places.iter().zip(0..).filter(|(index, _)| is_beyond(index));
+        let is_separated = |index: &Option<u32>| index.is_some_and(|index| beyond.contains(&index));
+        let pods = view.places.iter().zip(0..).filter(|(index, _)| is_separated(index));
         let pods: Vec<_> = pods.map(|(_, pod)| pod).collect();
         Some(PartitionGesture {
             pods,
@@ -229,96 +233,96 @@ impl ClusterDiagram {
     /// Finds free space for a button with this text on the last painted scene. The button goes next to `pod`
     /// if one is given, and otherwise in the middle of the cluster or between its partitions.
     pub fn button_position(&self, text: &str, pod: Option<u32>, size: Size, scene: &Scene) -> Option<Point> {
-        let painted = || self.sides.iter().filter_map(|side| side.painted.as_ref());
-        let free_space = ButtonPlacer::new(painted().map(|painted| &painted.layout), size, scene);
+        let painted = || self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
+        let placer = ButtonPlacer::new(painted().map(|painted| &painted.layout), size, scene);
         let Some(pod) = pod else {
-            let mut rings = painted().map(|painted| painted.frame.center());
-            let first = rings.next()?;
-            return free_space.between(first, rings.next().unwrap_or(first), text);
+            let mut centers = painted().map(|painted| painted.bounds.center());
+            let first = centers.next()?;
+            return placer.place_between(first, centers.next().unwrap_or(first), text);
         };
         painted().find_map(|PaintedRing { layout, view, .. }| {
-            free_space.beside(layout, view.ingester_index(pod)?, text)
+            placer.place_beside(layout, view.ingester_index(pod)?, text)
         })
     }
 
-    /// Draws the last observed state, with the ring as each partition sees it.
+    /// Draws the state from the last update, with the ring as each partition sees it.
     pub fn paint(&mut self, interaction: &Interaction, size: Size, scene: &mut Scene) {
-        /// Each side has a caption below it that says whose view it is.
+        /// The height of the caption below each partition's ring.
         const CAPTION_HEIGHT: f64 = 30.0;
 
         scene.clear();
-        let count = self.sides.len();
+        let count = self.partitions.len();
         // With reduced motion, messages don't fly and nothing pulses.
-        let min_flight = if interaction.reduced_motion { Duration::ZERO } else { self.flight.least };
-        let flight = FlightTiming { least: min_flight, ..self.flight };
-        let (columns, rows) = grid(count, size);
+        let min_flight = if interaction.reduced_motion { Duration::ZERO } else { self.flight_timing.least };
+        let flight_timing = FlightTiming { least: min_flight, ..self.flight_timing };
+        let (columns, rows) = grid_dimensions(count, size);
         let (width, height) = (size.width / columns as f64, size.height / rows as f64);
-        for (number, side) in self.sides.iter_mut().enumerate() {
+        for (index, partition) in self.partitions.iter_mut().enumerate() {
             // Centre the rings of the last row.
-            let in_row = columns.min(count - number / columns * columns);
-            let x = (number % columns) as f64 + (columns - in_row) as f64 / 2.0;
-            let y = (number / columns) as f64;
+            let rings_in_row = columns.min(count - index / columns * columns);
+            let x = (index % columns) as f64 + (columns - rings_in_row) as f64 / 2.0;
+            let y = (index / columns) as f64;
             let caption_height = if count > 1 { CAPTION_HEIGHT } else { 0.0 };
-            let frame = Area::new(Point::new(x * width, y * height), width, height - caption_height);
-            let ingester_index = |pod: u32| side.view.ingester_index(pod);
-            let pointed = match interaction.hover {
+            let bounds = Area::new(Point::new(x * width, y * height), width, height - caption_height);
+            let ingester_index = |pod: u32| partition.view.ingester_index(pod);
+            let hovered = match interaction.hover {
                 Some(Hover::Message(id)) => Some(RingTarget::Message(id)),
                 _ => interaction.hovered_node().and_then(ingester_index).map(RingTarget::Ingester),
             };
-            let attention = RingInteraction {
-                pointed,
+            let ring_interaction = RingInteraction {
+                pointed: hovered,
                 selected: interaction.node.and_then(ingester_index),
                 message: interaction.message,
                 drag: interaction.drag.and_then(|(pod, to)| Some((ingester_index(pod)?, to))),
                 ..RingInteraction::default()
             };
-            let messages = if interaction.reduced_motion { &[][..] } else { &side.messages };
-            let layout = ring::paint(&side.view, (messages, flight), attention, frame, None, scene);
+            let messages = if interaction.reduced_motion { &[][..] } else { &partition.messages };
+            let layout = ring::paint(&partition.view, (messages, flight_timing), ring_interaction, bounds, None, scene);
             if count > 1 {
-                let position = Point::new(frame.center().x, frame.to.y + CAPTION_HEIGHT / 2.0);
-                let more = match self.hidden_sides {
-                    hidden if hidden > 0 && number + 1 == count => format!(", and {hidden} more like it"),
+                let position = Point::new(bounds.center().x, bounds.to.y + CAPTION_HEIGHT / 2.0);
+                let hidden_note = match self.hidden_count {
+                    hidden if hidden > 0 && index + 1 == count => format!(", and {hidden} more like it"),
                     _ => String::new(),
                 };
-                let caption = format_args!("{}{more}", side.caption);
+                let caption = format_args!("{}{hidden_note}", partition.caption);
                 scene.label(position, Role::InkSoft, Anchor::Middle, caption).size = 14.0;
             }
-            if let Some((from, to)) = interaction.cut.filter(|(from, _)| frame.distance(*from) <= 0.0) {
+            if let Some((from, to)) = interaction.cut.filter(|(from, _)| bounds.distance(*from) <= 0.0) {
                 if let Some(RingCut { ends: (start, end), .. }) = layout.cut(from, to) {
                     scene.layer(Role::Bad, Style::Dashed(1.6)).line(start, end);
                 }
                 scene.layer(Role::Bad, Style::Stroke(3.0)).line(from, to);
             }
-            side.painted = Some(PaintedRing { frame, layout, view: Arc::clone(&side.view) });
+            partition.painted = Some(PaintedRing { bounds, layout, view: Arc::clone(&partition.view) });
         }
     }
 }
 
 /// The number of columns and rows that makes each ring as large as possible.
-fn grid(count: usize, size: Size) -> (usize, usize) {
-    let edge = |columns: &usize| {
+fn grid_dimensions(count: usize, size: Size) -> (usize, usize) {
+    let cell_size = |columns: &usize| {
         let rows = count.div_ceil(*columns);
         (size.width / *columns as f64).min(size.height / rows as f64)
     };
-    let columns = (1..=count).max_by(|a, b| edge(a).total_cmp(&edge(b))).unwrap_or(1);
+    let columns = (1..=count).max_by(|a, b| cell_size(a).total_cmp(&cell_size(b))).unwrap_or(1);
     (columns, count.div_ceil(columns))
 }
 
 /// Shows dead pods in the observer's own partition as down right away. For pods in other partitions, the
-/// observer can't tell why they are silent.
-fn show_dead(simulation: &Simulation, observer: Option<u32>, view: &mut RingView) {
+/// observer can't tell why they don't respond.
+fn mark_dead_pods(simulation: &Simulation, observer: Option<u32>, view: &mut RingView) {
     let network = &simulation.world.network;
-    let is_same_side =
+    let is_in_same_partition =
         |pod: &Pod| observer.is_some_and(|observer_pod| network.in_same_partition(observer_pod, pod.index));
     for (pod, index) in simulation.pods.iter().zip(&view.places) {
-        if let Some(index) = index.filter(|_| pod.epoch > 0 && !pod.is_up() && is_same_side(pod)) {
+        if let Some(index) = index.filter(|_| pod.epoch > 0 && !pod.is_up() && is_in_same_partition(pod)) {
             view.ingesters[index as usize].process = ProcessState::Down;
         }
     }
 }
 
 /// For example, `as 0, 1 and 2 see it`.
-fn side_caption(pods: &[u32], view: &RingView) -> String {
+fn partition_caption(pods: &[u32], view: &RingView) -> String {
     let mut indices: Vec<_> = pods.iter().filter_map(|pod| view.ingester_index(*pod)).collect();
     indices.sort_unstable();
     match indices.len() {
@@ -329,7 +333,7 @@ fn side_caption(pods: &[u32], view: &RingView) -> String {
     }
 }
 
-/// Longer lists of names are replaced by a count.
+/// The maximum number of names that are listed. A longer list is replaced by a count.
 const MAX_NAMES: usize = 5;
 
 /// Lists ingesters without the common prefix of their names: `0, 1 and 2`.

@@ -12,40 +12,40 @@ use crate::draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
-/// How long after a heartbeat is sent the slow motion waits for it to reach more ingesters.
+/// The maximum virtual time for which a heartbeat's spread is followed after it is sent.
 const MAX_SPREAD_TIME: Duration = Duration::from_secs(3);
 
 /// A message that brings the heartbeat to a pod, with the times of its animation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Delivery {
-    news: HeartbeatDelivery,
+pub(crate) struct AnimatedDelivery {
+    delivery: HeartbeatDelivery,
     departs_at: Instant,
     pub(crate) arrives_at: Instant,
     /// The number of messages in the chain from the heartbeat's origin.
     pub(crate) hops: u32,
 }
 
-/// All deliveries so far, in order of arrival. Each is animated for `flight`, or for less if its sender had
-/// only just received the heartbeat.
-pub(crate) fn deliveries(simulation: &Simulation, flight: Duration) -> Vec<Delivery> {
+/// All deliveries so far, in order of arrival. Each is animated for `flight_time`, or for less if its sender
+/// had only just received the heartbeat.
+pub(crate) fn deliveries(simulation: &Simulation, flight_time: Duration) -> Vec<AnimatedDelivery> {
     let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return Vec::new() };
     let sender = simulation.pod(&heartbeat.id).map(|pod| pod.index);
     let mut arrivals = vec![(sent_at, 0); simulation.pods.len()];
-    let received = simulation.world.news.iter().filter(|news| Some(news.to) != sender);
-    let to_delivery = |news: &HeartbeatDelivery| {
-        let (sender_received_at, hops) = arrivals[news.from as usize];
-        let arrives_at = news.heard + flight;
-        arrivals[news.to as usize] = (arrives_at, hops + 1);
-        Delivery { news: *news, departs_at: news.heard.max(sender_received_at), arrives_at, hops: hops + 1 }
+    let received = simulation.world.news.iter().filter(|delivery| Some(delivery.to) != sender);
+    let animate = |delivery: &HeartbeatDelivery| {
+        let (sender_received_at, hops) = arrivals[delivery.from as usize];
+        let arrives_at = delivery.heard + flight_time;
+        arrivals[delivery.to as usize] = (arrives_at, hops + 1);
+        AnimatedDelivery { delivery: *delivery, departs_at: delivery.heard.max(sender_received_at), arrives_at, hops: hops + 1 }
     };
-    received.map(to_delivery).collect()
+    received.map(animate).collect()
 }
 
 /// The followed heartbeat as the diagram shows it: which ingesters have it, and the messages that carry it,
-/// each visible for at least `flight`. `None` if its ingester isn't in the diagram.
+/// each visible for at least `flight_time`. `None` if its ingester isn't in the diagram.
 pub(crate) fn followed_view(
     simulation: &Simulation,
-    flight: Duration,
+    flight_time: Duration,
     view: &RingView,
 ) -> Option<FollowedHeartbeat> {
     let heartbeat = simulation.world.followed.as_ref()?;
@@ -55,21 +55,21 @@ pub(crate) fn followed_view(
     reached[origin] = heartbeat.sent.is_some();
     let mut elapsed = heartbeat.sent.map(|_| Duration::ZERO);
     let mut messages = Vec::new();
-    let all_deliveries = deliveries(simulation, flight);
-    let is_over = is_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
-    for Delivery { news, departs_at, arrives_at, .. } in all_deliveries {
-        let (from, to) = (view.ingester_index(news.from), view.ingester_index(news.to));
+    let all_deliveries = deliveries(simulation, flight_time);
+    let is_finished = is_spread_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
+    for AnimatedDelivery { delivery, departs_at, arrives_at, .. } in all_deliveries {
+        let (from, to) = (view.ingester_index(delivery.from), view.ingester_index(delivery.to));
         if let Some(to) = to.filter(|_| arrives_at <= now) {
             reached[to as usize] = true;
-            elapsed = heartbeat.sent.map(|sent_at| news.heard.since(sent_at));
+            elapsed = heartbeat.sent.map(|sent_at| delivery.heard.since(sent_at));
         }
         if departs_at <= now && (from.is_some() || to.is_some()) {
             let flight_secs = arrives_at.since(departs_at).as_secs_f64().max(f64::MIN_POSITIVE);
             let progress = now.since(departs_at).as_secs_f64() / flight_secs;
-            messages.push(HeartbeatHop { message: news.id, from, to, done: progress });
+            messages.push(HeartbeatHop { message: delivery.id, from, to, done: progress });
         }
     }
-    Some(FollowedHeartbeat { of: origin as u32, since: elapsed, heard: reached, is_over, ways: messages })
+    Some(FollowedHeartbeat { of: origin as u32, since: elapsed, heard: reached, is_over: is_finished, ways: messages })
 }
 
 /// The followed heartbeat and when it was sent; `None` before it is sent.
@@ -80,7 +80,7 @@ fn sent_heartbeat(simulation: &Simulation) -> Option<(&TracedHeartbeat, Instant)
 
 /// Whether the heartbeat has stopped spreading: it has reached every ingester that it can, or was sent too
 /// long ago.
-pub(crate) fn is_over(simulation: &Simulation) -> bool {
+pub(crate) fn is_spread_over(simulation: &Simulation) -> bool {
     let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return false };
     let Some(sender) = simulation.pod(&heartbeat.id) else { return true };
     let network = &simulation.world.network;
@@ -94,8 +94,7 @@ pub(crate) fn is_over(simulation: &Simulation) -> bool {
         || simulation.pods.iter().filter(can_receive).all(has_received)
 }
 
-/// Whether an ingester has the heartbeat without a recorded delivery, because a jump in time skipped the
-/// message.
+/// Whether an ingester has the heartbeat without a recorded delivery, because a seek skipped the message.
 pub(crate) fn has_missed_delivery(simulation: &Simulation) -> bool {
     let Some(heartbeat) = &simulation.world.followed else { return false };
     let mut others = simulation.pods.iter().filter(|pod| pod.name != heartbeat.id);
@@ -110,21 +109,21 @@ pub(crate) fn caption(view: &RingView) -> Option<String> {
     let [reached_text, total_text, missing_text] =
         [reached, total, total - reached].map(|number| format_count(number as u64));
     // A line must not break between a number and its unit.
-    Some(match followed.format_elapsed().map(|took| took.replace(' ', "\u{a0}")) {
+    Some(match followed.format_elapsed().map(|elapsed| elapsed.replace(' ', "\u{a0}")) {
         None => format!("{name} is about to send its heartbeat, as it does every few seconds."),
         Some(_) if !followed.is_over => {
             format!("Time is slowed down. Each ingester that hears of {name} tells a few others.")
         }
         Some(_) if total == 1 => format!("{name} is alone, so no other ingester has to hear its heartbeat."),
-        Some(took) if reached == total => {
+        Some(elapsed) if reached == total => {
             let subject = if total == 2 { "Both".to_owned() } else { format!("All {total_text}") };
-            format!("{subject} have heard it, {took} after {name} sent it.")
+            format!("{subject} have heard it, {elapsed} after {name} sent it.")
         }
-        Some(took) => {
+        Some(elapsed) => {
             let others =
                 if total - reached == 1 { "other one".to_owned() } else { format!("other {missing_text}") };
             format!(
-                "{reached_text} of {total_text} have heard it, {took} after {name} sent it. It hasn't reached the {others}."
+                "{reached_text} of {total_text} have heard it, {elapsed} after {name} sent it. It hasn't reached the {others}."
             )
         }
     })
@@ -167,7 +166,7 @@ mod tests {
         go_to(simulator, Instant::from_nanos(seconds * 1_000_000_000));
     }
 
-    fn new_picture() -> ClusterDiagram {
+    fn new_diagram() -> ClusterDiagram {
         ClusterDiagram::new(StreamSelection {
             tenant: "fake".into(),
             labels: Labels::parse("{app=\"api\"}").unwrap(),
@@ -190,23 +189,23 @@ mod tests {
     #[test]
     fn the_reached_count_matches_the_arrived_messages_in_every_frame() {
         for count in [3, 6, 40] {
-            let (mut simulator, mut picture) = (running_cluster(count), new_picture());
+            let (mut simulator, mut diagram) = (running_cluster(count), new_diagram());
             simulator.follow_now("ingester-1", true);
             let (mut previous_reached, mut frames) = (0, 0);
             loop {
-                simulator.frame(FRAME, || true);
-                picture.observe(simulator.simulation(), None, simulator.min_flight_time());
-                let followed = picture.view().followed.as_ref().unwrap();
+                simulator.advance_frame(FRAME, || true);
+                diagram.update(simulator.simulation(), None, simulator.min_flight_time());
+                let followed = diagram.view().followed.as_ref().unwrap();
                 let reached = followed.received_count();
                 let Some(elapsed) = followed.since else {
                     assert_eq!((reached, followed.ways.len()), (0, 0), "nothing moves before it is sent");
                     continue;
                 };
                 frames += 1;
-                let arrived = followed.ways.iter().filter(|way| way.done >= 1.0).count();
+                let arrived = followed.ways.iter().filter(|hop| hop.done >= 1.0).count();
                 assert_eq!(reached, 1 + arrived, "{count} ingesters, after {elapsed:?}");
                 let has_received = |position: Option<u32>| followed.heard[position.unwrap() as usize];
-                assert!(followed.ways.iter().all(|way| has_received(way.from)), "who tells it has heard it");
+                assert!(followed.ways.iter().all(|hop| has_received(hop.from)), "who tells it has heard it");
                 let sent_at = simulator.simulation().world.followed.as_ref().unwrap().sent.unwrap();
                 if reached > 1 {
                     assert_eq!(
@@ -237,10 +236,10 @@ mod tests {
         simulator.clock.speed = Speed::from_index(1);
         let play_until = |simulator: &mut Simulator, is_done: fn(&Simulator) -> bool| {
             while !is_done(simulator) {
-                simulator.frame(FRAME, || true);
+                simulator.advance_frame(FRAME, || true);
             }
         };
-        let is_slow = |simulator: &Simulator| simulator.speed() < Speed::REAL;
+        let is_slow = |simulator: &Simulator| simulator.speed() < Speed::REAL_TIME;
         let is_speed_restored = |simulator: &Simulator| simulator.speed() == Speed::from_index(1);
 
         simulator.follow_now("ingester-0", true);
@@ -249,7 +248,7 @@ mod tests {
         play_until(&mut simulator, is_speed_restored);
         assert!(!simulator.clock.playing, "it stood still before");
         assert!(
-            is_over(simulator.simulation()) && simulator.is_following(),
+            is_spread_over(simulator.simulation()) && simulator.is_following(),
             "who has heard it stays on show"
         );
 
@@ -272,23 +271,23 @@ mod tests {
 
     #[test]
     fn the_user_can_change_the_speed_and_rewind_to_watch_again() {
-        let (mut simulator, mut picture) = (running_cluster(6), new_picture());
-        let count_reached = |simulator: &Simulator, picture: &mut ClusterDiagram| {
-            picture.observe(simulator.simulation(), None, simulator.min_flight_time());
-            picture.view().followed.as_ref().unwrap().received_count()
+        let (mut simulator, mut diagram) = (running_cluster(6), new_diagram());
+        let count_reached = |simulator: &Simulator, diagram: &mut ClusterDiagram| {
+            diagram.update(simulator.simulation(), None, simulator.min_flight_time());
+            diagram.view().followed.as_ref().unwrap().received_count()
         };
         simulator.follow_now("ingester-0", true);
-        while !is_over(simulator.simulation()) {
-            simulator.frame(FRAME, || true);
+        while !is_spread_over(simulator.simulation()) {
+            simulator.advance_frame(FRAME, || true);
         }
         let sent_at = simulator.simulation().world.followed.as_ref().unwrap().sent;
         seek_to_second(&mut simulator, 55);
-        assert_eq!(count_reached(&simulator, &mut picture), 6);
+        assert_eq!(count_reached(&simulator, &mut diagram), 6);
         seek_to_second(&mut simulator, 45);
-        assert_eq!(count_reached(&simulator, &mut picture), 0);
+        assert_eq!(count_reached(&simulator, &mut diagram), 0);
         simulator.clock.playing = true;
-        while !is_over(simulator.simulation()) {
-            simulator.frame(FRAME, || true);
+        while !is_spread_over(simulator.simulation()) {
+            simulator.advance_frame(FRAME, || true);
         }
         assert_eq!(
             simulator.simulation().world.followed.as_ref().unwrap().sent,
@@ -297,21 +296,21 @@ mod tests {
         );
 
         simulator.follow(Some("ingester-0"));
-        simulator.choose_speed(Speed::from_index(2));
+        simulator.set_manual_speed(Speed::from_index(2));
         let before = simulator.now();
         simulator.clock.playing = true;
-        simulator.frame(FRAME, || true);
+        simulator.advance_frame(FRAME, || true);
         assert_eq!(simulator.now().since(before), FRAME * 5);
     }
 
     #[test]
     fn unreachable_ingesters_are_not_waited_for() {
-        let (mut simulator, mut picture) = (running_cluster(6), new_picture());
+        let (mut simulator, mut diagram) = (running_cluster(6), new_diagram());
         simulator.apply_commands(vec![Command::Kill { pod: "ingester-4".into(), dark: false }]).unwrap();
         simulator.follow_now("ingester-0", false);
         finish(&mut simulator);
-        picture.observe(simulator.simulation(), None, simulator.min_flight_time());
-        let text = picture.heartbeat_status().unwrap();
+        diagram.update(simulator.simulation(), None, simulator.min_flight_time());
+        let text = diagram.heartbeat_status().unwrap();
         assert!(text.starts_with("5 of 6 have heard it, "), "{text}");
         assert!(text.ends_with(" after ingester-0 sent it. It hasn't reached the other one."), "{text}");
     }
@@ -322,7 +321,7 @@ mod tests {
         simulator.follow_now("ingester-2", true);
         assert!(simulator.is_following() && simulator.simulation().world.followed.is_none());
         while simulator.simulation().world.followed.is_none() {
-            simulator.frame(FRAME, || true);
+            simulator.advance_frame(FRAME, || true);
         }
         assert!(simulator.now() < Instant::from_nanos(30_000_000_000), "{:?}", simulator.now());
     }

@@ -48,14 +48,14 @@ fn ring_copy(pod: &Pod) -> Option<RingCopy<'_>> {
 fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec<u32>> {
     // When all ingesters are gone, distributors and queriers still have a ring, but no running process is in it.
     let lists_running_process = |copy: &RingCopy<'_>| running.iter().any(|(pod, _)| copy.contains(&pod.name));
-    let (living, orphaned) = running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
-    let hears = |copy: &RingCopy<'_>, pod: &Pod, own: &RingCopy<'_>| {
+    let (with_live_entries, orphaned) = running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
+    let has_recent_heartbeat = |copy: &RingCopy<'_>, pod: &Pod, pods_own_copy: &RingCopy<'_>| {
         let is_recent =
-            |received: i64| own.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs);
+            |received: i64| pods_own_copy.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs);
         copy.heartbeat(&pod.name).is_some_and(is_recent)
     };
-    let mut groups = connected_groups(living, |(a, a_copy), (b, b_copy)| {
-        hears(a_copy, b, b_copy) || hears(b_copy, a, a_copy)
+    let mut groups = connected_groups(with_live_entries, |(a, a_copy), (b, b_copy)| {
+        has_recent_heartbeat(a_copy, b, b_copy) || has_recent_heartbeat(b_copy, a, a_copy)
     });
     for orphan in orphaned {
         let shares_an_id = |copy: &RingCopy<'_>| copy.ids().into_iter().any(|id| orphan.1.contains(id));
@@ -75,9 +75,9 @@ fn connected_groups<T>(mut remaining: Vec<T>, is_linked: impl Fn(&T, &T) -> bool
         let mut group = vec![first];
         let mut index = 0;
         while index < group.len() {
-            let (found, others) =
+            let (linked, others) =
                 remaining.into_iter().partition::<Vec<_>, _>(|item| is_linked(&group[index], item));
-            group.extend(found);
+            group.extend(linked);
             remaining = others;
             index += 1;
         }

@@ -12,7 +12,7 @@ use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::{Desc, Ring};
-use crate::loki::service::{self, Availability, RequestOutlook};
+use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::{Labels, token_for, with_service_name};
 use crate::sim::{Pod, Simulation, Target, TracedHeartbeat};
 use crate::simulator::health::reachability::{CutOffFinder, CutOffProcess, missing_entry_points};
@@ -20,7 +20,7 @@ use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
 
 /// Fills `RingView`s, and caches the data that only changes with the ring's membership.
 #[derive(Debug, Default)]
-pub struct RingObserver {
+pub struct RingViewBuilder {
     ring: Option<Ring>,
     /// The ingesters' names in the order in which they appear around the diagram.
     names: Vec<Arc<str>>,
@@ -28,7 +28,7 @@ pub struct RingObserver {
     positions: Vec<u32>,
     /// Every token with its owner's position.
     tokens: Arc<[(u32, u32)]>,
-    pushes: PushOutcomeCache,
+    push_cache: PushOutcomeCache,
     cut_off_finder: CutOffFinder,
 }
 
@@ -42,49 +42,49 @@ pub struct StreamSelection {
 
 /// Whether pushes and queries work, as far as the observer knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ServiceStatus {
+pub struct RequestStatus {
     /// Pushes of the traced stream.
-    pub push: RequestOutlook,
-    /// The streams whose pushes fail.
+    pub push: RequestPrediction,
+    /// How many of all streams can't be pushed.
     pub failing: AffectedStreams,
     /// Queries of recent logs.
-    pub query: RequestOutlook,
+    pub query: RequestPrediction,
     /// Processes whose requests fail although they succeed elsewhere.
     pub cut_off: Vec<CutOffProcess>,
 }
 
-impl ServiceStatus {
+impl RequestStatus {
     /// Whether queries fail, or pushes of at least some streams.
     pub fn fails(&self) -> bool {
         self.failing != AffectedStreams::None || self.query.service == Availability::Fails
     }
 }
 
-impl RingObserver {
+impl RingViewBuilder {
     /// Overwrites `view` with what the observer sees, or with the true state if there is no observer. Nothing
     /// of the old view is kept, because its positions may belong to other ingesters. Returns `None` while
     /// there is no ring.
-    pub fn observe(
+    pub fn update(
         &mut self,
         simulation: &Simulation,
         observer: Option<u32>,
         traced: &StreamSelection,
         view: &mut RingView,
-    ) -> Option<ServiceStatus> {
+    ) -> Option<RequestStatus> {
         let has_changed = refresh_ring(simulation, observer, &mut self.ring);
         self.fill(simulation, observer, traced, has_changed, view)
     }
 
-    /// Like `observe`, for a caller that already has the newest ring entries.
-    pub(crate) fn observe_from(
+    /// Like `update`, for a caller that already has `merged_ring`, the newest entry of every instance.
+    pub(crate) fn update_from(
         &mut self,
-        newest: &Desc,
+        merged_ring: &Desc,
         simulation: &Simulation,
         observer: Option<u32>,
         traced: &StreamSelection,
         view: &mut RingView,
-    ) -> Option<ServiceStatus> {
-        let has_changed = refresh_ring_from(newest, simulation, observer, &mut self.ring);
+    ) -> Option<RequestStatus> {
+        let has_changed = refresh_ring_from(merged_ring, simulation, observer, &mut self.ring);
         self.fill(simulation, observer, traced, has_changed, view)
     }
 
@@ -95,13 +95,13 @@ impl RingObserver {
         traced: &StreamSelection,
         has_changed: bool,
         view: &mut RingView,
-    ) -> Option<ServiceStatus> {
+    ) -> Option<RequestStatus> {
         let now = observer_time(simulation, observer);
         let ordered = ordered_ingesters(simulation, self.ring.as_ref());
         let names: Vec<_> = ordered.iter().map(|(name, _)| Arc::clone(name)).collect();
         if has_changed || names != self.names {
             self.names = names;
-            self.place_tokens();
+            self.update_token_positions();
         }
         let mut pod_positions = vec![None; simulation.pods.len()];
         let mut view_ingesters = Vec::with_capacity(ordered.len());
@@ -127,23 +127,23 @@ impl RingObserver {
                 entry,
             });
         }
-        let (stream, services) = match &self.ring {
+        let (stream, status) = match &self.ring {
             Some(ring) => {
                 let instance_responds =
                     |instance: u32| responding[self.positions[instance as usize] as usize];
                 let key = token_for(&traced.tenant, with_service_name(&traced.labels).to_string());
-                let mut push = service::push_outlook(ring, key, now, instance_responds);
-                let copies = push
+                let mut push = service::predict_push(ring, key, now, instance_responds);
+                let replicas = push
                     .ingesters
                     .iter()
                     .map(|(instance, accepts)| (self.positions[*instance as usize], *accepts));
                 let stream = (!push.ingesters.is_empty()).then(|| TracedStream {
                     labels: traced.labels.to_string().into(),
                     key,
-                    copies: copies.collect(),
+                    copies: replicas.collect(),
                 });
-                let mut failing = self.pushes.failing_streams(ring, now, instance_responds);
-                let mut query = service::query_outlook(ring, now, instance_responds);
+                let mut failing = self.push_cache.failing_streams(ring, now, instance_responds);
+                let mut query = service::predict_query(ring, now, instance_responds);
                 let [no_distributor, no_querier] = missing_entry_points(simulation);
                 if no_distributor {
                     (push.service, failing) = (Availability::Fails, AffectedStreams::All);
@@ -157,7 +157,7 @@ impl RingObserver {
                 } else {
                     self.cut_off_finder.find(simulation, ring, now, instance_responds)
                 };
-                (stream, Some(ServiceStatus { push, failing, query, cut_off }))
+                (stream, Some(RequestStatus { push, failing, query, cut_off }))
             }
             None => (None, None),
         };
@@ -174,13 +174,13 @@ impl RingObserver {
             followed: None,
             others: non_ingester_counts(simulation),
             links: ingester_links(simulation, &pod_positions),
-            outsiders: outsiders(simulation, &pod_positions),
+            outsiders: non_ingester_links(simulation, &pod_positions),
             places: pod_positions,
         };
-        services
+        status
     }
 
-    fn place_tokens(&mut self) {
+    fn update_token_positions(&mut self) {
         let mut scratch = RingView::default();
         self.positions.clear();
         if let Some(ring) = &self.ring {
@@ -206,9 +206,9 @@ fn link_faults(simulation: &Simulation) -> impl Iterator<Item = (u32, u32, LinkF
 /// directions.
 fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<FaultyLink> {
     let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
-    let link = |(from, to, trouble)| {
+    let link = |(from, to, fault)| {
         let (from, to) = position_of(from).zip(position_of(to))?;
-        Some(FaultyLink { from: from.min(to), to: from.max(to), trouble })
+        Some(FaultyLink { from: from.min(to), to: from.max(to), trouble: fault })
     };
     let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
     sort::by_key(&mut links, |link| (link.from, link.to, link.trouble));
@@ -218,21 +218,21 @@ fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec
 
 /// Non-ingester processes with faulty links to ingesters. Each link has the worse fault of its two
 /// directions.
-fn outsiders(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<OtherProcess> {
+fn non_ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<OtherProcess> {
     let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
-    let link = |(from, to, trouble)| match (position_of(from), position_of(to)) {
-        (None, Some(position)) => Some((from, position, trouble)),
-        (Some(position), None) => Some((to, position, trouble)),
+    let link = |(from, to, fault)| match (position_of(from), position_of(to)) {
+        (None, Some(position)) => Some((from, position, fault)),
+        (Some(position), None) => Some((to, position, fault)),
         _ => None,
     };
     let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
     sort::by(&mut links, Ord::cmp);
     links.dedup_by_key(|(pod, position, _)| (*pod, *position));
-    let outsider = |links: &[(u32, u32, LinkFaultKind)]| OtherProcess {
+    let to_other_process = |links: &[(u32, u32, LinkFaultKind)]| OtherProcess {
         name: Arc::clone(&simulation.pods[links[0].0 as usize].name),
-        links: links.iter().map(|(_, position, trouble)| (*position, *trouble)).collect(),
+        links: links.iter().map(|(_, position, fault)| (*position, *fault)).collect(),
     };
-    links.chunk_by(|a, b| a.0 == b.0).map(outsider).collect()
+    links.chunk_by(|a, b| a.0 == b.0).map(to_other_process).collect()
 }
 
 /// Each ingester's colour index, by pod index. The colour stays the same when other ingesters join.

@@ -1,3 +1,5 @@
+//! The time series behind the charts, and its export as CSV or JSON.
+
 use std::time::Duration;
 
 use serde_json::Value;
@@ -17,9 +19,9 @@ pub struct Series {
 pub struct Sample {
     /// Nanoseconds since the start.
     pub at_nanos: u64,
-    /// Processes with a correct ring.
+    /// The number of processes whose copy of the ring is correct.
     pub agreeing: u32,
-    /// Processes with a ring.
+    /// The number of processes that watch the ring.
     pub observers: u32,
     /// Messages sent, by kind as in [`MessageKind::ALL`].
     pub messages: [u64; 6],
@@ -31,10 +33,12 @@ pub struct Sample {
     pub queries_failed: u64,
     /// The smallest share of the ring that an instance owns, in percent of an equal share.
     pub least_owned: f64,
+    /// The largest share of the ring that an instance owns, in percent of an equal share.
     pub most_owned: f64,
 }
 
-/// Beyond this count, every other sample is dropped and the interval doubles.
+/// The maximum number of samples. When it is exceeded, every other sample is dropped and the interval
+/// doubles.
 const MAX_SAMPLES: usize = 4_096;
 
 impl Series {

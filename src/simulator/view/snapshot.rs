@@ -19,13 +19,13 @@ use crate::sim::{JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulati
 
 /// Takes snapshots, and caches data between them for speed.
 #[derive(Debug, Default)]
-pub struct SnapshotObserver {
+pub struct SnapshotBuilder {
     /// Pod names and indices, sorted by name. Among pods with the same name, the newest comes last.
     by_name: Vec<(Arc<str>, u32)>,
-    /// The next row of beliefs to update.
+    /// The next row of the belief matrix to update. Each row holds one process's view of all pods.
     next_row: usize,
     /// The newest entry of every instance when the last snapshot was taken.
-    newest: Desc,
+    merged_ring: Desc,
 }
 
 /// What a snapshot should include.
@@ -35,14 +35,15 @@ pub struct SnapshotRequest {
     pub observer: Option<u32>,
     /// How far back messages are included; zero for none.
     pub messages: Duration,
-    /// Whether beliefs are included.
+    /// Whether to update the belief matrix: each process's view of all pods.
     pub beliefs: bool,
 }
 
 /// The maximum number of beliefs updated per snapshot. Larger clusters need several snapshots for a full
 /// update.
 const MAX_BELIEFS_PER_SNAPSHOT: usize = 60_000;
-/// More messages can't be told apart on screen, so only the newest are shown.
+/// The maximum number of messages in a snapshot. More can't be told apart on screen, so the oldest are left
+/// out.
 const MAX_MESSAGES: usize = 2_000;
 /// With this many pods, all messages are shown; with twice as many, every second message, and so on. Lost
 /// messages are always shown.
@@ -50,29 +51,29 @@ const MESSAGE_SAMPLING_PODS: u64 = 100;
 /// Messages that take longer are drawn as if they took this long.
 const MAX_FLIGHT_TIME: Duration = Duration::from_secs(3);
 
-impl SnapshotObserver {
-    pub fn observe(&mut self, simulation: &Simulation, request: SnapshotRequest, into: &mut Snapshot) {
+impl SnapshotBuilder {
+    pub fn update(&mut self, simulation: &Simulation, request: SnapshotRequest, snapshot: &mut Snapshot) {
         let world = &simulation.world;
-        if into.now > world.now || into.nodes.len() != simulation.pods.len() {
+        if snapshot.now > world.now || snapshot.nodes.len() != simulation.pods.len() {
             self.next_row = 0;
         }
         self.update_name_index(&simulation.pods);
-        into.now = world.now;
-        into.observer = request.observer;
-        if into.zones != world.zones {
-            into.zones.clone_from(&world.zones);
+        snapshot.now = world.now;
+        snapshot.observer = request.observer;
+        if snapshot.zones != world.zones {
+            snapshot.zones.clone_from(&world.zones);
         }
-        self.fill_nodes(simulation, request.observer, into);
+        self.fill_nodes(simulation, request.observer, snapshot);
         if request.beliefs {
-            self.update_beliefs(simulation, into);
+            self.update_beliefs(simulation, snapshot);
         }
-        collect_messages(simulation, request.messages, &mut into.messages);
+        collect_messages(simulation, request.messages, &mut snapshot.messages);
     }
 
-    /// The newest entries anywhere at the instant of the last snapshot, so that other views of that instant
-    /// needn't recompute them.
-    pub fn newest(&self) -> &Desc {
-        &self.newest
+    /// The newest entry of every instance in any process at the instant of the last snapshot, so that other
+    /// views of that instant needn't recompute it.
+    pub fn merged_ring(&self) -> &Desc {
+        &self.merged_ring
     }
 
     fn update_name_index(&mut self, pods: &[Pod]) {
@@ -107,10 +108,10 @@ impl SnapshotObserver {
         }
     }
 
-    fn fill_nodes(&mut self, simulation: &Simulation, observer: Option<u32>, into: &mut Snapshot) {
+    fn fill_nodes(&mut self, simulation: &Simulation, observer: Option<u32>, snapshot: &mut Snapshot) {
         let world = &simulation.world;
-        into.nodes.clear();
-        into.nodes.extend(simulation.pods.iter().map(|pod| Node {
+        snapshot.nodes.clear();
+        snapshot.nodes.extend(simulation.pods.iter().map(|pod| Node {
             name: Arc::clone(&pod.name),
             zone: pod.zone_number,
             group: pod.group,
@@ -120,11 +121,11 @@ impl SnapshotObserver {
             instance: None,
             member: None,
         }));
-        into.beliefs.resize(simulation.pods.len(), simulation.pods.len());
-        self.truth(simulation, into.beliefs.truth_mut());
+        snapshot.beliefs.resize(simulation.pods.len(), simulation.pods.len());
+        self.truth(simulation, snapshot.beliefs.true_states_mut());
         let mut row = Vec::new();
         let beliefs = match observer.and_then(|pod| simulation.pods.get(pod as usize)) {
-            None => into.beliefs.truth(),
+            None => snapshot.beliefs.true_states(),
             Some(Pod { process: Some(process), .. }) => {
                 row.resize(simulation.pods.len(), Belief::default());
                 self.belief_row(process, world, &mut row);
@@ -132,18 +133,18 @@ impl SnapshotObserver {
             }
             Some(_) => return,
         };
-        for (node, belief) in into.nodes.iter_mut().zip(beliefs) {
-            node.instance = belief.instance();
+        for (node, belief) in snapshot.nodes.iter_mut().zip(beliefs) {
+            node.instance = belief.visible_ring_state();
             node.member = belief.member;
         }
     }
 
-    /// Fills `row` with one process's beliefs about all pods.
-    fn belief_row(&self, process: &Process, world: &World, belief_row: &mut [Belief]) {
-        belief_row.fill(Belief::default());
+    /// Fills `belief_row` with one process's beliefs about all pods.
+    fn belief_row(&self, process: &Process, world: &World, row: &mut [Belief]) {
+        row.fill(Belief::default());
         let evaluator = HeartbeatEvaluator::new(process.wall_time(world), process.heartbeat_timeout);
         let mut record = |pod: u32, (state, timestamp)| {
-            let belief = &mut belief_row[pod as usize];
+            let belief = &mut row[pod as usize];
             (belief.ring, belief.age) = evaluator.evaluate(state, timestamp);
         };
         match RingCopy::from_process(process) {
@@ -166,20 +167,20 @@ impl SnapshotObserver {
         let Some(swim) = &process.swim else { return };
         for member in swim.members() {
             let Some((pod, _)) = world.pod_of_name(member.name) else { continue };
-            let belief = &mut belief_row[pod as usize].member;
-            // A pod may have had other node names before. A living one takes precedence.
+            let belief = &mut row[pod as usize].member;
+            // A pod may have had other node names before. A name that is alive takes precedence.
             *belief = belief.map_or(Some(member.state), |current| Some(current.min(member.state)));
         }
     }
 
     /// Fills `truth` with the true state of every pod.
     fn truth(&mut self, simulation: &Simulation, truth: &mut [Belief]) {
-        self.newest = newest_entries(simulation);
+        self.merged_ring = merge_newest_entries(simulation);
         let world = &simulation.world;
         let timeout = world.options.lifecycler.heartbeat_timeout.0;
         let evaluator = HeartbeatEvaluator::new(world.clock(0).at(world.now), timeout);
         truth.fill(Belief::default());
-        self.for_each_pod_entry(self.newest.ingesters.iter(), |pod, entry| {
+        self.for_each_pod_entry(self.merged_ring.ingesters.iter(), |pod, entry| {
             let belief = &mut truth[pod as usize];
             (belief.ring, belief.age) = evaluator.evaluate(entry.state, entry.timestamp);
         });
@@ -191,7 +192,7 @@ impl SnapshotObserver {
         }
     }
 
-    fn update_beliefs(&mut self, simulation: &Simulation, into: &mut Snapshot) {
+    fn update_beliefs(&mut self, simulation: &Simulation, snapshot: &mut Snapshot) {
         let pods = &simulation.pods;
         let rows = (MAX_BELIEFS_PER_SNAPSHOT / pods.len().max(1)).clamp(1, pods.len().max(1));
         for _ in 0..rows.min(pods.len()) {
@@ -199,18 +200,18 @@ impl SnapshotObserver {
             self.next_row = index + 1;
             match &pods[index].process {
                 Some(process) if !pods[index].foreign => {
-                    self.belief_row(process, &simulation.world, into.beliefs.row_mut(index as u32));
+                    self.belief_row(process, &simulation.world, snapshot.beliefs.row_mut(index as u32));
                 }
-                _ => into.beliefs.clear_row(index as u32),
+                _ => snapshot.beliefs.clear_row(index as u32),
             }
         }
     }
 }
 
-/// Replaces the contents of `into` with the messages that are in flight or were sent within `window`, ordered
-/// by the time they were sent.
-pub fn collect_messages(simulation: &Simulation, window: Duration, into: &mut Vec<Message>) {
-    into.clear();
+/// Replaces the contents of `messages` with those that are in flight or were sent within `window`, ordered by
+/// the time they were sent.
+pub fn collect_messages(simulation: &Simulation, window: Duration, messages: &mut Vec<Message>) {
+    messages.clear();
     if window == Duration::ZERO {
         return;
     }
@@ -218,26 +219,26 @@ pub fn collect_messages(simulation: &Simulation, window: Duration, into: &mut Ve
     let since = now.saturating_sub(window.max(MAX_FLIGHT_TIME));
     let sample_step = (simulation.pods.len() as u64 / MESSAGE_SAMPLING_PODS).max(1);
     let is_shown = |message: &Message| {
-        let flight = message.arrives.map_or(window, |at| at.since(message.sent)).max(window);
+        let flight_time = message.arrives.map_or(window, |at| at.since(message.sent)).max(window);
         let is_sampled = message.arrives.is_none() || message.id.is_multiple_of(sample_step);
-        is_sampled && now.since(message.sent) <= flight
+        is_sampled && now.since(message.sent) <= flight_time
     };
     let entries = simulation.world.journal.entries().rev().take_while(|entry| entry.at >= since);
     for entry in entries {
         let Some(message) = message_from_entry(entry).filter(is_shown) else { continue };
-        into.push(message);
-        if into.len() == MAX_MESSAGES {
+        messages.push(message);
+        if messages.len() == MAX_MESSAGES {
             break;
         }
     }
-    into.reverse();
+    messages.reverse();
 }
 
 /// The ingesters' ring as the observer's client sees it or, without an observer, the newest entries anywhere.
 /// `None` if there is no ring yet.
 pub fn ring_seen_by(simulation: &Simulation, observer: Option<u32>) -> Option<Desc> {
     match observer {
-        None => true_ring(&newest_entries(simulation)),
+        None => true_ring(&merge_newest_entries(simulation)),
         Some(pod) => {
             let desc = simulation.pods.get(pod as usize)?.process.as_ref()?.desc(RingKind::Ingester)?;
             Some(DescView::new(desc).to_desc())
@@ -246,8 +247,8 @@ pub fn ring_seen_by(simulation: &Simulation, observer: Option<u32>) -> Option<De
 }
 
 /// The ring of the newest entries, without tombstones.
-fn true_ring(newest: &Desc) -> Option<Desc> {
-    (!newest.ingesters.is_empty()).then(|| DescView::new(newest).to_desc())
+fn true_ring(merged_ring: &Desc) -> Option<Desc> {
+    (!merged_ring.ingesters.is_empty()).then(|| DescView::new(merged_ring).to_desc())
 }
 
 /// Updates a lookup ring to the state that `observer` sees. Returns whether its members have changed; only
@@ -258,12 +259,12 @@ pub fn refresh_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut O
 
 /// Like [`refresh_ring`], for callers that already have the newest entries.
 pub(crate) fn refresh_ring_from(
-    newest: &Desc,
+    merged_ring: &Desc,
     simulation: &Simulation,
     observer: Option<u32>,
     ring: &mut Option<Ring>,
 ) -> bool {
-    let desc = if observer.is_none() { true_ring(newest) } else { ring_seen_by(simulation, observer) };
+    let desc = if observer.is_none() { true_ring(merged_ring) } else { ring_seen_by(simulation, observer) };
     apply_desc(simulation, observer, desc, ring)
 }
 
@@ -301,12 +302,12 @@ pub fn observe_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut O
 
 /// Like `observe_ring`, for callers that already have the newest entries.
 pub fn observe_ring_from(
-    newest: &Desc,
+    merged_ring: &Desc,
     simulation: &Simulation,
     observer: Option<u32>,
     ring: &mut Option<Ring>,
 ) -> WallTime {
-    refresh_ring_from(newest, simulation, observer, ring);
+    refresh_ring_from(merged_ring, simulation, observer, ring);
     observer_time(simulation, observer)
 }
 
@@ -319,25 +320,25 @@ pub fn observer_time(simulation: &Simulation, observer: Option<u32>) -> WallTime
 
 /// The newest entry of every instance, by ID. An instance's own copy is used unless its process is gone. IDs
 /// without a pod are taken from the first running process.
-fn newest_entries(simulation: &Simulation) -> Desc {
-    let live = || {
+fn merge_newest_entries(simulation: &Simulation) -> Desc {
+    let live_copies = || {
         let pods = simulation.pods.iter().filter(|pod| !pod.foreign);
         pods.filter_map(|pod| Some((&pod.name, RingCopy::from_process(pod.process.as_deref()?)?)))
     };
-    let mut newest: Desc =
-        live().filter_map(|(name, copy)| Some((Arc::clone(name), copy.entry(name)?))).collect();
+    let mut merged: Desc =
+        live_copies().filter_map(|(name, copy)| Some((Arc::clone(name), copy.entry(name)?))).collect();
     let pods = simulation.pods.iter().filter(|pod| !pod.foreign && pod.epoch > 0).map(|pod| &pod.name);
-    let others = live().next().into_iter().flat_map(|(_, copy)| copy.ids());
-    for id in pods.chain(others) {
-        if newest.ingesters.contains_key(id) {
+    let other_ids = live_copies().next().into_iter().flat_map(|(_, copy)| copy.ids());
+    for id in pods.chain(other_ids) {
+        if merged.ingesters.contains_key(id) {
             continue;
         }
-        let entries = live().filter_map(|(_, copy)| copy.entry(id));
+        let entries = live_copies().filter_map(|(_, copy)| copy.entry(id));
         if let Some(entry) = entries.max_by_key(InstanceDesc::precedence) {
-            newest.ingesters.insert(Arc::clone(id), entry);
+            merged.ingesters.insert(Arc::clone(id), entry);
         }
     }
-    newest
+    merged
 }
 
 /// A process's copy of the ingesters' ring.
@@ -428,34 +429,35 @@ impl HeartbeatEvaluator {
         Self { now_secs: now.unix_secs(), timeout_secs, health: HeartbeatHealth::at(now, timeout) }
     }
 
+    /// Returns the displayed state, and the heartbeat's age in eighths of the timeout (at most 8).
     fn evaluate(&self, state: InstanceState, timestamp: i64) -> (Option<DisplayedState>, u8) {
         let age = self.now_secs.saturating_sub(timestamp).max(0);
-        let eighths = (age.saturating_mul(8) / self.timeout_secs).min(8) as u8;
-        let shown = match state {
+        let age_in_eighths = (age.saturating_mul(8) / self.timeout_secs).min(8) as u8;
+        let displayed_state = match state {
             // `/ring` doesn't show tombstones, so their age never makes them UNHEALTHY.
             InstanceState::Left => DisplayedState::LEFT,
             _ if !self.health.is_recent(timestamp) => DisplayedState::Unhealthy,
             state => DisplayedState::Stated(state),
         };
-        (Some(shown), eighths)
+        (Some(displayed_state), age_in_eighths)
     }
 }
 
 /// Measures the run at this instant. The ownership range rarely changes, so it is passed in.
-pub fn sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
+pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
     let world = &simulation.world;
-    let tally = &world.ledger.tally;
-    let (agreeing, observers) = agreement(simulation);
+    let totals = &world.ledger.tally;
+    let (agreeing, observers) = count_agreeing(simulation);
     Sample {
         at_nanos: world.now.nanos(),
         agreeing,
         observers,
         messages: MessageKind::ALL.map(|kind| world.traffic.by_kind(kind).messages),
         bytes: MessageKind::ALL.map(|kind| world.traffic.by_kind(kind).bytes),
-        pushes_ok: tally.pushes_ok,
-        pushes_failed: tally.pushes_failed,
-        queries_ok: tally.queries_ok,
-        queries_failed: tally.queries_failed,
+        pushes_ok: totals.pushes_ok,
+        pushes_failed: totals.pushes_failed,
+        queries_ok: totals.queries_ok,
+        queries_failed: totals.queries_failed,
         least_owned: min_owned,
         most_owned: max_owned,
     }
@@ -463,28 +465,29 @@ pub fn sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sa
 
 /// Whether every process that has a ring has a correct copy of it.
 pub fn all_agree(simulation: &Simulation) -> bool {
-    let (agreeing, observers) = agreement(simulation);
+    let (agreeing, observers) = count_agreeing(simulation);
     agreeing == observers
 }
 
 /// Returns how many processes have a correct ring, and how many have a ring at all.
-fn agreement(simulation: &Simulation) -> (u32, u32) {
-    let truth = newest_entries(simulation);
-    let truth = DescView::new(&truth);
+fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
+    let merged_ring = merge_newest_entries(simulation);
+    let true_view = DescView::new(&merged_ring);
     let live = simulation.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
     let processes = live.filter_map(|pod| pod.process.as_deref());
     let observers = processes.filter(|process| process.slot(RingKind::Ingester).is_some());
-    // Most copies share their entries with the previous one, so its result can be reused.
-    let mut last: Option<(&StoredRing, bool)> = None;
+    // Most copies share their entries with the previous process's copy, in which case the previous result is
+    // reused.
+    let mut previous: Option<(&StoredRing, bool)> = None;
     observers.fold((0, 0), |(agreeing, total), process| {
         let agrees = match RingCopy::from_process(process) {
-            None => truth.is_empty(),
-            Some(RingCopy::Watched(desc)) => DescView::new(desc).first_difference(truth).is_none(),
+            None => true_view.is_empty(),
+            Some(RingCopy::Watched(desc)) => DescView::new(desc).first_difference(true_view).is_none(),
             Some(RingCopy::Gossiped(value)) => {
-                let cached = last.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
+                let cached = previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
                 let agrees =
-                    cached.unwrap_or_else(|| DescView::from_value(value).first_difference(truth).is_none());
-                last = Some((value, agrees));
+                    cached.unwrap_or_else(|| DescView::from_value(value).first_difference(true_view).is_none());
+                previous = Some((value, agrees));
                 agrees
             }
         };

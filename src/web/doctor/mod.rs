@@ -1,6 +1,6 @@
-//! My cluster: the verdict with the first step, below it a field for logs, configurations, ring pages and
-//! addresses, and then the events behind the verdict. The ring is beside them, and everything else is
-//! collapsed.
+//! The My cluster page. From the top: the verdict with the recommended next step, the input field for logs,
+//! configurations, ring pages and addresses, and the events that led to the verdict. The ring diagram is
+//! beside them, and all other sections are collapsed.
 
 mod input;
 mod live;
@@ -59,18 +59,18 @@ pub(super) fn ClusterPage() -> impl IntoView {
         session.abort_all();
     });
     listen(ev::visibilitychange, move |_| session.set_hidden(browser::is_hidden()));
-    // The page's own changes to the URL don't fire this event.
+    // The web UI's own changes to the URL use `replaceState`, which doesn't fire this event.
     listen(ev::hashchange, move |_| apply_url(session, &browser::hash()));
-    let dropping = RwSignal::new(false);
-    input::drops::accept_drops(session, dropping);
+    let is_dragging = RwSignal::new(false);
+    input::drops::accept_drops(session, is_dragging);
     input::drops::accept_pastes(session);
     input::chips::auto_close_cards();
-    let is_embedded = session.page.embedded;
+    let is_embedded = session.page.is_embedded;
     Effect::new(move || {
         let settings = session.settings.with(RingSettings::to_query);
         let show_connect = session.show_connect.get() && session.is_empty();
         let hash =
-            input::link::format_hash(&session.addresses(), session.interval.get(), &settings, show_connect);
+            input::link::format_hash(&session.polled_addresses(), session.interval.get(), &settings, show_connect);
         if !is_embedded && browser::hash() != hash && is_cluster_route(&browser::hash()) {
             browser::replace_hash(&hash);
         }
@@ -81,7 +81,7 @@ pub(super) fn ClusterPage() -> impl IntoView {
     }
     view! {
         <FullView />
-        <div class="drop-hint" class:shown=move || dropping.get() aria-hidden="true">
+        <div class="drop-hint" class:shown=move || is_dragging.get() aria-hidden="true">
             "Drop logs, configurations, ring pages or a recording here"
         </div>
     }
@@ -90,27 +90,28 @@ pub(super) fn ClusterPage() -> impl IntoView {
 
 /// Applies a URL hash: the addresses to poll, the example to show, and the settings.
 fn apply_url(session: ClusterSession, hash: &str) {
-    let mut link = UrlState::parse(hash);
+    let mut url_state = UrlState::parse(hash);
     if !is_cluster_route(hash) {
         return;
     }
-    session.show_connect.set(link.show_connect);
-    if link.settings != RingSettings::default() {
+    session.show_connect.set(url_state.show_connect);
+    if url_state.settings != RingSettings::default() {
         let current_example = session.settings.with_untracked(|settings| settings.sample.clone());
-        let linked_example = &link.settings.sample;
+        let linked_example = &url_state.settings.sample;
         let is_new = !linked_example.is_empty() && *linked_example != current_example;
-        if !is_new || !session.open_example(linked_example, Some(link.settings.clone())) {
-            link.settings.sample = current_example;
+        if !is_new || !session.open_example(linked_example, Some(url_state.settings.clone())) {
+            url_state.settings.sample = current_example;
         }
-        session.settings.set(link.settings);
+        session.settings.set(url_state.settings);
     }
-    if let Some(interval) = link.interval {
+    if let Some(interval) = url_state.interval {
         session.set_interval(interval);
     }
-    let current_addresses = untrack(|| session.addresses());
-    for address in link.addresses.iter().filter(|address| !current_addresses.contains(*address)) {
+    let current_addresses = untrack(|| session.polled_addresses());
+    for address in url_state.addresses.iter().filter(|address| !current_addresses.contains(*address)) {
         // The link may be untrusted, so its addresses are only requested after the user agrees. Addresses
-        // that this page's server proxies were chosen when the server was started.
+        // that the web UI's own server proxies are trusted, because they were chosen when the server was
+        // started.
         let is_trusted = address::is_relayed(address);
         session.watch("", address, Default::default(), is_trusted, !is_trusted);
     }
@@ -133,17 +134,18 @@ fn EmbeddedView() -> impl IntoView {
 fn FullView() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let has_ring = Memo::new(move |_| session.with_ring(|_| ()).is_some());
-    let has_sources = Memo::new(move |_| session.tracked.with(|sources| !sources.is_empty()));
+    let has_sources = Memo::new(move |_| session.tracked_sources.with(|sources| !sources.is_empty()));
     let has_inputs = Memo::new(move |_| !session.is_empty() || session.opening_count.get() > 0);
     let has_lanes = Memo::new(move |_| {
-        session.log.with(|log| log.as_ref().is_some_and(|log| logs::summary::has_lanes(log)))
+        session.log_report.with(|report| report.as_ref().is_some_and(|report| logs::summary::has_lanes(report)))
     });
     let has_diagram = move || has_ring.get() || has_lanes.get();
     view! {
         <div class="cluster" class:filled=move || has_inputs.get() class:pictured=has_diagram>
             <div class="cluster-told">
                 <Show when=move || has_inputs.get()><DiagnosisSummary /></Show>
-                // Right below the first step, whose output is pasted here.
+                // The field is right below the recommended next step, because the user pastes that step's
+                // output here.
                 <InputForm has_inputs />
                 <InputList />
                 <SourceFailures />
@@ -174,7 +176,8 @@ fn FullView() -> impl IntoView {
     }
 }
 
-/// Tables and tools for a closer look. Whether the section is open is stored for the next visit.
+/// The collapsed section with detailed tables, stream tracing and settings. Whether it is open is stored for
+/// the next visit.
 #[component]
 fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
     const STORAGE_KEY: &str = "closer";
@@ -187,11 +190,11 @@ fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
     let store_open_state = move |_| {
         // The element toggles only after the click handler has run.
         let was_open = node.get_untracked().is_some_and(|node| node.open());
-        browser::store(STORAGE_KEY, if was_open { "" } else { "open" });
+        browser::local_storage_set(STORAGE_KEY, if was_open { "" } else { "open" });
     };
     view! {
             <details class="fold" id="closer" node_ref=node
-                open=is_linked || browser::read_stored(STORAGE_KEY).is_some_and(|stored| stored == "open")>
+                open=is_linked || browser::local_storage_get(STORAGE_KEY).is_some_and(|stored| stored == "open")>
                 <summary on:click=store_open_state>{move || if has_ring.get() {
     "Trace a stream, and see every instance, token, change and setting"
     } else {

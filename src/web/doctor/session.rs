@@ -68,10 +68,10 @@ pub(super) struct InputFile {
 }
 
 pub(super) enum FileContent {
-    /// All logs are read together, in the background.
+    /// A log. It has no content here, because all logs are read together in the background.
     Log,
     Config(Box<ConfigReport>),
-    /// Holds the reason.
+    /// A file that can't be read, with the reason.
     Unreadable(String),
 }
 
@@ -91,7 +91,7 @@ pub(crate) struct ClusterSession {
     pub(super) page: PageContext,
     last_id: StoredValue<u32>,
 
-    pub(super) tracked: RwSignal<Vec<TrackedSource>, LocalStorage>,
+    pub(super) tracked_sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
     /// The simulated cluster behind the demo's sources.
     pub(super) demo: StoredValue<Option<DemoCluster>, LocalStorage>,
     pub(super) interval: RwSignal<Duration>,
@@ -102,8 +102,8 @@ pub(crate) struct ClusterSession {
     /// The number of batches of inputs that are still being opened.
     pub(super) opening_count: RwSignal<usize>,
     pub(super) paste_count: StoredValue<u32>,
-    /// What is wrong with the last input.
-    pub(super) problem: RwSignal<Option<String>>,
+    /// The error message for the last input, if it was rejected.
+    pub(super) input_error: RwSignal<Option<String>>,
     /// The configurations that could be parsed.
     pub(super) configs: Memo<Arc<Vec<NamedConfigReport>>>,
 
@@ -115,20 +115,20 @@ pub(crate) struct ClusterSession {
     pub(super) worker_error: RwSignal<Option<String>>,
     pub(super) raw_log_report: RwSignal<Option<LogReport>>,
     /// The log report, with causes found in the configurations.
-    pub(super) log: Memo<Option<Arc<LogReport>>>,
+    pub(super) log_report: Memo<Option<Arc<LogReport>>>,
 
     /// Whether the page prompts for an address to connect to.
     pub(super) show_connect: RwSignal<bool>,
     /// The settings that ring pages don't show, and the stream to trace.
     pub(super) settings: RwSignal<RingSettings>,
-    /// The source whose ring is selected.
+    /// The ID of the source whose ring is displayed.
     pub(super) selected: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
     pub(super) cursor: RwSignal<Option<WallTime>>,
-    /// The other instant of a comparison.
-    pub(super) mark: RwSignal<Option<WallTime>>,
-    /// The ring is large, so it is kept outside the signals. `ring_version` is incremented with every new
-    /// one.
+    /// The instant that the user has marked, to be compared with `cursor`.
+    pub(super) marked_at: RwSignal<Option<WallTime>>,
+    /// The displayed ring. It is large, so it is kept outside the signals; `ring_version` is incremented
+    /// whenever it is replaced.
     pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
     pub(super) ring_version: RwSignal<u32>,
     /// What is selected in the ring.
@@ -142,32 +142,32 @@ impl ClusterSession {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
         let configs = Memo::new(move |_| Arc::new(files.with(|files| configs_of(files))));
         let raw_log_report = RwSignal::new(None::<LogReport>);
-        let log = Memo::new(move |_| {
-            raw_log_report.get().map(|log| Arc::new(report::link_to_configs(log, &configs.get())))
+        let log_report = Memo::new(move |_| {
+            raw_log_report.get().map(|raw_report| Arc::new(report::link_to_configs(raw_report, &configs.get())))
         });
         Self {
             page,
             last_id: StoredValue::new(0),
-            tracked: RwSignal::new_local(Vec::new()),
+            tracked_sources: RwSignal::new_local(Vec::new()),
             demo: StoredValue::new_local(None),
             interval: RwSignal::new(Duration::from_secs(5)),
             tick: RwSignal::new(0),
             files,
             opening_count: RwSignal::new(0),
             paste_count: StoredValue::new(0),
-            problem: RwSignal::new(None),
+            input_error: RwSignal::new(None),
             configs,
             log_state: RwSignal::new(LogReadState::Idle),
             log_job: StoredValue::new_local(None),
             last_read_logs: StoredValue::new(Vec::new()),
             worker_error: RwSignal::new(None),
             raw_log_report,
-            log,
+            log_report,
             show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
             selected: RwSignal::new(None),
             cursor: RwSignal::new(None),
-            mark: RwSignal::new(None),
+            marked_at: RwSignal::new(None),
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),
@@ -184,30 +184,30 @@ impl ClusterSession {
     pub(super) fn update_source<T>(
         self,
         id: u32,
-        update_source: impl FnOnce(&mut TrackedSource) -> T,
+        modify: impl FnOnce(&mut TrackedSource) -> T,
     ) -> Option<T> {
-        self.tracked
-            .update_untracked(|items| items.iter_mut().find(|entry| entry.id == id).map(update_source))
+        self.tracked_sources
+            .update_untracked(|sources| sources.iter_mut().find(|tracked| tracked.id == id).map(modify))
     }
 
     pub(super) fn notify_sources(self) {
-        self.tracked.notify();
+        self.tracked_sources.notify();
     }
 
     pub(super) fn with_source<T>(self, id: u32, read: impl FnOnce(&TrackedSource) -> T) -> Option<T> {
-        self.tracked.with(|items| items.iter().find(|entry| entry.id == id).map(read))
+        self.tracked_sources.with(|sources| sources.iter().find(|tracked| tracked.id == id).map(read))
     }
 
     pub(super) fn with_file<T>(self, id: u32, read: impl FnOnce(&InputFile) -> T) -> Option<T> {
-        self.files.with(|items| items.iter().find(|entry| entry.id == id).map(read))
+        self.files.with(|files| files.iter().find(|file| file.id == id).map(read))
     }
 
     pub(super) fn with_selected_source<T>(self, read: impl FnOnce(&Source) -> T) -> Option<T> {
-        self.with_source(self.selected.get()?, |entry| read(&entry.source))
+        self.with_source(self.selected.get()?, |tracked| read(&tracked.source))
     }
 
     pub(super) fn with_sources<T>(self, read: impl FnOnce(&[&Source]) -> T) -> T {
-        self.tracked.with(|items| read(&items.iter().map(|entry| &entry.source).collect::<Vec<_>>()))
+        self.tracked_sources.with(|sources| read(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>()))
     }
 
     /// Reads the sources that hold copies of the selected ring. Sources of other rings can't be compared with
@@ -224,11 +224,11 @@ impl ClusterSession {
 
     /// Whether any source has returned a ring.
     pub(super) fn has_ring(self) -> bool {
-        self.tracked.with(|items| items.iter().any(|entry| entry.source.history.latest().is_some()))
+        self.tracked_sources.with(|sources| sources.iter().any(|tracked| tracked.source.history.latest().is_some()))
     }
 
-    /// The selected source's page at the cursor.
-    pub(super) fn frame(self) -> Option<RingFrame> {
+    /// The selected source's recorded ring at the cursor.
+    pub(super) fn current_frame(self) -> Option<RingFrame> {
         let cursor = self.cursor.get();
         self.with_selected_source(|source| match cursor {
             None => source.history.latest().cloned(),
@@ -236,8 +236,8 @@ impl ClusterSession {
         })?
     }
 
-    /// The time range with data.
-    pub(super) fn extent(self) -> Option<(WallTime, WallTime)> {
+    /// The times of the first and the last recorded response of any source.
+    pub(super) fn recorded_range(self) -> Option<(WallTime, WallTime)> {
         self.with_sources(time_range)
     }
 
@@ -262,10 +262,10 @@ impl ClusterSession {
     }
 
     fn example_flags(self) -> Vec<bool> {
-        let mut items =
-            self.files.with(|items| items.iter().map(|entry| entry.is_example).collect::<Vec<_>>());
-        self.tracked.with(|sources| items.extend(sources.iter().map(|entry| entry.is_example)));
-        items
+        let mut flags =
+            self.files.with(|files| files.iter().map(|file| file.is_example).collect::<Vec<_>>());
+        self.tracked_sources.with(|sources| flags.extend(sources.iter().map(|tracked| tracked.is_example)));
+        flags
     }
 }
 

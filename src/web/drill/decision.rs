@@ -1,4 +1,4 @@
-//! The user's decision in a drill: harmless, wait or act, and for acting the first step.
+//! The user's decision in a drill: harmless, wait or act, and, if they act, which action to take first.
 
 use leptos::prelude::*;
 
@@ -8,9 +8,9 @@ use crate::drill::{Action, Assessment};
 #[component]
 pub(super) fn DecisionPanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let call_button = move |call_button: Assessment, meaning: &'static str| {
-        let decide = move |_| match call_button {
-            // A second click closes the steps, which cover the evidence on a phone.
+    let call_button = move |assessment: Assessment, meaning: &'static str| {
+        let decide = move |_| match assessment {
+            // A second click closes the action form, which covers the evidence on a phone.
             Assessment::Act => session.stage.update(|stage| {
                 *stage = if *stage == DrillStage::ChoosingAction {
                     DrillStage::Deciding
@@ -18,15 +18,15 @@ pub(super) fn DecisionPanel() -> impl IntoView {
                     DrillStage::ChoosingAction
                 };
             }),
-            call => session.decide(call, Action::Leave),
+            assessment => session.decide(assessment, Action::Leave),
         };
         let is_expanded = move || {
-            call_button == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
+            assessment == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
         };
         view! {
-            <button type="button" on:click=decide data-call=call_button.label()
-                aria-expanded=move || (call_button == Assessment::Act).then(|| is_expanded().to_string())>
-                <strong>{call_button.label()}</strong><span class="note">{meaning}</span>
+            <button type="button" on:click=decide data-call=assessment.label()
+                aria-expanded=move || (assessment == Assessment::Act).then(|| is_expanded().to_string())>
+                <strong>{assessment.label()}</strong><span class="note">{meaning}</span>
             </button>
         }
     };

@@ -27,29 +27,29 @@ pub(super) fn EvidencePanel() -> impl IntoView {
     }
 }
 
-fn log_lines(log_lines: Vec<LogGroup>) -> AnyView {
-    if log_lines.is_empty() {
+fn log_lines(groups: Vec<LogGroup>) -> AnyView {
+    if groups.is_empty() {
         return view! { <p class="soft">"None"</p> }.into_any();
     }
-    let render_line = |render_line: LogGroup| {
-        let (time, level) = (render_line.time_of_day(), render_line.level.name());
-        let repeats = (render_line.times > 1).then(|| format!(" · the last of {}", render_line.times));
+    let render_line = |group: LogGroup| {
+        let (time, level) = (group.time_of_day(), group.level.name());
+        let repeats = (group.times > 1).then(|| format!(" · the last of {}", group.times));
         view! {
             <li>
                 <p class="soft">
-                    <time>{time}</time>" "{level}" · "<bdi>{format_short_list(&render_line.pods, 3)}</bdi>{repeats}
+                    <time>{time}</time>" "{level}" · "<bdi>{format_short_list(&group.pods, 3)}</bdi>{repeats}
                 </p>
-                <p><bdi>{render_line.text}</bdi></p>
+                <p><bdi>{group.text}</bdi></p>
             </li>
         }
     };
-    view! { <ol class="drill-log">{log_lines.into_iter().map(render_line).collect_view()}</ol> }.into_any()
+    view! { <ol class="drill-log">{groups.into_iter().map(render_line).collect_view()}</ol> }.into_any()
 }
 
 fn pod_table(pods: Vec<PodRow>) -> impl IntoView {
     let row = |pod: PodRow| {
         let restarts = match pod.restarted {
-            Some(ago) => format!("{} ({} ago)", pod.restarts, DurationStyle::Kubernetes.format(ago)),
+            Some(elapsed) => format!("{} ({} ago)", pod.restarts, DurationStyle::Kubernetes.format(elapsed)),
             None => pod.restarts.to_string(),
         };
         let ready = if pod.is_ready { "1/1" } else { "0/1" };
@@ -91,14 +91,14 @@ fn PodDetails() -> impl IntoView {
         <div class="chips" role="group" aria-labelledby="drill-closer">
             {move || names.get().into_iter().map(pod_button).collect_view()}
         </div>
-        {move || session.inspected_pod.get().and_then(|pod| session.inspect_pod(pod)).map(|(ring, reach, log)| view! {
+        {move || session.inspected_pod.get().and_then(|pod| session.inspect_pod(pod)).map(|(ring, port_check, log)| view! {
             <div class="drill-closer" aria-live="polite">
                 <h3><code>"/ring"</code></h3>
                 {match ring {
                     Ok(entries) => ring_table(entries).into_any(),
                     Err(reason) => view! { <p class="bad">{reason}</p> }.into_any(),
                 }}
-                {reach.map(|PortCheck { open, refused, silent }| view! {
+                {port_check.map(|PortCheck { open, refused, silent }| view! {
                     <h3><code>"nc -z POD 7946"</code></h3>
                     <p id="drill-reach">
                         {[("open", open), ("refused", refused), ("timed out", silent)].map(|(result, pods)| {

@@ -26,9 +26,9 @@ pub(super) fn DrillPage() -> impl IntoView {
     view! {
         <div class="drill">
             <DrillHeader />
-            {move || session.problem.get().map(|problem| view! {
+            {move || session.link_error.get().map(|message| view! {
                 <section class="drill-told">
-                    <h1>"This link leads to no drill"</h1><p role="alert" id="drill-problem">{problem}</p>
+                    <h1>"This link leads to no drill"</h1><p role="alert" id="drill-problem">{message}</p>
                 </section>
             })}
             <Show when=move || session.snapshot.with(Option::is_some)>
@@ -47,17 +47,17 @@ pub(super) fn DrillPage() -> impl IntoView {
 #[component]
 fn DrillHeader() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let level_link = move |level_link: Difficulty| {
-        let link = format!("#/drill?{}", DrillSet::first(level_link).to_link());
+    let level_link = move |level: Difficulty| {
+        let link = format!("#/drill?{}", DrillSet::first(level).to_link());
         let aria_current =
-            move || session.invitation.with(|invitation| invitation.level == level_link).then_some("page");
-        view! { <a href=link aria-current=aria_current>"Level "{level_link.number()}</a> }
+            move || session.drill_set.with(|drill_set| drill_set.level == level).then_some("page");
+        view! { <a href=link aria-current=aria_current>"Level "{level.number()}</a> }
     };
-    let seeds = Memo::new(move |_| session.invitation.with(|invitation| invitation.seeds.clone()));
+    let seeds = Memo::new(move |_| session.drill_set.with(|drill_set| drill_set.seeds.clone()));
     let progress_dot = move |(index, seed): (usize, u64)| {
         let is_current = move || session.drill_index.get() == index;
         let result = Memo::new(move |_| {
-            let level = session.invitation.with(|invitation| invitation.level);
+            let level = session.drill_set.with(|drill_set| drill_set.level);
             session.progress.with(|progress| progress.result(level, seed))
         });
         let name = move || {
@@ -89,9 +89,9 @@ fn DrillHeader() -> impl IntoView {
 #[component]
 fn AlertBanner() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let text_memo = move |text_memo: fn(&session::DrillSnapshot) -> String| {
+    let text_memo = move |read: fn(&session::DrillSnapshot) -> String| {
         Memo::new(move |_| {
-            session.snapshot.with(|snapshot| snapshot.as_deref().map(text_memo)).unwrap_or_default()
+            session.snapshot.with(|snapshot| snapshot.as_deref().map(read)).unwrap_or_default()
         })
     };
     let (time, name, text) = (
@@ -110,6 +110,6 @@ fn AlertBanner() -> impl IntoView {
 }
 
 /// The shareable URL of a set of drills.
-fn share_url(invitation: &DrillSet) -> String {
-    format!("{}#/drill?{}", browser::base_url(), invitation.to_link())
+fn share_url(drill_set: &DrillSet) -> String {
+    format!("{}#/drill?{}", browser::base_url(), drill_set.to_link())
 }

@@ -1,4 +1,4 @@
-//! The outcome of the user's step: the seconds in which requests failed, compared with the best step, and
+//! The outcome of the user's action: the seconds in which requests failed, compared with the best action, and
 //! what had happened to the cluster.
 
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use crate::web::text::prose_nowrap;
 pub(super) fn OutcomePanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     move || match session.stage.get() {
-        DrillStage::Finished { call, action, review } => Some(view! { <OutcomeView call action review /> }),
+        DrillStage::Finished { assessment: call, action, review } => Some(view! { <OutcomeView call action review /> }),
         _ => None,
     }
 }
@@ -31,20 +31,20 @@ fn OutcomeView(call: Assessment, action: Action, review: Arc<DrillReview>) -> im
 
 fn render_outcome(
     session: DrillSession,
-    call: Assessment,
+    assessment: Assessment,
     action: &Action,
     review: &DrillReview,
 ) -> Option<AnyView> {
-    let (chosen, untouched, best) =
+    let (chosen, without_action, best) =
         (review.outcome_of(action)?, review.outcome_of(&Action::Leave)?, review.best()?);
-    let right_call = review.correct_assessment();
-    let feedback = if review.is_correct(call) {
-        format!("You said “{}”, and that was right.", call.label().to_lowercase())
+    let correct_assessment = review.correct_assessment();
+    let feedback = if review.is_correct(assessment) {
+        format!("You said “{}”, and that was right.", assessment.label().to_lowercase())
     } else {
         format!(
             "You said “{}”; “{}” was right.",
-            call.label().to_lowercase(),
-            right_call.label().to_lowercase()
+            assessment.label().to_lowercase(),
+            correct_assessment.label().to_lowercase()
         )
     };
     let is_good = review.is_good(action);
@@ -52,17 +52,17 @@ fn render_outcome(
     if !is_good {
         rows.push((format!("Best: {}", best.deed.label()), best));
     }
-    if untouched.deed != *action && (is_good || untouched.deed != best.deed) {
-        rows.push(("Left alone".to_owned(), untouched));
+    if without_action.deed != *action && (is_good || without_action.deed != best.deed) {
+        rows.push(("Left alone".to_owned(), without_action));
     }
-    let advice = review.advice(call, action);
-    let (title, about, events) = session
+    let advice = review.advice(assessment, action);
+    let (title, explanation, events) = session
         .with_drill(|drill| (drill.scenario.title.clone(), drill.scenario.about.clone(), drill.timeline()))?;
     let link = session.with_drill(|drill| drill.simulator_link(chosen)).flatten();
     let score =
-        session.progress.with(|progress| session.invitation.with(|invitation| progress.score(invitation)));
+        session.progress.with(|progress| session.drill_set.with(|drill_set| progress.score(drill_set)));
     Some(view! {
-        <h1 id="drill-title" tabindex="-1">{describe_outcome(chosen, untouched)}</h1>
+        <h1 id="drill-title" tabindex="-1">{describe_outcome(chosen, without_action)}</h1>
         <p>{feedback}" "{advice}</p>
         <ul class="drill-strips">{rows.into_iter().map(|(label, outcome)| failure_bar(label, outcome)).collect_view()}</ul>
         <p class="note">"The 5 minutes after your step; red: requests fail"</p>
@@ -72,7 +72,7 @@ fn render_outcome(
                 <li><time>{time}</time><span>{prose_nowrap(&description)}</span></li>
             }).collect_view()}
         </ol>
-        <p>{prose_nowrap(&about)}</p>
+        <p>{prose_nowrap(&explanation)}</p>
         {score.map(|score| view! {
             <section class="drill-score" id="drill-score"><h2>{score.summary()}</h2><p>{score.advice()}</p></section>
         })}
@@ -80,16 +80,16 @@ fn render_outcome(
     }.into_any())
 }
 
-/// A bar for the five minutes after the step, red where requests failed.
+/// A bar for the five minutes after the action, red where requests failed.
 fn failure_bar(label: String, outcome: &TrialOutcome) -> impl IntoView + use<> {
-    let failing = match outcome.failed_seconds() {
+    let failure_text = match outcome.failed_seconds() {
         0 => "nothing fails".to_owned(),
         seconds => format!("requests fail for {}", plural(seconds as u64, "second")),
     };
     let bar = |(from, to): (usize, usize)| view! { <rect x=from.to_string() y="0" width=(to - from).to_string() height="1" /> };
     view! {
         <li>
-            <p><strong>{label}</strong>" "<span class="soft">{failing}</span></p>
+            <p><strong>{label}</strong>" "<span class="soft">{failure_text}</span></p>
             <svg viewBox=format!("0 0 {TRIAL_SECS} 1") preserveAspectRatio="none" aria-hidden="true">
                 {outcome.failure_periods().into_iter().map(bar).collect_view()}
             </svg>
@@ -101,13 +101,13 @@ fn failure_bar(label: String, outcome: &TrialOutcome) -> impl IntoView + use<> {
 #[component]
 fn NextLinks(link: Option<String>) -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let (index, invitation) = (session.drill_index.get_untracked(), session.invitation.get_untracked());
+    let (index, drill_set) = (session.drill_index.get_untracked(), session.drill_set.get_untracked());
     let this_drill = DrillSet {
-        level: invitation.level,
-        seeds: invitation.seeds.get(index).copied().into_iter().collect(),
+        level: drill_set.level,
+        seeds: drill_set.seeds.get(index).copied().into_iter().collect(),
     };
-    let next_set = invitation.next();
-    let next = if index + 1 < invitation.seeds.len() {
+    let next_set = drill_set.next();
+    let next = if index + 1 < drill_set.seeds.len() {
         view! {
             <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>
                 "Next drill"
@@ -122,10 +122,10 @@ fn NextLinks(link: Option<String>) -> impl IntoView {
         }
         .into_any()
     };
-    let harder = Difficulty::ALL
+    let harder_level = Difficulty::ALL
         .into_iter()
-        .find(|level| *level > invitation.level)
-        .filter(|_| index + 1 == invitation.seeds.len());
+        .find(|level| *level > drill_set.level)
+        .filter(|_| index + 1 == drill_set.seeds.len());
     let copied = RwSignal::new(None::<DrillSet>);
     let copy_button = move |target: DrillSet, label: String| {
         let (target_copy, link) = (target.clone(), share_url(&target));
@@ -148,13 +148,13 @@ fn NextLinks(link: Option<String>) -> impl IntoView {
     view! {
         <div class="drill-onward">
             {next}
-            {harder.map(|level| view! {
+            {harder_level.map(|level| view! {
                 <a class="button" href=format!("#/drill?{}", DrillSet::first(level).to_link())>"Level "{level.number()}</a>
             })}
             {link.map(|link| view! { <a class="button" href=format!("#/simulate?{link}")>"Watch it"</a> })}
             {copy_button(this_drill, "Copy link to this drill".to_owned())}
-            {(invitation.seeds.len() > 1).then(|| {
-                copy_button(invitation.clone(), format!("Copy link to all {}", invitation.seeds.len()))
+            {(drill_set.seeds.len() > 1).then(|| {
+                copy_button(drill_set.clone(), format!("Copy link to all {}", drill_set.seeds.len()))
             })}
         </div>
     }

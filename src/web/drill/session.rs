@@ -1,5 +1,5 @@
 //! The state of the drills page. While the user studies the evidence, copies of the run try every possible
-//! step, a few milliseconds at a time.
+//! action, a few milliseconds at a time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,23 +17,23 @@ const PROGRESS_KEY: &str = "ringside-drills";
 /// How long the trials may block the main thread at a time.
 const SLICE_MILLIS: f64 = 8.0;
 
-/// The entries of a ring page, or why the pod shows none.
-type RingPage = Result<Vec<RingRow>, String>;
+/// The entries of a pod's `/ring` response, or the reason why there is none.
+type RingRowsResult = Result<Vec<RingRow>, String>;
 
 #[derive(Clone, Copy)]
 pub(super) struct DrillSession {
     pub(super) page: PageContext,
-    pub(super) invitation: RwSignal<DrillSet>,
-    /// The index of the open drill in `invitation`.
+    pub(super) drill_set: RwSignal<DrillSet>,
+    /// The index of the open drill in `drill_set`.
     pub(super) drill_index: RwSignal<usize>,
-    /// What is wrong with the link.
-    pub(super) problem: RwSignal<Option<String>>,
+    /// The error message if the link is invalid.
+    pub(super) link_error: RwSignal<Option<String>>,
     pub(super) progress: RwSignal<DrillProgress>,
     /// The evidence that is visible from the start.
     pub(super) snapshot: RwSignal<Option<Arc<DrillSnapshot>>>,
     pub(super) inspected_pod: RwSignal<Option<u32>>,
     pub(super) stage: RwSignal<DrillStage>,
-    /// The number of steps tried so far, and their total.
+    /// The number of actions tried so far, and their total.
     pub(super) trial_progress: RwSignal<(usize, usize)>,
     current: StoredValue<Option<OpenDrill>, LocalStorage>,
 }
@@ -43,15 +43,15 @@ pub(super) struct DrillSession {
 pub(super) enum DrillStage {
     /// The user is choosing between harmless, wait and act.
     Deciding,
-    /// The user chose to act, and is picking a step.
+    /// The user chose to act, and is picking an action.
     ChoosingAction,
     /// The user has decided, and the trials are still running.
     Running {
-        call: Assessment,
+        assessment: Assessment,
         action: Action,
     },
     Finished {
-        call: Assessment,
+        assessment: Assessment,
         action: Action,
         review: Arc<DrillReview>,
     },
@@ -67,12 +67,13 @@ pub(super) struct DrillSnapshot {
     pub(super) actions: Vec<Action>,
 }
 
-/// A drill, and the steps that are still to be tried.
+/// A drill, and the actions that are still to be tried.
 struct OpenDrill {
     drill: Drill,
     pending: Vec<Action>,
     trial: Option<Trial>,
     outcomes: Vec<TrialOutcome>,
+    /// Incremented for each drill that is opened, so that the trials of an earlier drill stop.
     generation: u32,
 }
 
@@ -81,7 +82,7 @@ impl OpenDrill {
     fn step(&mut self) -> bool {
         if self.trial.is_none() {
             let Some(action) = self.pending.pop() else { return true };
-            // An impossible step gets no trial and no outcome.
+            // An action that can't be applied gets no trial and no outcome.
             self.trial = Trial::new(&self.drill, action).ok();
         }
         if let Some(outcome) = self.trial.as_mut().and_then(Trial::step).cloned() {
@@ -102,12 +103,12 @@ fn focus_title() {
 
 impl DrillSession {
     pub(super) fn new(page: PageContext) -> Self {
-        let progress = browser::read_stored(PROGRESS_KEY).unwrap_or_default();
+        let progress = browser::local_storage_get(PROGRESS_KEY).unwrap_or_default();
         Self {
             page,
-            invitation: RwSignal::new(DrillSet::first(Default::default())),
+            drill_set: RwSignal::new(DrillSet::first(Default::default())),
             drill_index: RwSignal::new(0),
-            problem: RwSignal::new(None),
+            link_error: RwSignal::new(None),
             progress: RwSignal::new(DrillProgress::from_text(&progress)),
             snapshot: RwSignal::new(None),
             inspected_pod: RwSignal::new(None),
@@ -125,25 +126,25 @@ impl DrillSession {
             return;
         }
         match DrillSet::from_link(link) {
-            Ok(invitation) => {
-                let level = invitation.level;
+            Ok(drill_set) => {
+                let level = drill_set.level;
                 let is_new = |seed: &u64| {
                     self.progress.with_untracked(|progress| progress.result(level, *seed).is_none())
                 };
-                let first = invitation.seeds.iter().position(is_new).unwrap_or_default();
+                let first_unfinished = drill_set.seeds.iter().position(is_new).unwrap_or_default();
                 let bookmark = browser::history_state().and_then(|text| Bookmark::from_text(&text));
-                let bookmark = bookmark.filter(|bookmark| bookmark.place < invitation.seeds.len());
-                self.problem.set(None);
-                self.invitation.set(invitation);
-                self.open(bookmark.map_or(first, |bookmark| bookmark.place));
+                let bookmark = bookmark.filter(|bookmark| bookmark.place < drill_set.seeds.len());
+                self.link_error.set(None);
+                self.drill_set.set(drill_set);
+                self.open(bookmark.map_or(first_unfinished, |bookmark| bookmark.place));
                 let action_at = |index| {
                     self.snapshot.with_untracked(|snapshot| snapshot.as_ref()?.actions.get(index).cloned())
                 };
-                if let Some((call, action)) = bookmark
+                if let Some((assessment, action)) = bookmark
                     .and_then(|bookmark| bookmark.answer)
-                    .and_then(|(call, index)| Some((call, action_at(index)?)))
+                    .and_then(|(assessment, index)| Some((assessment, action_at(index)?)))
                 {
-                    self.decide(call, action);
+                    self.decide(assessment, action);
                 }
             }
             Err(error) => self.show_error(error.to_string()),
@@ -153,15 +154,15 @@ impl DrillSession {
     fn show_error(self, message: String) {
         self.current.set_value(None);
         self.snapshot.set(None);
-        self.problem.set(Some(message));
+        self.link_error.set(Some(message));
     }
 
-    /// Opens the drill at `index` in the current invitation.
+    /// Opens the drill at `index` in the current set.
     pub(super) fn open(self, index: usize) {
-        let chosen = self
-            .invitation
-            .with_untracked(|invitation| Some((invitation.level, *invitation.seeds.get(index)?)));
-        let Some((level, seed)) = chosen else { return };
+        let level_and_seed = self
+            .drill_set
+            .with_untracked(|drill_set| Some((drill_set.level, *drill_set.seeds.get(index)?)));
+        let Some((level, seed)) = level_and_seed else { return };
         let mut drill = match Drill::generate(level, seed) {
             Ok(drill) => drill,
             Err(error) => return self.show_error(error.to_string()),
@@ -216,14 +217,14 @@ impl DrillSession {
             self.trial_progress.update(|progress| progress.0 = count);
         }
         if is_over {
-            self.conclude()
+            self.show_outcome_if_ready()
         } else {
             set_timeout(move || self.run_trials(generation), Duration::ZERO)
         }
     }
 
     /// Records the user's decision.
-    pub(super) fn decide(self, call: Assessment, action: Action) {
+    pub(super) fn decide(self, assessment: Assessment, action: Action) {
         let action_index = self.snapshot.with_untracked(|snapshot| {
             snapshot
                 .as_ref()
@@ -231,33 +232,33 @@ impl DrillSession {
         });
         let bookmark = Bookmark {
             place: self.drill_index.get_untracked(),
-            answer: action_index.map(|index| (call, index)),
+            answer: action_index.map(|index| (assessment, index)),
         };
         browser::set_history_state(&bookmark.to_text());
-        self.stage.set(DrillStage::Running { call, action });
-        self.conclude();
+        self.stage.set(DrillStage::Running { assessment, action });
+        self.show_outcome_if_ready();
     }
 
     /// Shows the outcome, once the user has decided and all trials have finished.
-    fn conclude(self) {
-        let DrillStage::Running { call, action } = self.stage.get_untracked() else { return };
+    fn show_outcome_if_ready(self) {
+        let DrillStage::Running { assessment, action } = self.stage.get_untracked() else { return };
         let review = self.current.with_value(|open| {
             let open = open.as_ref().filter(|open| open.pending.is_empty() && open.trial.is_none())?;
             let review = DrillReview::new(open.outcomes.clone(), open.drill.is_healthy());
             Some((review, open.drill.level, open.drill.seed))
         });
         let Some((review, level, seed)) = review else { return };
-        self.progress.update(|progress| progress.record(level, seed, review.is_handled_well(call, &action)));
-        browser::store(PROGRESS_KEY, &self.progress.with_untracked(DrillProgress::to_text));
-        self.stage.set(DrillStage::Finished { call, action, review: review.into() });
+        self.progress.update(|progress| progress.record(level, seed, review.is_handled_well(assessment, &action)));
+        browser::local_storage_set(PROGRESS_KEY, &self.progress.with_untracked(DrillProgress::to_text));
+        self.stage.set(DrillStage::Finished { assessment, action, review: review.into() });
         focus_title();
     }
 
     /// A pod's ring page, connections and log.
-    pub(super) fn inspect_pod(self, pod: u32) -> Option<(RingPage, Option<PortCheck>, Vec<LogGroup>)> {
+    pub(super) fn inspect_pod(self, pod: u32) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
         let read = |open: &mut Option<OpenDrill>| {
             open.as_mut()
-                .map(|open| (open.drill.ring(pod), open.drill.check_ports(pod), open.drill.log_tail(pod)))
+                .map(|open| (open.drill.ring_rows(pod), open.drill.check_ports(pod), open.drill.log_tail(pod)))
         };
         self.current.try_update_value(read).flatten()
     }

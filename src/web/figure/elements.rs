@@ -1,5 +1,5 @@
-//! A figure's DOM elements around the diagram: status badges, a caption, buttons, and the facts for a screen
-//! reader.
+//! A figure's DOM elements around the diagram: status badges, a caption, buttons, and a text description for
+//! screen readers.
 
 use std::sync::Arc;
 
@@ -17,18 +17,18 @@ pub(super) struct FigureElements {
     /// Contains all other elements.
     container: Element,
     pub(super) canvas: HtmlCanvasElement,
-    /// The author's text: `hint` says what readers can try, `goal` what they should achieve, and `caption`
-    /// what the figure is about.
+    /// The author's text: `hint` says what users can try, `goal` what they should achieve, and `caption` what
+    /// the figure is about.
     hint: Element,
     goal: Element,
     caption: Element,
-    verdicts: Element,
-    sentence: Element,
-    facts: Element,
+    badges: Element,
+    narration: Element,
+    descriptions: Element,
     /// The current time as text.
     clock: Element,
     pub(super) buttons: Buttons,
-    /// Opens the simulator at the current instant.
+    /// The link that opens the simulator at the current instant.
     link: Option<Element>,
     site: String,
 }
@@ -36,8 +36,8 @@ pub(super) struct FigureElements {
 /// The controls. Those that the author didn't ask for aren't attached to the document.
 pub(super) struct Buttons {
     pub(super) kill: Element,
-    pub(super) freeze: Element,
-    pub(super) cut: Element,
+    pub(super) pause: Element,
+    pub(super) partition: Element,
     pub(super) follow: Element,
     pub(super) play: Element,
     pub(super) replay: Element,
@@ -89,8 +89,8 @@ impl FigureElements {
         }
         let buttons = Buttons {
             kill: button("kill", &[FigureControls::Few, FigureControls::Full])?,
-            freeze: button("freeze", &[FigureControls::Full])?,
-            cut: button("cut", &[FigureControls::Few, FigureControls::Full])?,
+            pause: button("freeze", &[FigureControls::Full])?,
+            partition: button("cut", &[FigureControls::Few, FigureControls::Full])?,
             follow: button("follow", &[FigureControls::Few, FigureControls::Full])?,
             play: button("play", &[FigureControls::Time, FigureControls::Few, FigureControls::Full])?,
             replay: button("replay", &[FigureControls::Time, FigureControls::Full])?,
@@ -111,7 +111,7 @@ impl FigureElements {
             link.set_text_content(Some("Open in Simulate"));
             let _ = link.set_attribute("href", &format!("{site}#/simulate"));
             if !browser::base_url().starts_with(site) {
-                // The reader keeps the page with the figure.
+                // Open the simulator in a new tab, so that the user doesn't lose the host page.
                 let _ = link.set_attribute("target", "_blank");
                 let _ = link.set_attribute("rel", "noopener");
             }
@@ -124,9 +124,9 @@ impl FigureElements {
             hint: create("p", "figure-hint")?,
             goal: create("p", "figure-goal")?,
             caption: create("p", "figure-caption")?,
-            verdicts: create("p", "figure-verdicts")?,
-            sentence: create("p", "figure-sentence")?,
-            facts: create("ul", "unseen")?,
+            badges: create("p", "figure-verdicts")?,
+            narration: create("p", "figure-sentence")?,
+            descriptions: create("ul", "unseen")?,
             clock,
             buttons,
             link,
@@ -136,10 +136,10 @@ impl FigureElements {
         let _ = elements.container.set_attribute("hidden", "");
         let _ = elements.goal.set_attribute("role", "status");
         set_line(&elements.goal, "");
-        let (above, picture) =
-            ([&elements.hint, &elements.goal, &elements.verdicts], elements.canvas.as_ref());
+        let (above, canvas_element) =
+            ([&elements.hint, &elements.goal, &elements.badges], elements.canvas.as_ref());
         for child in
-            above.into_iter().chain([picture, &elements.sentence, &row, &elements.facts, &elements.caption])
+            above.into_iter().chain([canvas_element, &elements.narration, &row, &elements.descriptions, &elements.caption])
         {
             elements.container.append_child(child).ok()?;
         }
@@ -164,11 +164,11 @@ impl FigureElements {
     }
 
     /// Shows the goal with the user's progress, or the goal's error.
-    pub(super) fn set_goal(&self, text: &str, pursuit: Option<&GoalProgress>) {
+    pub(super) fn set_goal(&self, text: &str, progress: Option<&GoalProgress>) {
         set_line(&self.goal, text);
-        let is_reached = pursuit.is_some_and(|pursuit| pursuit.reached.is_some());
+        let is_reached = progress.is_some_and(|progress| progress.reached.is_some());
         let _ = self.goal.set_attribute("part", if is_reached { "goal reached" } else { "goal" });
-        if pursuit.is_some_and(GoalProgress::is_missed) {
+        if progress.is_some_and(GoalProgress::is_over_step_limit) {
             let _ = self.goal.append_child(&self.buttons.restart);
         }
     }
@@ -184,53 +184,53 @@ impl FigureElements {
         self.buttons.time.set_value_as_number(now);
     }
 
-    pub(super) fn restyle(&self, is_dark: bool) {
+    pub(super) fn set_theme(&self, is_dark: bool) {
         let _ = self.container.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
     }
 
-    /// The colours from the page's CSS. `read` returns the value of an element's property as #rrggbb.
+    /// The colours from the host page's CSS. `read` returns the value of an element's property as `#rrggbb`.
     pub(super) fn colours(&self, read: &js_sys::Function) -> Vec<String> {
         let colour = |name: &str| read.call2(&JsValue::NULL, &self.container, &name.into()).ok()?.as_string();
         palette::colour_table(|name| colour(name).unwrap_or_default())
     }
 
-    /// Updates the badges, the sentence, the facts and the button labels. With reduced motion, Play becomes
-    /// "Next event".
-    pub(super) fn update(&self, runner: &Running, sentence: &str, verdicts: &[StatusBadge]) {
-        self.verdicts.set_text_content(None);
-        for verdict in verdicts {
-            let class = match verdict.service {
+    /// Updates the badges, the narration, the descriptions and the button labels. With reduced motion, Play
+    /// becomes "Next event".
+    pub(super) fn update(&self, runner: &Running, narration: &str, badges: &[StatusBadge]) {
+        self.badges.set_text_content(None);
+        for badge in badges {
+            let class = match badge.service {
                 Availability::Works => "figure-chip",
                 Availability::NoSpare => "figure-chip warn",
                 Availability::Fails => "figure-chip bad",
             };
             if let Some(chip) = create_element(&self.document, "span", class) {
-                chip.set_text_content(Some(&verdict.text));
-                let _ = chip.set_attribute("title", &verdict.why);
-                let _ = self.verdicts.append_child(&chip);
+                chip.set_text_content(Some(&badge.text));
+                let _ = chip.set_attribute("title", &badge.why);
+                let _ = self.badges.append_child(&chip);
             }
         }
-        self.set_sentence(sentence);
-        self.facts.set_text_content(None);
-        for fact in runner.facts().iter().take(40) {
+        self.set_narration(narration);
+        self.descriptions.set_text_content(None);
+        for description in runner.text_alternative().iter().take(40) {
             if let Some(item) = create_element(&self.document, "li", "") {
-                item.set_text_content(Some(fact));
-                let _ = self.facts.append_child(&item);
+                item.set_text_content(Some(description));
+                let _ = self.descriptions.append_child(&item);
             }
         }
-        let Buttons { kill, freeze, cut, follow, play, replay: _, time: _, restart: _ } = &self.buttons;
+        let Buttons { kill, pause, partition, follow, play, replay: _, time: _, restart: _ } = &self.buttons;
         let set_text = |button: &Element, text: &str| button.set_text_content(Some(text));
         match button_target(runner, |pod| !pod.is_up()) {
-            ButtonTarget::Changed(name) => set_text(kill, &format!("Start {name}")),
+            ButtonTarget::Applied(name) => set_text(kill, &format!("Start {name}")),
             ButtonTarget::Selected(name) => set_text(kill, &format!("Kill {name}")),
             ButtonTarget::Any => set_text(kill, "Kill an ingester"),
         }
         match button_target(runner, |pod| pod.paused) {
-            ButtonTarget::Changed(name) => set_text(freeze, &format!("Resume {name}")),
-            ButtonTarget::Selected(name) => set_text(freeze, &format!("Pause {name}")),
-            ButtonTarget::Any => set_text(freeze, "Pause an ingester"),
+            ButtonTarget::Applied(name) => set_text(pause, &format!("Resume {name}")),
+            ButtonTarget::Selected(name) => set_text(pause, &format!("Pause {name}")),
+            ButtonTarget::Any => set_text(pause, "Pause an ingester"),
         }
-        set_text(cut, if runner.is_partitioned() { "Heal the network" } else { "Cut the network in two" });
+        set_text(partition, if runner.is_partitioned() { "Heal the network" } else { "Cut the network in two" });
         set_text(follow, if runner.is_following() { "Stop following" } else { "Follow one heartbeat" });
         set_text(
             play,
@@ -244,10 +244,10 @@ impl FigureElements {
         );
     }
 
-    /// Sets the sentence below the diagram, which is also the canvas's accessible label.
-    pub(super) fn set_sentence(&self, sentence: &str) {
-        self.sentence.set_text_content(Some(sentence));
-        let _ = self.canvas.set_attribute("aria-label", sentence);
+    /// Sets the narration below the diagram, which is also the canvas's accessible label.
+    pub(super) fn set_narration(&self, narration: &str) {
+        self.narration.set_text_content(Some(narration));
+        let _ = self.canvas.set_attribute("aria-label", narration);
     }
 
     /// Points the link at the current instant.
@@ -273,7 +273,7 @@ fn set_line(line: &Element, text: &str) {
 /// The ingester that a toggle button acts on.
 pub(super) enum ButtonTarget {
     /// The action has already been applied to this ingester, so the button undoes it.
-    Changed(Arc<str>),
+    Applied(Arc<str>),
     Selected(Arc<str>),
     Any,
 }
@@ -281,11 +281,11 @@ pub(super) enum ButtonTarget {
 /// The target of a toggle button. `is_applied` says whether the button's action has been applied to a pod.
 pub(super) fn button_target(runner: &Running, is_applied: impl Fn(&Pod) -> bool) -> ButtonTarget {
     let names = runner.view().ingesters.iter().map(|ingester| &ingester.name);
-    let is_changed = |name: &&Arc<str>| runner.simulation().pod(name).is_some_and(&is_applied);
-    match (names.clone().find(is_changed), runner.selected()) {
-        (_, Some(name)) if is_changed(&name) => ButtonTarget::Changed(Arc::clone(name)),
+    let is_applied_to = |name: &&Arc<str>| runner.simulation().pod(name).is_some_and(&is_applied);
+    match (names.clone().find(is_applied_to), runner.selected()) {
+        (_, Some(name)) if is_applied_to(&name) => ButtonTarget::Applied(Arc::clone(name)),
         (_, Some(name)) => ButtonTarget::Selected(Arc::clone(name)),
-        (Some(name), None) => ButtonTarget::Changed(Arc::clone(name)),
+        (Some(name), None) => ButtonTarget::Applied(Arc::clone(name)),
         (None, None) => ButtonTarget::Any,
     }
 }

@@ -16,7 +16,7 @@ use crate::draw::Hover;
 use crate::simulator::StopCondition;
 use crate::web::surface::pointer_position;
 
-/// How many pixels from an ingester a touch still hits it.
+/// The maximum distance in pixels at which a touch hits an ingester.
 const TOUCH_TOLERANCE: f64 = 14.0;
 
 type SharedState = Rc<RefCell<FigureState>>;
@@ -25,7 +25,7 @@ type Handler = fn(&mut FigureState, &web_sys::Event);
 /// Attaches the event listeners. They work for as long as the returned closures live.
 pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
     let mut listeners: Vec<Box<dyn Any>> = Vec::new();
-    let mut on = |target: &Element, event: &str, handler: Handler| {
+    let mut add_listener = |target: &Element, event: &str, handler: Handler| {
         let weak = Rc::downgrade(state);
         let listener = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
             if let Some(state) = weak.upgrade() {
@@ -38,20 +38,20 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
         listeners.push(Box::new(listener));
     };
     let state = state.borrow();
-    attach_to_controls(&state.elements, &mut on);
-    attach_to_canvas(&state.elements.canvas, &mut on);
+    attach_to_controls(&state.elements, &mut add_listener);
+    attach_to_canvas(&state.elements.canvas, &mut add_listener);
     listeners
 }
 
 fn attach_to_controls(elements: &FigureElements, on: &mut impl FnMut(&Element, &str, Handler)) {
     let buttons = &elements.buttons;
-    on(&buttons.kill, "click", |state, _| state.kill());
-    on(&buttons.freeze, "click", |state, _| state.freeze());
-    on(&buttons.cut, "click", |state, _| {
+    on(&buttons.kill, "click", |state, _| state.on_kill_button());
+    on(&buttons.pause, "click", |state, _| state.on_pause_button());
+    on(&buttons.partition, "click", |state, _| {
         let _ = state.runner.toggle_partition();
         state.resume();
     });
-    on(&buttons.follow, "click", |state, _| state.follow());
+    on(&buttons.follow, "click", |state, _| state.toggle_following());
     on(&buttons.play, "click", |state, _| {
         if state.runner.look.reduced_motion {
             state.runner.run_until(StopCondition::NextMilestone)
@@ -60,11 +60,11 @@ fn attach_to_controls(elements: &FigureElements, on: &mut impl FnMut(&Element, &
         }
     });
     on(&buttons.replay, "click", |state, _| {
-        let _ = state.runner.replay();
+        let _ = state.runner.restart();
         state.resume();
     });
     on(&buttons.restart, "click", |state, _| {
-        let _ = state.runner.replay();
+        let _ = state.runner.restart();
         state.resume();
     });
     on(&buttons.time, "input", |state, event| {
@@ -110,7 +110,7 @@ fn attach_to_canvas(canvas: &Element, on: &mut impl FnMut(&Element, &str, Handle
             }
             (_, Some(pod)) => {
                 if let Some(name) = state.pod_name(pod) {
-                    state.toggle(&name);
+                    state.kill_or_start(&name);
                 }
             }
             _ => state.runner.look.node = None,
@@ -126,26 +126,26 @@ fn attach_to_canvas(canvas: &Element, on: &mut impl FnMut(&Element, &str, Handle
 }
 
 impl FigureState {
-    fn kill(&mut self) {
+    fn on_kill_button(&mut self) {
         match button_target(&self.runner, |pod| !pod.is_up()) {
-            ButtonTarget::Changed(name) | ButtonTarget::Selected(name) => self.toggle(&name),
+            ButtonTarget::Applied(name) | ButtonTarget::Selected(name) => self.kill_or_start(&name),
             ButtonTarget::Any => {
-                if let Some(name) = self.runner.victim() {
-                    self.toggle(&name);
+                if let Some(name) = self.runner.pod_to_kill() {
+                    self.kill_or_start(&name);
                 }
             }
         }
     }
 
-    fn toggle(&mut self, name: &str) {
+    fn kill_or_start(&mut self, name: &str) {
         let _ = self.runner.kill_or_start(name);
         self.resume();
     }
 
-    fn freeze(&mut self) {
+    fn on_pause_button(&mut self) {
         let name = match button_target(&self.runner, |pod| pod.paused) {
-            ButtonTarget::Changed(name) | ButtonTarget::Selected(name) => Some(name),
-            ButtonTarget::Any => self.runner.victim(),
+            ButtonTarget::Applied(name) | ButtonTarget::Selected(name) => Some(name),
+            ButtonTarget::Any => self.runner.pod_to_kill(),
         };
         if let Some(name) = name {
             let _ = self.runner.toggle_freeze(&name);
@@ -153,7 +153,7 @@ impl FigureState {
         self.resume();
     }
 
-    fn follow(&mut self) {
+    fn toggle_following(&mut self) {
         if self.runner.is_following() {
             self.runner.unfollow()
         } else {
@@ -162,14 +162,14 @@ impl FigureState {
         self.rendered_key.clear();
     }
 
-    /// `None` if the pod has disappeared since the diagram was drawn.
+    /// The name of a pod; `None` if it has disappeared since the diagram was drawn.
     fn pod_name(&self, pod: u32) -> Option<Arc<str>> {
         self.runner.simulation().pods.get(pod as usize).map(|pod| Arc::clone(&pod.name))
     }
 
     /// The pod of the ingester within `tolerance` pixels of the pointer.
     fn ingester_at(&self, event: &web_sys::Event, tolerance: f64) -> Option<u32> {
-        match self.runner.hit(pointer_position(event.dyn_ref()?), tolerance)? {
+        match self.runner.hit_test(pointer_position(event.dyn_ref()?), tolerance)? {
             Hover::Node(pod) => Some(pod),
             _ => None,
         }
@@ -189,7 +189,7 @@ impl FigureState {
                 selected.map_or(count.saturating_sub(1), |index| (index + count - 1) % count.max(1))
             }
             "Escape" if self.runner.is_following() => {
-                self.follow();
+                self.toggle_following();
                 return true;
             }
             "Escape" if selected.is_some() => {
@@ -198,7 +198,7 @@ impl FigureState {
             }
             "Enter" | " " => {
                 if let Some(index) = selected {
-                    self.toggle(&names[index]);
+                    self.kill_or_start(&names[index]);
                 }
                 return selected.is_some();
             }

@@ -48,10 +48,12 @@ pub struct Figure {
 #[derive(Debug, thiserror::Error)]
 pub enum FigureError {
     #[error(transparent)]
+    /// The element's attributes are invalid.
     Opening(#[from] FigureOptionsError),
     #[error(transparent)]
     Scenario(#[from] LinkError),
     #[error(transparent)]
+    /// The simulator rejected the scenario.
     Lab(#[from] SimulatorError),
     #[error("this browser cannot draw it")]
     NoCanvas,
@@ -69,18 +71,18 @@ struct FigureState {
     /// The ID of the pending `requestAnimationFrame`.
     frame_request: Option<i32>,
     frame_callback: Option<Closure<dyn FnMut(f64)>>,
-    /// Milestones up to this instant have been reported to the page.
+    /// Milestones up to this instant have been reported to the host page.
     reported_until: Instant,
     /// A key of the last rendered text, to skip unchanged updates.
     rendered_key: String,
-    verdicts: Vec<StatusBadge>,
+    badges: Vec<StatusBadge>,
     /// The last rendered goal text, or the error if the goal is invalid.
     goal_text: String,
     /// Events to dispatch after the frame, when the state is no longer borrowed.
     pending_events: Vec<(&'static str, JsValue)>,
     /// Called when the running search ends.
     on_search_end: Option<js_sys::Function>,
-    last_seen: RecoveryPoint,
+    recovery_point: RecoveryPoint,
 }
 
 impl Figure {
@@ -95,19 +97,19 @@ impl Figure {
         is_on_dark: bool,
     ) -> Result<Self, FigureError> {
         let attribute = |name: &str| host.get_attribute(name);
-        let opening = match scenario {
+        let options = match scenario {
             Some(text) => FigureOptions::from_permalink(Permalink::from_file(text)?, attribute)?,
             None => FigureOptions::from_attributes(attribute)?,
         };
-        let (play, controls) = (opening.play, opening.controls);
-        let mut runner = Running::new(opening)?;
+        let (play, controls) = (options.play, options.controls);
+        let mut runner = Running::new(options)?;
         runner.look.reduced_motion = browser::prefers_reduced_motion();
         runner.set_playing(play == Autoplay::Visible && !runner.look.reduced_motion);
         let elements = FigureElements::new(root, controls, site).ok_or(FigureError::NoCanvas)?;
         let surface = Surface::new(elements.canvas.clone()).ok_or(FigureError::NoCanvas)?;
         let state = Rc::new(RefCell::new(FigureState {
             runner,
-            last_seen: RecoveryPoint::register(host.clone().into()),
+            recovery_point: RecoveryPoint::register(host.clone().into()),
             host,
             surface,
             elements,
@@ -118,7 +120,7 @@ impl Figure {
             frame_callback: None,
             reported_until: Instant::START,
             rendered_key: String::new(),
-            verdicts: Vec::new(),
+            badges: Vec::new(),
             goal_text: String::new(),
             pending_events: Vec::new(),
             on_search_end: None,
@@ -131,7 +133,7 @@ impl Figure {
         }));
         let listeners = input::attach_listeners(&state);
         let visibility_observer = observe_visibility(&state);
-        state.borrow_mut().restyle(is_on_dark);
+        state.borrow_mut().apply_theme(is_on_dark);
         state.borrow().update_labels();
         Ok(Self { state, _listeners: listeners, visibility_observer })
     }
@@ -144,12 +146,12 @@ impl Figure {
         state.request_frame();
     }
 
-    /// Applies the `theme` attribute's colours, or else those that match the page.
+    /// Applies the colours of the `theme` attribute, or else the theme that matches the host page.
     pub fn restyle(&self, is_on_dark: bool) {
-        self.state.borrow_mut().restyle(is_on_dark);
+        self.state.borrow_mut().apply_theme(is_on_dark);
     }
 
-    /// Applies the colours from the page's CSS, see [`FigureElements::colours`].
+    /// Applies the colours from the host page's CSS, see [`FigureElements::colours`].
     pub fn recolour(&self, read: &js_sys::Function) {
         let mut state = self.state.borrow_mut();
         let colours = state.elements.colours(read);
@@ -164,8 +166,8 @@ impl Figure {
 
     /// Seeks to an instant, in seconds since the start.
     pub fn seek(&self, seconds: f64) {
-        let since = Duration::try_from_secs_f64(seconds).unwrap_or_default();
-        self.change(|runner| runner.seek(Instant::START + since));
+        let offset = Duration::try_from_secs_f64(seconds).unwrap_or_default();
+        self.change(|runner| runner.seek(Instant::START + offset));
     }
 
     /// Applies a command to the cluster at the current time.
@@ -191,12 +193,12 @@ impl Figure {
 
     /// Shows the route of another log stream.
     pub fn trace(&self, labels: Labels) {
-        self.change(|runner| runner.trace(labels));
+        self.change(|runner| runner.trace_stream(labels));
     }
 
-    /// The run's answer to a question; `None` if the pod in question doesn't exist.
-    pub fn ask(&self, question: &FigureProbe) -> Option<String> {
-        self.state.borrow().runner.evaluate(question)
+    /// Evaluates a probe against the run; `None` if the pod that it names doesn't exist.
+    pub fn evaluate(&self, probe: &FigureProbe) -> Option<String> {
+        self.state.borrow().runner.evaluate(probe)
     }
 
     /// What the figure shows, as JSON.
@@ -206,7 +208,7 @@ impl Figure {
             "at": seconds_since_start(runner.now()),
             "sentence": runner.narration(),
             "verdicts": verdicts_json(runner),
-            "facts": runner.facts(),
+            "facts": runner.text_alternative(),
             "state": runner.link(),
         })
     }
@@ -238,7 +240,7 @@ fn seconds_since_start(at: Instant) -> f64 {
 
 fn verdicts_json(runner: &Running) -> Value {
     let json =
-        |verdict: &StatusBadge| json!({ "service": verdict.service.to_string(), "text": verdict.text });
+        |badge: &StatusBadge| json!({ "service": badge.service.to_string(), "text": badge.text });
     runner.badges().iter().map(json).collect()
 }
 
@@ -252,7 +254,7 @@ fn draw_and_dispatch(state: &Rc<RefCell<FigureState>>, now: f64) {
         (state.host.clone(), std::mem::take(&mut state.pending_events))
     };
     for (name, detail) in events {
-        browser::emit(&host, name, &detail);
+        browser::dispatch_custom_event(&host, name, &detail);
     }
     // The placeholder has just been removed, so draw again at the diagram's real size.
     if !was_ready && state.borrow().is_ready {
@@ -275,8 +277,8 @@ fn observe_visibility(state: &Rc<RefCell<FigureState>>) -> Option<IntersectionOb
     });
     let observer = IntersectionObserver::new(callback.as_ref().unchecked_ref()).ok()?;
     observer.observe(&state.borrow().host);
-    // Leaking the closure is safe: the observer is disconnected with the figure, and doesn't call it after
-    // that.
+    // Leaking the closure is safe: the observer is disconnected when the figure is dropped, and doesn't call
+    // the closure after that.
     callback.forget();
     Some(observer)
 }
@@ -287,9 +289,9 @@ impl FigureState {
         // Start up before becoming visible, so that the figure is running by then. A seek or search finishes
         // even off screen.
         let is_active = self.is_visible || !self.is_ready || self.runner.is_busy();
-        let frame = self.frame_callback.as_ref().filter(|_| is_active && self.frame_request.is_none());
-        if let Some((window, frame)) = browser::window().zip(frame) {
-            self.frame_request = window.request_animation_frame(frame.as_ref().unchecked_ref()).ok();
+        let callback = self.frame_callback.as_ref().filter(|_| is_active && self.frame_request.is_none());
+        if let Some((window, callback)) = browser::window().zip(callback) {
+            self.frame_request = window.request_animation_frame(callback.as_ref().unchecked_ref()).ok();
         }
     }
 
@@ -300,13 +302,13 @@ impl FigureState {
         }
     }
 
-    fn restyle(&mut self, is_on_dark: bool) {
+    fn apply_theme(&mut self, is_on_dark: bool) {
         let is_dark = match self.host.get_attribute("theme").as_deref() {
             Some("dark") => true,
             Some("light") => false,
             _ => is_on_dark,
         };
-        self.elements.restyle(is_dark);
+        self.elements.set_theme(is_dark);
         self.surface.set_colours(palette::theme_colours(is_dark));
         self.request_frame();
     }
@@ -317,7 +319,7 @@ impl FigureState {
         let deadline = browser::performance_now()
             + if self.runner.is_busy() { SEEK_BUDGET_MILLIS } else { FRAME_BUDGET_MILLIS };
         let elapsed = Duration::from_secs_f64((elapsed_millis / 1000.0).clamp(0.0, 1.0));
-        let is_jumping = self.runner.is_seeking();
+        let was_seeking = self.runner.is_seeking();
         let frame = self.runner.frame(elapsed, || browser::performance_now() < deadline);
         let search_error = frame.found.as_ref().and_then(|found| found.clone().err());
         if !self.is_ready {
@@ -330,7 +332,7 @@ impl FigureState {
             self.reported_until = self.runner.now();
             return self.emit("ready", &json!({ "at": seconds_since_start(self.reported_until) }));
         }
-        if !is_jumping {
+        if !was_seeking {
             self.report_milestones(frame.found);
         }
         self.reported_until = self.runner.now();
@@ -341,12 +343,12 @@ impl FigureState {
             self.surface.paint(|scene| self.runner.paint(size, scene));
         }
         let run = self.runner.branch();
-        self.last_seen.update(run.steps().len() as u64, run);
+        self.recovery_point.update(run.steps().len() as u64, run);
         self.elements.update_clock(&self.runner);
         self.update_text();
         self.update_goal_progress();
         if let Some(message) = search_error {
-            self.elements.set_sentence(&message);
+            self.elements.set_narration(&message);
         }
         if self.runner.is_playing() || self.runner.is_busy() {
             self.request_frame();
@@ -356,7 +358,7 @@ impl FigureState {
     }
 
     /// Queues events for the new milestones, and finishes the search if it has a result.
-    fn report_milestones(&mut self, found: Option<Result<SearchHit, String>>) {
+    fn report_milestones(&mut self, search_result: Option<Result<SearchHit, String>>) {
         let milestones = self.runner.milestones(self.reported_until, self.runner.now());
         for milestone in milestones.cloned().collect::<Vec<_>>() {
             self.emit(
@@ -364,31 +366,31 @@ impl FigureState {
                 &json!({ "at": seconds_since_start(milestone.at), "text": &*milestone.text }),
             );
         }
-        if let Some(Ok(found)) = found {
-            self.finish_search(&json!({ "at": seconds_since_start(found.at), "text": found.why }));
+        if let Some(Ok(hit)) = search_result {
+            self.finish_search(&json!({ "at": seconds_since_start(hit.at), "text": hit.why }));
         }
     }
 
     /// Calls the waiting callback, if any, with the search's result.
-    fn finish_search(&mut self, found: &Value) {
+    fn finish_search(&mut self, result: &Value) {
         if let Some(done) = self.on_search_end.take() {
-            let _ = done.call1(&JsValue::NULL, &to_js_value(found));
+            let _ = done.call1(&JsValue::NULL, &to_js_value(result));
         }
     }
 
     /// Updates the caption, badges and buttons if they have changed.
     fn update_text(&mut self) {
         let runner = &self.runner;
-        let sentence = runner.narration();
-        let verdicts = runner.badges();
-        let key = format!("{sentence}{}{:?}", runner.is_playing(), runner.selected());
-        if key == self.rendered_key && verdicts == self.verdicts {
+        let narration = runner.narration();
+        let badges = runner.badges();
+        let key = format!("{narration}{}{:?}", runner.is_playing(), runner.selected());
+        if key == self.rendered_key && badges == self.badges {
             return;
         }
         self.rendered_key = key;
-        self.elements.update(runner, &sentence, &verdicts);
-        if verdicts != self.verdicts {
-            self.verdicts = verdicts;
+        self.elements.update(runner, &narration, &badges);
+        if badges != self.badges {
+            self.badges = badges;
             self.emit("verdict", &verdicts_json(&self.runner));
         }
     }
@@ -402,7 +404,7 @@ impl FigureState {
     fn update_goal(&mut self) {
         let text = self.host.get_attribute("goal").unwrap_or_default();
         if !self.is_ready
-            || self.runner.goal_progress().map_or("", |pursuit| &pursuit.goal.text) == text.trim()
+            || self.runner.goal_progress().map_or("", |progress| &progress.goal.text) == text.trim()
         {
             return;
         }
@@ -415,15 +417,15 @@ impl FigureState {
 
     /// Shows the user's progress towards the goal, and emits an event when it is reached.
     fn update_goal_progress(&mut self) {
-        let Some(pursuit) = self.runner.goal_progress() else { return };
-        let text = pursuit.summary();
+        let Some(progress) = self.runner.goal_progress() else { return };
+        let text = progress.summary();
         if text == self.goal_text {
             return;
         }
-        self.elements.set_goal(&text, Some(pursuit));
+        self.elements.set_goal(&text, Some(progress));
         self.goal_text = text;
-        if let Some(GoalReached { at, steps }) = pursuit.reached {
-            let reached = json!({ "at": seconds_since_start(at), "text": pursuit.goal.text, "steps": steps });
+        if let Some(GoalReached { at, steps }) = progress.reached {
+            let reached = json!({ "at": seconds_since_start(at), "text": progress.goal.text, "steps": steps });
             self.emit("goal", &reached);
         }
     }

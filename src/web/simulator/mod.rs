@@ -1,5 +1,5 @@
-//! The simulator's web UI. Its state is in a [`session::SimulatorSession`] and nothing is global, so a page
-//! can have several figures.
+//! The simulator's web UI. Its state is in a [`session::SimulatorSession`] and nothing is global, so one HTML
+//! page can have several instances.
 
 mod drawer;
 mod inspector;
@@ -34,12 +34,12 @@ use super::page::{PageContext, listen};
 #[component]
 pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     let page = expect_context::<PageContext>();
-    let session = SimulatorSession::new(page.dark);
+    let session = SimulatorSession::new(page.is_dark);
     provide_context(session);
-    provide_context(drawer::log::LogState::new());
+    provide_context(drawer::log::LogPanelState::new());
     session::preferences::restore(session);
     share::open_from_url(session, wrong_file_hint);
-    if !page.embedded {
+    if !page.is_embedded {
         session::preferences::persist_changes(session);
     }
     listen(ev::keydown, move |event| {
@@ -52,24 +52,24 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
         if (is_typing && !has_modifier) || event.default_prevented() {
             return;
         }
-        // Space and Enter belong to a focused button.
-        let on_button = event.key() == " " && targets_control(&event);
-        if !on_button {
+        // If a control has the focus, Space activates it instead of running the shortcut.
+        let is_space_on_control = event.key() == " " && targets_control(&event);
+        if !is_space_on_control {
             event.prevent_default();
-            session.run(action);
+            session.run_action(action);
         }
     });
     Effect::new(move || page.announcement.set(session.announcement.get()));
-    if page.embedded {
+    if page.is_embedded {
         return view! { <EmbeddedFigure /> }.into_any();
     }
     // With several diagrams, there are no free corners for the overlays.
     let is_crowded = Memo::new(move |_| {
         let is_crowded = |state: &mut session::SimulatorState| {
-            let clusters = state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
-            clusters.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
+            let cluster_panes = state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
+            cluster_panes.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
         };
-        session.edits.track();
+        session.edit_count.track();
         session.read(is_crowded) == Some(true)
     });
     view! {
@@ -80,7 +80,7 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
             <div class="lab-centre">
                 <ErrorBanner />
                 <MismatchWarning />
-                <div class="lab-view" class:crowded=move || is_crowded.get() || session.side.get().is_some()>
+                <div class="lab-view" class:crowded=move || is_crowded.get() || session.side_tab.get().is_some()>
                     <Stage />
                     <VerdictBar />
                     <Narration />
@@ -105,7 +105,7 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
 fn EmbeddedFigure() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let title = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session.with(|state| state.simulator.current().scenario().title).unwrap_or_default()
     });
     view! {
@@ -129,7 +129,7 @@ fn EmbeddedFigure() -> impl IntoView {
 fn ErrorBanner() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
-        {move || session.problem.get().map(|message| view! {
+        {move || session.error_message.get().map(|message| view! {
             <div class="problem" role="alert" data-testid="lab-problem">
                 <p>{message}</p>
                 <div class="row">
@@ -142,7 +142,7 @@ fn ErrorBanner() -> impl IntoView {
                             </button>
                         }
                     })}
-                    <button type="button" class="quiet" on:click=move |_| session.problem.set(None)>"Dismiss"</button>
+                    <button type="button" class="quiet" on:click=move |_| session.error_message.set(None)>"Dismiss"</button>
                 </div>
             </div>
         })}

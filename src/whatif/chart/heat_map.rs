@@ -1,5 +1,5 @@
-//! Draws an answer with two varied settings as a heat map. Each cell shows its value, and higher values are
-//! darker.
+//! Draws a what-if answer that varies two settings as a heat map. Each cell shows its value, and higher
+//! values are darker.
 
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
@@ -19,13 +19,13 @@ const CELL_GAP: f64 = 2.0;
 impl HeatMap<'_> {
     /// If several metrics are charted, each cell shows their mean.
     pub(crate) fn paint(&self, size: Size, scene: &mut Scene) {
-        let Self(answer, grid, compared) = self;
+        let Self(answer, row_axis, compared) = self;
         scene.clear();
         scene.ground = Role::Ground;
-        let columns = answer.points.len() / grid.rows.len().max(1);
+        let columns = answer.points.len() / row_axis.rows.len().max(1);
         let cell_size = (
             (size.width - LEFT_MARGIN) / columns.max(1) as f64,
-            (size.height - TOP_MARGIN - BOTTOM_MARGIN) / grid.rows.len().max(1) as f64,
+            (size.height - TOP_MARGIN - BOTTOM_MARGIN) / row_axis.rows.len().max(1) as f64,
         );
         let mean = |answer: &WhatIfAnswer, point: &Cell| -> f64 {
             answer.charted.iter().map(|(name, _)| point.value(name)).sum::<f64>()
@@ -33,14 +33,14 @@ impl HeatMap<'_> {
         };
         let comparable = compared.iter().filter(|other| other.grid.is_some() && other.unit == answer.unit);
         let values = comparable.flat_map(|other| other.points.iter().map(move |point| mean(other, point)));
-        let highest = values.fold(f64::MIN_POSITIVE, f64::max);
+        let max_value = values.fold(f64::MIN_POSITIVE, f64::max);
         for (index, point) in answer.points.iter().enumerate() {
             let (column, row) = (index % columns, index / columns);
             let top_left =
                 Point::new(LEFT_MARGIN + column as f64 * cell_size.0, TOP_MARGIN + row as f64 * cell_size.1);
-            let middle = Point::new(top_left.x + cell_size.0 / 2.0, top_left.y + cell_size.1 / 2.0);
+            let centre = Point::new(top_left.x + cell_size.0 / 2.0, top_left.y + cell_size.1 / 2.0);
             let value = mean(answer, point);
-            scene.layer(Role::Bad, Style::Fill).with_opacity(0.06 + 0.44 * value / highest).rect(
+            scene.layer(Role::Bad, Style::Fill).with_opacity(0.06 + 0.44 * value / max_value).rect(
                 top_left,
                 cell_size.0 - CELL_GAP,
                 cell_size.1 - CELL_GAP,
@@ -55,18 +55,18 @@ impl HeatMap<'_> {
                 scene.layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
             }
             let label =
-                scene.label(middle, Role::Ink, Anchor::Middle, format_args!("{}", answer.unit.format(value)));
+                scene.label(centre, Role::Ink, Anchor::Middle, format_args!("{}", answer.unit.format(value)));
             (label.size, label.strong) = (14.0, index == answer.marked);
             if row == 0 {
-                let column_label_position = Point::new(middle.x, size.height - BOTTOM_MARGIN + 16.0);
+                let column_label_position = Point::new(centre.x, size.height - BOTTOM_MARGIN + 16.0);
                 scene
                     .label(column_label_position, Role::InkSoft, Anchor::Middle, format_args!("{}", point.at))
                     .size = 13.0;
             }
             if column == 0 {
-                let row_label_position = Point::new(LEFT_MARGIN - 10.0, middle.y);
+                let row_label_position = Point::new(LEFT_MARGIN - 10.0, centre.y);
                 scene
-                    .label(row_label_position, Role::InkSoft, Anchor::End, format_args!("{}", grid.rows[row]))
+                    .label(row_label_position, Role::InkSoft, Anchor::End, format_args!("{}", row_axis.rows[row]))
                     .size = 13.0;
             }
         }
@@ -81,7 +81,7 @@ impl HeatMap<'_> {
             .label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))
             .size = 13.0;
         scene
-            .label(Point::new(0.0, 38.0), Role::InkSoft, Anchor::Start, format_args!("{}", grid.axis_words))
+            .label(Point::new(0.0, 38.0), Role::InkSoft, Anchor::Start, format_args!("{}", row_axis.axis_words))
             .size = 13.0;
     }
 }

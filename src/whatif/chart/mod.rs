@@ -1,4 +1,5 @@
-//! Draws an answer as a bar chart: one group of bars for each point, with the marked group in full colour.
+//! Draws a what-if answer as a bar chart. Each data point is a group of bars, and the group that the headline
+//! describes is highlighted.
 
 pub(super) mod heat_map;
 mod scale;
@@ -94,18 +95,18 @@ impl ComparisonChart<'_> {
         let plot = self.plot_area(size);
         self.paint_axis(&plot, scene);
         let slot_width = (plot.right - plot.left) / answer.points.len().max(1) as f64;
-        let middle = |index: usize| plot.left + (index as f64 + 0.5) * slot_width;
+        let group_centre = |index: usize| plot.left + (index as f64 + 0.5) * slot_width;
         for (index, group) in answer.points.iter().enumerate() {
-            self.bar_group(group, middle(index), slot_width, index == answer.marked, &plot, scene);
+            self.paint_bar_group(group, group_centre(index), slot_width, index == answer.marked, &plot, scene);
         }
         // Skip labels that would overlap, but never the label of the marked group.
-        let widest = answer.points.iter().map(|group| text_width(&group.at, 13.0)).fold(0.0, f64::max);
-        let label_step = ((widest + 8.0) / slot_width).ceil().max(1.0) as usize;
+        let max_label_width = answer.points.iter().map(|group| text_width(&group.at, 13.0)).fold(0.0, f64::max);
+        let label_step = ((max_label_width + 8.0) / slot_width).ceil().max(1.0) as usize;
         for (index, group) in answer.points.iter().enumerate() {
             if index % label_step == answer.marked % label_step {
                 let is_marked = index == answer.marked;
                 let role = if is_marked { Role::Ink } else { Role::InkSoft };
-                let position = Point::new(middle(index), plot.bottom + 16.0);
+                let position = Point::new(group_centre(index), plot.bottom + 16.0);
                 let label = scene.label(position, role, Anchor::Middle, format_args!("{}", group.at));
                 (label.size, label.strong) = (13.0, is_marked);
             }
@@ -118,7 +119,7 @@ impl ComparisonChart<'_> {
         self.paint_legend(size, &plot, scene);
         // The web UI uses these invisible rectangles to find and tint the group under the pointer.
         for index in 0..answer.points.len() {
-            let position = Point::new(middle(index) - slot_width / 2.0, plot.top);
+            let position = Point::new(group_centre(index) - slot_width / 2.0, plot.top);
             scene.layer(Role::Ink, Style::Fill).with_opacity(0.0).rect(
                 position,
                 slot_width,
@@ -147,7 +148,7 @@ impl ComparisonChart<'_> {
         let estimates = same_unit
             .flat_map(|other| other.points.iter().flat_map(move |group| charted_estimates(other, group)));
         let values: Vec<_> = estimates.flat_map(|estimate| [estimate.value, estimate.high]).collect();
-        let scale = AxisScale::fitting(answer.unit, &values);
+        let scale = AxisScale::for_values(answer.unit, &values);
         let tick_widths = scale.ticks.iter().map(|tick| text_width(&answer.unit.format(*tick), 12.0));
         let legend_width = self.side_legend_width(size);
         let header_lines =
@@ -202,20 +203,20 @@ impl ComparisonChart<'_> {
             [labels.iter().position(|label| *label == own_label).unwrap_or(metric) % METRIC_COLOURS.len()]
     }
 
-    fn bar_group(
+    fn paint_bar_group(
         &self,
-        bar_group: &Group,
-        middle: f64,
+        group: &Group,
+        centre_x: f64,
         slot_width: f64,
         is_marked: bool,
         plot: &PlotArea,
         scene: &mut Scene,
     ) {
-        let count = self.answer.charted.len();
-        let bar_width = (slot_width * 0.8 / count.max(1) as f64).min(44.0);
+        let metric_count = self.answer.charted.len();
+        let bar_width = (slot_width * 0.8 / metric_count.max(1) as f64).min(44.0);
         let mut value_labels = Vec::new();
-        for (metric, estimate) in charted_estimates(self.answer, bar_group).enumerate() {
-            let left = middle + (metric as f64 - count as f64 / 2.0) * bar_width;
+        for (metric, estimate) in charted_estimates(self.answer, group).enumerate() {
+            let left = centre_x + (metric as f64 - metric_count as f64 / 2.0) * bar_width;
             // Zero is drawn as a line, to show that it was measured.
             let top = plot.y(estimate.value).min(plot.bottom - 2.0);
             let layer = scene.layer(self.metric_colour(metric), Style::Fill).with_opacity(if is_marked {
@@ -232,18 +233,18 @@ impl ComparisonChart<'_> {
             let text = self.answer.unit.format(estimate.rounded(estimate.value));
             // Move the labels apart, because two at the same height would overlap.
             let half_width = text_width(&text, 13.0) / 2.0;
-            let x = match (count, metric) {
-                (1, _) => middle,
-                (_, 0) => middle - half_width - 3.0,
-                _ => middle + half_width + 3.0,
+            let x = match (metric_count, metric) {
+                (1, _) => centre_x,
+                (_, 0) => centre_x - half_width - 3.0,
+                _ => centre_x + half_width + 3.0,
             };
             value_labels.push((x, half_width, plot.y(estimate.value.max(estimate.high)) - 12.0, text));
         }
-        // A label that overlaps a neighbouring group would seem to belong to that group. The line under the
-        // chart also shows the value.
-        let max_reach = slot_width - count as f64 / 2.0 * bar_width + 4.0;
+        // A label that overlaps a neighbouring group would seem to belong to that group, so it is omitted.
+        // The text below the chart also shows the value.
+        let max_label_extent = slot_width - metric_count as f64 / 2.0 * bar_width + 4.0;
         if !is_marked
-            || value_labels.iter().any(|(x, half_width, ..)| (x - middle).abs() + half_width > max_reach)
+            || value_labels.iter().any(|(x, half_width, ..)| (x - centre_x).abs() + half_width > max_label_extent)
         {
             return;
         }

@@ -14,17 +14,18 @@ pub(crate) struct AxisScale {
 
 /// On a linear scale, a bar below this fraction of the tallest bar is unreadable.
 const MIN_READABLE_RATIO: f64 = 1.0 / 30.0;
-/// More decades would squeeze the ones that matter.
+/// Limits the number of decades, so that tiny values don't compress the range of the large ones.
 const MAX_LOG_TICKS: usize = 7;
-/// Round durations for the ticks of a log scale, in seconds here and in minutes below.
+/// Round durations, in seconds, for the ticks of a log scale.
 const SECOND_TICKS: [f64; 7] = [0.01, 0.1, 1.0, 10.0, 100.0, 1000.0, 10_000.0];
+/// Round durations, in minutes, for the ticks of a log scale.
 const MINUTE_TICKS: [f64; 10] =
     [1.0 / 6000.0, 1.0 / 600.0, 1.0 / 60.0, 1.0 / 6.0, 1.0, 10.0, 120.0, 1200.0, 7200.0, MINUTES_PER_MONTH];
 
 impl AxisScale {
     /// Chooses an axis on which all `values` are readable. Shares are parts of a whole, so their axis is
     /// always linear and starts at 0.
-    pub(crate) fn fitting(unit: ChartUnit, values: &[f64]) -> Self {
+    pub(crate) fn for_values(unit: ChartUnit, values: &[f64]) -> Self {
         let highest = values.iter().copied().fold(0.0, f64::max);
         let lowest = values.iter().copied().filter(|value| *value > 0.0).fold(highest, f64::min);
         let log_ticks: &[f64] = match unit {
@@ -54,7 +55,7 @@ impl AxisScale {
     }
 }
 
-/// A round number for the top of a linear scale. It is 1 for large shares, and if all values are 0.
+/// A round number for the top of a linear scale. Returns 1 for shares above 40 %, and if all values are 0.
 fn linear_top(unit: ChartUnit, highest: f64) -> f64 {
     if unit == ChartUnit::Share && highest > 0.4 || highest == 0.0 {
         return 1.0;
@@ -77,32 +78,32 @@ mod tests {
 
     #[test]
     fn widely_spread_values_get_a_log_scale() {
-        let scale = AxisScale::fitting(ChartUnit::Minutes, &[0.0, 1.0 / 600.0, 60.0]);
+        let scale = AxisScale::for_values(ChartUnit::Minutes, &[0.0, 1.0 / 600.0, 60.0]);
         assert!(scale.is_log && scale.height(0.0) == 0.0 && scale.height(120.0) == 1.0);
         assert!(scale.height(1.0) > 0.5 && scale.height(60.0) > 0.9, "{scale:?}");
         assert!(
-            !AxisScale::fitting(ChartUnit::Seconds, &[8.0, 40.0]).is_log,
+            !AxisScale::for_values(ChartUnit::Seconds, &[8.0, 40.0]).is_log,
             "these can be compared by their length"
         );
     }
 
     #[test]
     fn shares_always_get_a_linear_scale() {
-        let scale = AxisScale::fitting(ChartUnit::Share, &[0.001, 1.0]);
+        let scale = AxisScale::for_values(ChartUnit::Share, &[0.001, 1.0]);
         assert_eq!(scale, AxisScale { ticks: vec![0.0, 0.5, 1.0], is_log: false });
-        assert_eq!(scale, AxisScale::fitting(ChartUnit::Share, &[0.0]), "where nothing fails, all could");
+        assert_eq!(scale, AxisScale::for_values(ChartUnit::Share, &[0.0]), "where nothing fails, all could");
     }
 
     #[test]
     fn long_times_have_ticks_of_whole_hours_and_days() {
-        let ticks = |highest| AxisScale::fitting(ChartUnit::Minutes, &[highest]).ticks;
+        let ticks = |highest| AxisScale::for_values(ChartUnit::Minutes, &[highest]).ticks;
         assert_eq!(ticks(2173.0), [0.0, 20.0 * 60.0, 40.0 * 60.0]);
         assert_eq!(ticks(20_000.0), [0.0, 10.0 * 1440.0, 20.0 * 1440.0]);
     }
 
     #[test]
     fn tiny_values_are_clamped_to_the_bottom() {
-        let scale = AxisScale::fitting(ChartUnit::Minutes, &[1e-9, 600.0]);
+        let scale = AxisScale::for_values(ChartUnit::Minutes, &[1e-9, 600.0]);
         assert_eq!((scale.ticks.len(), scale.height(1e-9)), (MAX_LOG_TICKS, 0.0));
     }
 }

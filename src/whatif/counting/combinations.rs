@@ -8,7 +8,7 @@ pub(crate) fn to_bit_set(indices: &[usize]) -> u128 {
 }
 
 /// Returns all ways to lose `count` of `ingesters` if there are at most `max_exhaustive`, and otherwise
-/// `sample_size` random ones. The flag is true if the list is exhaustive.
+/// `sample_size` random ones. The returned flag is true if the list is exhaustive.
 pub(crate) fn loss_combinations(
     ingesters: &[usize],
     count: usize,
@@ -19,14 +19,14 @@ pub(crate) fn loss_combinations(
     let total = (0..count).fold(1.0, |product, i| product * (ingesters.len() - i) as f64 / (i + 1) as f64);
     if total > max_exhaustive as f64 {
         let mut prng = Prng::stream(seed, "losses", count as u64);
-        let mut draw = || {
+        let mut sample_loss = || {
             let mut lost = 0_u128;
             while (lost.count_ones() as usize) < count {
                 lost |= 1 << ingesters[prng.index(ingesters.len())];
             }
             lost
         };
-        return ((0..sample_size).map(|_| draw()).collect(), false);
+        return ((0..sample_size).map(|_| sample_loss()).collect(), false);
     }
     let mut combinations = Vec::with_capacity(total as usize);
     let mut indices: Vec<_> = (0..count).collect();
@@ -76,10 +76,10 @@ mod tests {
     #[test]
     fn combinations_are_unique_and_cover_each_zone_count() {
         let ingesters: Vec<_> = (0..9).collect();
-        let (mut found, is_exhaustive) = loss_combinations(&ingesters, 4, 1000, 0, 1);
-        found.sort_unstable();
-        found.dedup();
-        assert_eq!((found.len(), is_exhaustive), (126, true));
+        let (mut combinations, is_exhaustive) = loss_combinations(&ingesters, 4, 1000, 0, 1);
+        combinations.sort_unstable();
+        combinations.dedup();
+        assert_eq!((combinations.len(), is_exhaustive), (126, true));
         let zones = [to_bit_set(&[0, 3, 6]), to_bit_set(&[1, 4, 7]), to_bit_set(&[2, 5, 8])];
         let zones_hit = |lost: u128| zones.iter().filter(|zone| *zone & lost != 0).count();
         for count in 1..=9 {

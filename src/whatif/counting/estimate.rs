@@ -1,12 +1,12 @@
-//! Numbers with their uncertainty.
+//! `Estimate`: a value with a confidence interval or a percentile range.
 
-/// A number that is either exact or estimated from runs.
+/// A number that is either exact or estimated from simulation runs.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Estimate {
     /// The exact value, the mean or the median.
     pub value: f64,
-    /// The lower bound of the 95 % confidence interval for a mean or a share; the 5th percentile for a
-    /// spread.
+    /// The lower bound of the 95 % confidence interval for a mean or a share, or the 5th percentile for a
+    /// median.
     pub low: f64,
     /// The corresponding upper bound.
     pub high: f64,
@@ -26,24 +26,24 @@ impl Estimate {
     pub fn mean(samples: &[f64]) -> Self {
         let count = samples.len().max(1) as f64;
         let value = samples.iter().sum::<f64>() / count;
-        let squares: f64 = samples.iter().map(|sample| (sample - value) * (sample - value)).sum();
-        let error = Z_95 * (squares / (count - 1.0).max(1.0) / count).sqrt();
-        Self { value, low: value - error, high: value + error, runs: samples.len() as u32 }
+        let sum_of_squares: f64 = samples.iter().map(|sample| (sample - value) * (sample - value)).sum();
+        let margin_of_error = Z_95 * (sum_of_squares / (count - 1.0).max(1.0) / count).sqrt();
+        Self { value, low: value - margin_of_error, high: value + margin_of_error, runs: samples.len() as u32 }
     }
 
     /// The median of `samples`, with the range of the middle 90 %.
     pub fn spread(samples: impl Iterator<Item = f64>) -> Self {
         let mut sorted: Vec<_> = samples.into_iter().collect();
         sorted.sort_by(f64::total_cmp);
-        let quantile = |share: f64| {
-            let index = (sorted.len().saturating_sub(1) as f64 * share).round() as usize;
+        let quantile = |fraction: f64| {
+            let index = (sorted.len().saturating_sub(1) as f64 * fraction).round() as usize;
             sorted.get(index).copied().unwrap_or_default()
         };
         Self { value: quantile(0.5), low: quantile(0.05), high: quantile(0.95), runs: sorted.len() as u32 }
     }
 
-    /// Rounds `number` to the digits that the runs justify: at most two, and none finer than the magnitude of
-    /// the interval.
+    /// Rounds `number` to the precision of this estimate: at most two significant digits, and no digit finer
+    /// than the magnitude of the interval's half-width.
     pub fn rounded(&self, number: f64) -> f64 {
         let half_width = (self.high - self.low) / 2.0;
         if self.runs == 0 || self.value <= 0.0 {
@@ -88,16 +88,16 @@ mod tests {
     fn intervals_have_their_nominal_coverage() {
         const REPETITIONS: u32 = 1000;
 
-        let (mut shares, mut means) = (0, 0);
+        let (mut share_hits, mut mean_hits) = (0, 0);
         let mut prng = Prng::stream(1, "coverage", 0);
         for _ in 0..REPETITIONS {
             let draws: Vec<_> = (0..200).map(|_| f64::from(u8::from(prng.below(10) < 3))).collect();
             let share = Estimate::share(draws.iter().filter(|draw| **draw > 0.0).count(), draws.len());
             let mean = Estimate::mean(&draws);
-            shares += u32::from((share.low..=share.high).contains(&0.3));
-            means += u32::from((mean.low..=mean.high).contains(&0.3));
+            share_hits += u32::from((share.low..=share.high).contains(&0.3));
+            mean_hits += u32::from((mean.low..=mean.high).contains(&0.3));
         }
-        for covered in [shares, means] {
+        for covered in [share_hits, mean_hits] {
             assert!((930..=970).contains(&covered), "{covered} of {REPETITIONS}");
         }
     }

@@ -3,9 +3,9 @@
 
 use super::multi_stream_pushes::probability_of_any;
 use crate::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use crate::loki::odds::refused_share_with_replicas;
+use crate::loki::odds::failed_fraction_with_replicas;
 
-/// Less likely combinations don't change any displayed number.
+/// Combinations below this probability are skipped, because they don't change any displayed number.
 const MIN_PROBABILITY: f64 = 1e-11;
 
 /// A cluster in which each ingester is down with a fixed probability.
@@ -20,15 +20,15 @@ pub(crate) struct DowntimeModel<'a> {
 }
 
 impl DowntimeModel<'_> {
-    pub(crate) fn copies_per_stream(&self) -> usize {
+    pub(crate) fn replicas_per_stream(&self) -> usize {
         let failure_domains = if self.zone_sizes.is_empty() { self.ingesters } else { self.zone_sizes.len() };
         failure_domains.min(self.replication_factor)
     }
 
-    /// How many copies of a stream may be down before its pushes fail. `None` if even all copies don't make a
-    /// quorum.
+    /// How many replicas of a stream may be down before its pushes fail. `None` if there are fewer replicas
+    /// than the quorum needs.
     pub(crate) fn push_tolerance(&self) -> Option<usize> {
-        self.copies_per_stream().checked_sub(push_quorum(self.replication_factor))
+        self.replicas_per_stream().checked_sub(push_quorum(self.replication_factor))
     }
 
     /// How many ingesters may be down before queries fail. With zone awareness, this counts zones instead.
@@ -54,16 +54,16 @@ impl DowntimeModel<'_> {
         let Some(tolerated) = self.push_tolerance() else { return 1.0 };
         if streams == 1 {
             return probability_of_more_than(
-                &vec![self.down_probability; self.copies_per_stream()],
+                &vec![self.down_probability; self.replicas_per_stream()],
                 tolerated,
             );
         }
         if self.zone_sizes.is_empty() {
             let unwritable_share = |lost| {
-                refused_share_with_replicas(
+                failed_fraction_with_replicas(
                     self.ingesters,
                     lost,
-                    self.copies_per_stream(),
+                    self.replicas_per_stream(),
                     self.replication_factor,
                 )
             };
@@ -73,7 +73,7 @@ impl DowntimeModel<'_> {
                 .map(|(lost, probability)| probability * probability_of_any(streams, unwritable_share(lost)))
                 .sum();
         }
-        let zone_sets = replica_zone_sets(self.zone_sizes, self.copies_per_stream());
+        let zone_sets = replica_zone_sets(self.zone_sizes, self.replicas_per_stream());
         let distributions: Vec<_> = self
             .zone_sizes
             .iter()
@@ -123,14 +123,14 @@ fn down_count_distribution(ingesters: usize, down_probability: f64) -> Vec<f64> 
     distribution
 }
 
-/// The sets of zones that may hold a stream's copies, as bit sets, each with its probability. Walking the
-/// ring from the stream's key, the next token belongs to a zone in proportion to the zone's size, and zones
-/// that already have a copy are skipped.
-fn replica_zone_sets(zone_sizes: &[usize], copies: usize) -> Vec<(usize, f64)> {
+/// The sets of zones that may hold a stream's replicas, as bit sets, each with its probability. On a walk
+/// around the ring from the stream's key, the next token belongs to a zone in proportion to the zone's size,
+/// and zones that already have a replica are skipped.
+fn replica_zone_sets(zone_sizes: &[usize], replica_count: usize) -> Vec<(usize, f64)> {
     let mut probabilities = vec![0.0; 1 << zone_sizes.len()];
     probabilities[0] = 1.0;
     for set in 0..probabilities.len() {
-        if set.count_ones() as usize >= copies {
+        if set.count_ones() as usize >= replica_count {
             continue;
         }
         let unused_zones = || (0..zone_sizes.len()).filter(|zone| set >> zone & 1 == 0);
@@ -139,7 +139,7 @@ fn replica_zone_sets(zone_sizes: &[usize], copies: usize) -> Vec<(usize, f64)> {
             probabilities[set | 1 << zone] += probabilities[set] * zone_sizes[zone] as f64 / unused_ingesters;
         }
     }
-    let is_full = |(set, _): &(usize, f64)| set.count_ones() as usize == copies;
+    let is_full = |(set, _): &(usize, f64)| set.count_ones() as usize == replica_count;
     probabilities.into_iter().enumerate().filter(is_full).collect()
 }
 
@@ -175,7 +175,7 @@ mod tests {
     use super::*;
     use crate::whatif::counting::zone_sizes::assign_zones;
 
-    /// All orders in which a walk from a stream's key can meet the ingesters.
+    /// All orders in which a walk around the ring can encounter the ingesters.
     fn permutations(ingesters: &[usize]) -> Vec<Vec<usize>> {
         if ingesters.is_empty() {
             return vec![Vec::new()];
@@ -191,7 +191,7 @@ mod tests {
     fn probabilities_match_exhaustive_enumeration() {
         const DOWN_PROBABILITY: f64 = 0.2;
 
-        for (ingesters, zones, copies) in [
+        for (ingesters, zones, replication_factor) in [
             (5, &[][..], 3),
             (4, &[], 5),
             (5, &[], 2),
@@ -201,50 +201,50 @@ mod tests {
             (6, &[2, 2, 1, 1], 3),
             (6, &[3, 1, 1, 1], 2),
         ] {
-            let cluster = DowntimeModel {
+            let model = DowntimeModel {
                 ingesters,
                 zone_sizes: zones,
-                replication_factor: copies,
+                replication_factor: replication_factor,
                 down_probability: DOWN_PROBABILITY,
             };
             let zone_of = assign_zones(zones);
             let orders = permutations(&(0..ingesters).collect::<Vec<_>>());
-            let needed = copies / 2 + 1;
-            let [mut queries, mut one_stream, mut many_streams] = [0.0; 3];
+            let quorum = replication_factor / 2 + 1;
+            let [mut query_failure_rate, mut one_stream_rate, mut many_streams_rate] = [0.0; 3];
             for lost in 0_usize..1 << ingesters {
                 let is_lost = |ingester: usize| lost >> ingester & 1 == 1;
                 let probability: f64 = (0..ingesters)
                     .map(|ingester| if is_lost(ingester) { DOWN_PROBABILITY } else { 1.0 - DOWN_PROBABILITY })
                     .product();
-                let refused = orders.iter().filter(|order| {
+                let failing_orders = orders.iter().filter(|order| {
                     let mut replicas = Vec::new();
                     for next in order.iter().copied() {
                         let is_zone_unused = replicas
                             .iter()
                             .all(|ingester: &usize| zones.is_empty() || zone_of[*ingester] != zone_of[next]);
-                        if is_zone_unused && replicas.len() < copies {
+                        if is_zone_unused && replicas.len() < replication_factor {
                             replicas.push(next);
                         }
                     }
-                    replicas.iter().filter(|ingester| !is_lost(**ingester)).count() < needed
+                    replicas.iter().filter(|ingester| !is_lost(**ingester)).count() < quorum
                 });
-                let refused = refused.count() as f64 / orders.len() as f64;
-                one_stream += probability * refused;
-                many_streams +=
-                    probability * (1.0 - (0..20).fold(1.0, |success, _| success * (1.0 - refused)));
+                let failed_share = failing_orders.count() as f64 / orders.len() as f64;
+                one_stream_rate += probability * failed_share;
+                many_streams_rate +=
+                    probability * (1.0 - (0..20).fold(1.0, |success, _| success * (1.0 - failed_share)));
                 let is_hit = |zone: &usize| {
                     (0..ingesters).any(|ingester| zone_of[ingester] == *zone && is_lost(ingester))
                 };
                 let fails = match zones.len() {
-                    0 => ingesters - (lost.count_ones() as usize) < ingesters.max(copies) - copies / 2,
-                    count => (0..count).filter(is_hit).count() > count.min(copies) / 2,
+                    0 => ingesters - (lost.count_ones() as usize) < ingesters.max(replication_factor) - replication_factor / 2,
+                    count => (0..count).filter(is_hit).count() > count.min(replication_factor) / 2,
                 };
-                queries += if fails { probability } else { 0.0 };
+                query_failure_rate += if fails { probability } else { 0.0 };
             }
             let computed =
-                [cluster.query_failure_rate(), cluster.push_failure_rate(1), cluster.push_failure_rate(20)];
-            for (computed, counted) in computed.into_iter().zip([queries, one_stream, many_streams]) {
-                assert!((computed - counted).abs() < 1e-8, "{cluster:?}: {computed}, counted {counted}");
+                [model.query_failure_rate(), model.push_failure_rate(1), model.push_failure_rate(20)];
+            for (computed, counted) in computed.into_iter().zip([query_failure_rate, one_stream_rate, many_streams_rate]) {
+                assert!((computed - counted).abs() < 1e-8, "{model:?}: {computed}, counted {counted}");
             }
         }
     }

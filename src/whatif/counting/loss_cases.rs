@@ -17,34 +17,35 @@ pub(crate) struct LossCase {
     pub(crate) zones_hit: (usize, usize),
     /// Whether queries of recent logs fail.
     pub(crate) queries_fail: bool,
-    /// The share of pushes that fail: the mean, and the range over the zones that are hit.
+    /// The share of pushes that fail: the mean, with the minimum and maximum over the ways in which the lost
+    /// ingesters are distributed among zones.
     pub(crate) failed_pushes: Estimate,
-    /// Whether `failed_pushes` is a mean over unequal losses, in which case the description says "on
-    /// average".
+    /// Whether `failed_pushes` is a mean over losses with different outcomes, in which case the description
+    /// says "on average".
     pub(crate) is_mean: bool,
 }
 
 /// Groups losses into cases, mildest first. Each loss is a bit set of ingesters, paired with the share of
 /// pushes that then fail.
 pub(crate) fn group_into_cases(
-    holders: &ReplicaMap,
+    replica_map: &ReplicaMap,
     losses: impl IntoIterator<Item = (u128, f64)>,
 ) -> Vec<LossCase> {
     // Losses that take the same number of ingesters from each zone differ only because tokens are random.
     let mut by_zone_counts = BTreeMap::<(bool, Vec<u32>), (f64, usize)>::new();
-    for (lost, failed) in losses {
-        let missing = lost | holders.down | holders.query_only;
-        let missing_per_zone = holders.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
-        let (sum, count) = by_zone_counts.entry((holders.queries_fail(lost), missing_per_zone)).or_default();
-        *sum += failed;
+    for (lost, failed_share) in losses {
+        let missing = lost | replica_map.down | replica_map.query_only;
+        let missing_per_zone = replica_map.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
+        let (sum, count) = by_zone_counts.entry((replica_map.queries_fail(lost), missing_per_zone)).or_default();
+        *sum += failed_share;
         *count += 1;
     }
     let total = by_zone_counts.values().map(|(_, count)| count).sum::<usize>() as f64;
     let mut cases = BTreeMap::<(bool, bool), LossCase>::new();
     for ((queries_fail, missing_per_zone), (sum, count)) in by_zone_counts {
-        let (probability, failed) = (count as f64 / total, sum / count as f64);
+        let (probability, failed_share) = (count as f64 / total, sum / count as f64);
         let zones = missing_per_zone.iter().filter(|missing| **missing > 0).count();
-        let pushes = Estimate::exact(failed);
+        let pushes = Estimate::exact(failed_share);
         let empty_case = LossCase {
             probability: 0.0,
             zones_hit: (zones, zones),
@@ -52,11 +53,11 @@ pub(crate) fn group_into_cases(
             failed_pushes: pushes,
             is_mean: false,
         };
-        let case = cases.entry((queries_fail, failed > 0.0)).or_insert(empty_case);
+        let case = cases.entry((queries_fail, failed_share > 0.0)).or_insert(empty_case);
         let pushes = &mut case.failed_pushes;
         pushes.value =
-            (pushes.value * case.probability + failed * probability) / (case.probability + probability);
-        (pushes.low, pushes.high) = (pushes.low.min(failed), pushes.high.max(failed));
+            (pushes.value * case.probability + failed_share * probability) / (case.probability + probability);
+        (pushes.low, pushes.high) = (pushes.low.min(failed_share), pushes.high.max(failed_share));
         case.probability += probability;
         case.zones_hit = (case.zones_hit.0.min(zones), case.zones_hit.1.max(zones));
     }
@@ -106,7 +107,7 @@ pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, str
     if let [case] = cases {
         return format!("{opening}, and {}", case.describe(streams));
     }
-    let they_are = if lost == 1 { "it’s" } else { "they’re" };
+    let subject = if lost == 1 { "it’s" } else { "they’re" };
     let describe_case = |(index, case): (usize, &LossCase)| {
         let (scope, outcome) =
             (case_scope(cases, index, lost).unwrap_or_default(), case.describe_in_one_sentence(streams));
@@ -115,7 +116,7 @@ pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, str
             0 => format!("{opening}, and {scope} {outcome}"),
             _ => format!(
                 "{}, {outcome}",
-                capitalize(&case_condition(cases, index, lost, they_are).unwrap_or_default())
+                capitalize(&case_condition(cases, index, lost, subject).unwrap_or_default())
             ),
         }
     };
@@ -133,10 +134,10 @@ pub(crate) fn case_condition(
     cases: &[LossCase],
     index: usize,
     lost: usize,
-    they_are: &str,
+    subject: &str,
 ) -> Option<String> {
     let scope = case_scope(cases, index, lost)?;
-    Some(if differ_by_zone_count(cases) { format!("if {they_are} {scope}") } else { scope })
+    Some(if differ_by_zone_count(cases) { format!("if {subject} {scope}") } else { scope })
 }
 
 /// A phrase that says which losses a case covers: `in different zones`. `None` if there is only one case.
@@ -186,29 +187,29 @@ mod tests {
 
     #[test]
     fn every_loss_has_the_outcome_of_its_case() {
-        for (ingesters, zones, copies) in [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
+        for (ingesters, zones, replication_factor) in [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
         {
-            let holders =
-                ReplicaMap::random(ingesters, copies, &even_zone_sizes(ingesters, zones), zones > 1, 3);
+            let replica_map =
+                ReplicaMap::random(ingesters, replication_factor, &even_zone_sizes(ingesters, zones), zones > 1, 3);
             for lost in 0..=ingesters {
-                let (ways, _) =
+                let (combinations, _) =
                     loss_combinations(&(0..ingesters).collect::<Vec<_>>(), lost, usize::MAX, 0, 1);
-                let losses = ways.iter().map(|lost| (*lost, holders.unwritable_share(*lost)));
-                let cases = group_into_cases(&holders, losses);
+                let losses = combinations.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
+                let cases = group_into_cases(&replica_map, losses);
                 assert!((cases.iter().map(|case| case.probability).sum::<f64>() - 1.0).abs() < 1e-9);
                 let mean =
-                    ways.iter().map(|lost| holders.unwritable_share(*lost)).sum::<f64>() / ways.len() as f64;
+                    combinations.iter().map(|lost| replica_map.unwritable_share(*lost)).sum::<f64>() / combinations.len() as f64;
                 let weighted_mean =
                     cases.iter().map(|case| case.probability * case.failed_pushes.value).sum::<f64>();
                 assert!((mean - weighted_mean).abs() < 1e-9);
-                for lost in ways {
-                    let zones_hit = holders.zones.iter().filter(|zone| *zone & lost != 0).count();
+                for lost in combinations {
+                    let zones_hit = replica_map.zones.iter().filter(|zone| *zone & lost != 0).count();
                     let matches_loss = |case: &LossCase| {
-                        case.queries_fail == holders.queries_fail(lost)
+                        case.queries_fail == replica_map.queries_fail(lost)
                             && (case.zones_hit.0..=case.zones_hit.1).contains(&zones_hit)
-                            && (case.failed_pushes.value > 0.0 || holders.unwritable_share(lost) == 0.0)
+                            && (case.failed_pushes.value > 0.0 || replica_map.unwritable_share(lost) == 0.0)
                     };
-                    assert!(cases.iter().any(matches_loss), "{ingesters} {zones} {copies} {lost:b}");
+                    assert!(cases.iter().any(matches_loss), "{ingesters} {zones} {replication_factor} {lost:b}");
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! Exact counts and estimates over rings, which the questions share.
+//! Combinatorics and statistics about hash rings, shared by the what-if questions.
 
 pub(super) mod combinations;
 pub(super) mod estimate;

@@ -3,7 +3,7 @@
 use crate::base::text::capitalize;
 use crate::whatif::{AllowedValues, ChartUnit, Parameter};
 
-/// A parameter of every question about pushes.
+/// The number of streams in one push. Every question about pushes has this parameter.
 pub(crate) const STREAMS_PER_PUSH: Parameter =
     Parameter::new("streams_per_push", "streams in a push", AllowedValues::Number(1, 10_000), "1")
         .with_suggestions(&["1", "20", "100"]);

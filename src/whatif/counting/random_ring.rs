@@ -23,16 +23,15 @@ pub(crate) fn build_ring(
     Ring::new(&tokens.into_iter().enumerate().map(instance).collect::<Desc>(), config)
 }
 
-/// Returns each token, in ring order, with the ingesters that replicate the range from the previous token up
-/// to it.
+/// Returns each token, in ring order, with the ingesters that replicate the key range that ends at the token.
 pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
     let mut buffer = LookupBuffer::default();
     let tokens = ring.topology().tokens();
     let mut previous_token = tokens.last().copied().unwrap_or_default();
-    let mut replicas_before = |token: &u32| {
+    let mut replica_set_for = |token: &u32| {
         let replicas = ring.trace(previous_token, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
         previous_token = *token;
         (*token, replicas)
     };
-    tokens.iter().map(&mut replicas_before).collect()
+    tokens.iter().map(&mut replica_set_for).collect()
 }

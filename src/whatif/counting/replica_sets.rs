@@ -1,5 +1,5 @@
-//! A ring reduced to what matters for losses: which ingesters hold copies of which share of the streams, and
-//! how many ingesters a query needs.
+//! `ReplicaMap`: a summary of a ring for evaluating ingester losses. It records which ingesters replicate
+//! which share of the streams, and how many ingesters a query needs.
 
 use super::{random_ring, zone_sizes};
 use crate::base::prng::Prng;
@@ -11,12 +11,12 @@ use crate::dskit::ring::{
 /// Loki's default.
 pub(crate) const TOKENS_PER_INGESTER: usize = 128;
 
-/// The share of streams that have all of their `copies` on lost ingesters, averaged over all rings.
-pub(crate) fn share_without_copies(ingesters: usize, lost: usize, copies: usize) -> f64 {
-    let next = |share: f64, copy: usize| {
-        share * lost.saturating_sub(copy) as f64 / ingesters.saturating_sub(copy).max(1) as f64
+/// The share of streams whose replicas are all on lost ingesters, averaged over all rings.
+pub(crate) fn share_without_replicas(ingesters: usize, lost: usize, replica_count: usize) -> f64 {
+    let multiply_by_loss_chance = |share: f64, replica: usize| {
+        share * lost.saturating_sub(replica) as f64 / ingesters.saturating_sub(replica).max(1) as f64
     };
-    (0..copies).fold(1.0, next)
+    (0..replica_count).fold(1.0, multiply_by_loss_chance)
 }
 
 /// Which ingesters replicate which share of a ring. Sets of ingesters are bit sets, with the bits in the
@@ -28,9 +28,9 @@ pub(crate) struct ReplicaMap {
     /// The ingesters of each zone; empty without zone awareness.
     pub(crate) zones: Vec<u128>,
     pub(crate) ingesters: usize,
-    /// Ingesters that already take no part in requests.
+    /// Ingesters that are already excluded from all requests, before any further loss.
     pub(crate) down: u128,
-    /// Ingesters that answer queries but take no pushes, because they are leaving or haven't joined yet.
+    /// Ingesters that answer queries but don't accept pushes, because they are leaving or haven't joined yet.
     pub(crate) query_only: u128,
     pub(crate) replication_factor: usize,
 }
@@ -58,12 +58,12 @@ impl ReplicaMap {
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
         let excluded_from = |operation: Operation| {
-            let takes_part = |id: &str| match page.shown_state(id) {
+            let is_usable = |id: &str| match page.shown_state(id) {
                 DisplayedState::Stated(state) => operation.is_healthy(state),
                 DisplayedState::Unhealthy => false,
             };
             let ids = page.desc.ingesters.keys().enumerate();
-            ids.fold(0, |excluded, (index, id)| excluded | u128::from(!takes_part(id)) << index)
+            ids.fold(0, |excluded, (index, id)| excluded | u128::from(!is_usable(id)) << index)
         };
         let down = excluded_from(Operation::READ);
         Self::new(&Ring::new(&page.desc, config), down, excluded_from(Operation::WRITE_NO_EXTEND) & !down)
@@ -104,26 +104,26 @@ impl ReplicaMap {
         (0..self.ingesters).filter(|ingester| self.down >> ingester & 1 == 0).collect()
     }
 
-    pub(crate) fn copies_per_stream(&self) -> usize {
+    pub(crate) fn replicas_per_stream(&self) -> usize {
         self.replica_sets.iter().map(|(replicas, _)| replicas.count_ones() as usize).max().unwrap_or_default()
     }
 
-    /// How many of a stream's copies a push needs.
-    pub(crate) const fn copies_needed(&self) -> usize {
+    /// The number of replicas that must accept a push.
+    pub(crate) const fn write_quorum(&self) -> usize {
         push_quorum(self.replication_factor)
     }
 
     /// Returns the share of streams that can't be written without the `lost` ingesters, and the share that
-    /// has no copy left.
+    /// has no replica left.
     pub(crate) fn loss_impact(&self, lost: u128) -> (f64, f64) {
-        let (needed, surviving) = (self.copies_needed() as u32, !(lost | self.down));
-        self.replica_sets.iter().fold((0.0, 0.0), |(unwritable, without_copies), (replicas, share)| {
+        let (quorum, surviving) = (self.write_quorum() as u32, !(lost | self.down));
+        self.replica_sets.iter().fold((0.0, 0.0), |(unwritable, without_replicas), (replicas, share)| {
             match replicas & surviving {
-                0 => (unwritable + share, without_copies + share),
-                survivors if (survivors & !self.query_only).count_ones() < needed => {
-                    (unwritable + share, without_copies)
+                0 => (unwritable + share, without_replicas + share),
+                survivors if (survivors & !self.query_only).count_ones() < quorum => {
+                    (unwritable + share, without_replicas)
                 }
-                _ => (unwritable, without_copies),
+                _ => (unwritable, without_replicas),
             }
         })
     }

@@ -3,7 +3,7 @@
 use crate::base::text::format_list;
 use crate::whatif::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
 
-/// The number of zones that copies are spread over.
+/// The number of zones that replicas are spread over.
 pub(crate) const ZONES: Parameter =
     Parameter::new("zones", "zones", AllowedValues::Number(0, 7), "0").with_suggestions(&["0", "2", "3"]);
 /// The number of ingesters in each zone; empty for zones of equal size.
@@ -24,7 +24,7 @@ pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, Whatif
     }
     let size = |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingesters).contains(size));
     let sizes = text.split(',').map(size).collect::<Option<Vec<_>>>();
-    let allowed = match (&query.ring, zones) {
+    let expected = match (&query.ring, zones) {
         (Some(_), _) => "nothing, because the ring of the page has its own zones".to_owned(),
         (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zones}"),
         (None, zones) => {
@@ -38,7 +38,7 @@ pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, Whatif
         }
     };
     let value = text.chars().take(40).collect();
-    Err(WhatifError::Value { name: ZONE_SIZES.name.into(), value, allowed })
+    Err(WhatifError::Value { name: ZONE_SIZES.name.into(), value, allowed: expected })
 }
 
 /// The zone of each ingester. Zones are assigned round-robin, as in the simulator.

@@ -15,7 +15,7 @@ use crate::whatif::{
     WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, example_runs,
 };
 
-/// Commonly varied settings, each with values that show a difference.
+/// Commonly varied settings, each with values that produce different results.
 const SUGGESTED_SETTINGS: &[(&str, &str)] = &[
     ("replication_factor", "1, 3, 5"),
     ("lifecycler.heartbeat_period", "5s, 15s, 45s"),
@@ -33,16 +33,16 @@ const MAX_VALUES: usize = 12;
 
 /// The metrics by which the runs are compared, and their unit.
 struct MetricChoice {
-    charted: &'static [(&'static str, &'static str)],
+    metrics: &'static [(&'static str, &'static str)],
     unit: ChartUnit,
 }
 
 /// In the same order as the values of the `metric` parameter.
 const METRIC_CHOICES: &[MetricChoice] = &[
-    MetricChoice { charted: store_outage::FAILURE_SHARE_METRICS, unit: ChartUnit::Share },
-    MetricChoice { charted: &[("seconds_outdated", "outdated ring")], unit: ChartUnit::Seconds },
-    MetricChoice { charted: &[("messages_per_second", "messages")], unit: ChartUnit::PerSecond },
-    MetricChoice { charted: &[("bytes_per_second", "traffic")], unit: ChartUnit::BytesPerSecond },
+    MetricChoice { metrics: store_outage::FAILURE_SHARE_METRICS, unit: ChartUnit::Share },
+    MetricChoice { metrics: &[("seconds_outdated", "outdated ring")], unit: ChartUnit::Seconds },
+    MetricChoice { metrics: &[("messages_per_second", "messages")], unit: ChartUnit::PerSecond },
+    MetricChoice { metrics: &[("bytes_per_second", "traffic")], unit: ChartUnit::BytesPerSecond },
 ];
 
 pub(crate) static CUSTOM: Question = Question {
@@ -82,8 +82,8 @@ pub(crate) static CUSTOM: Question = Question {
         ),
     ],
     runs: 5,
-    jobs,
-    conclude,
+    create_jobs: jobs,
+    build_answer: conclude,
 };
 
 fn scenario_suggestions() -> Vec<SuggestedValue> {
@@ -102,8 +102,8 @@ fn setting_suggestions() -> Vec<SuggestedValue> {
 }
 
 fn second_setting_suggestions() -> Vec<SuggestedValue> {
-    let nothing = SuggestedValue { value: String::new(), words: "Nothing".into(), values: "" };
-    std::iter::once(nothing).chain(setting_suggestions()).collect()
+    let none_option = SuggestedValue { value: String::new(), words: "Nothing".into(), values: "" };
+    std::iter::once(none_option).chain(setting_suggestions()).collect()
 }
 
 /// The display label of a setting, or its path if it has none.
@@ -111,14 +111,14 @@ fn setting_label(path: &str) -> &str {
     settings::find(path).map_or(path, |setting| setting.label)
 }
 
-fn jobs(query: &WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError> {
-    Ok(point_scenarios(query)?.into_iter().map(ScenarioJob::with_rings).collect())
+fn create_jobs(query: &WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError> {
+    Ok(point_scenarios(query)?.into_iter().map(ScenarioJob::with_ring_check).collect())
 }
 
 /// One scenario for each point of the answer.
 fn point_scenarios(query: &WhatIfQuery) -> Result<Vec<Scenario>, WhatifError> {
     let Permalink { mut scenario, .. } = base_scenario(query)?;
-    // The scenario's texts and expectations may be wrong under other settings.
+    // The scenario's description, hints and expectations may be wrong under other settings.
     scenario.about.clear();
     scenario.watch.clear();
     scenario.expect.clear();
@@ -159,7 +159,7 @@ fn scenario_variants(
     let with_value = |value: &str| match settings::set(scenario, path, value) {
         // Any field of a scenario can vary, even one that the simulator's settings panel doesn't offer.
         Err(ScenarioError::NoSuchSetting { .. }) => scenario.with_settings(&[(path.into(), value.into())]),
-        changed => changed,
+        result => result,
     };
     listed_values(query, values_param).map(|value| Ok(with_value(value)?)).collect()
 }
@@ -185,7 +185,7 @@ fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
     })
 }
 
-fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
+fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metric_choice = &METRIC_CHOICES[query.choice_index("metric")];
     let columns: Vec<_> = listed_values(query, "values").collect();
     let is_grid = !query.text("vary_too").is_empty();
@@ -194,18 +194,18 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let points =
         crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::metrics_with_rings);
     let total =
-        |point: &DataPoint| -> f64 { metric_choice.charted.iter().map(|(name, _)| point.value(name)).sum() };
-    let marked = (0..points.len()).min_by(|a, b| total(&points[*a]).total_cmp(&total(&points[*b])));
-    let marked = marked.unwrap_or_default();
+        |point: &DataPoint| -> f64 { metric_choice.metrics.iter().map(|(name, _)| point.value(name)).sum() };
+    let best_index = (0..points.len()).min_by(|a, b| total(&points[*a]).total_cmp(&total(&points[*b])));
+    let best_index = best_index.unwrap_or_default();
     // Two points differ if the intervals of a metric don't overlap.
     let differ = |a: &DataPoint, b: &DataPoint| {
-        metric_choice.charted.iter().any(|(name, _)| {
+        metric_choice.metrics.iter().any(|(name, _)| {
             let (a, b) = (a.estimate(name), b.estimate(name));
             a.low > b.high || b.low > a.high
         })
     };
     let describe_result = |point: &DataPoint| {
-        let estimate = point.estimate(metric_choice.charted[0].0);
+        let estimate = point.estimate(metric_choice.metrics[0].0);
         let text = metric_choice.unit.format(estimate.rounded(estimate.value));
         match metric_choice.unit {
             ChartUnit::Share => store_outage::describe_failure_shares(point),
@@ -225,10 +225,10 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             None => column,
         }
     };
-    // `jobs` has already rejected a query without a valid scenario.
+    // `create_jobs` has already rejected a query without a valid scenario.
     let permalink = base_scenario(query).ok();
     let title = permalink.as_ref().map(|permalink| permalink.scenario.title.clone()).unwrap_or_default();
-    let headline = match points.get(marked) {
+    let headline = match points.get(best_index) {
         None => String::new(),
         Some(best) if !points.iter().any(|point| differ(best, point)) => {
             let setting = setting_label(query.text("vary"));
@@ -242,12 +242,12 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
                 format!("“{setting}” makes no difference: {}.", describe_result(best))
             }
         }
-        Some(best) => format!("{} is best: {}.", describe_settings(marked), describe_result(best)),
+        Some(best) => format!("{} is best: {}.", describe_settings(best_index), describe_result(best)),
     };
-    let quiet_seconds = permalink.map_or(0, |permalink| permalink.at.since(Instant::START).as_secs());
-    let scenario = point_scenarios(query).ok().and_then(|scenarios| scenarios.into_iter().nth(marked));
+    let fallback_secs = permalink.map_or(0, |permalink| permalink.at.since(Instant::START).as_secs());
+    let scenario = point_scenarios(query).ok().and_then(|scenarios| scenarios.into_iter().nth(best_index));
     let link = scenario.and_then(|scenario| {
-        example_runs::first_failure_link(query, scenario, samples.get(marked)?, quiet_seconds)
+        example_runs::first_failure_link(query, scenario, samples.get(best_index)?, fallback_secs)
     });
     WhatIfAnswer {
         headline,
@@ -259,8 +259,8 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         grid: is_grid
             .then(|| SecondAxis { axis_words: setting_label(query.text("vary_too")).to_owned(), rows }),
         points,
-        marked,
-        charted: metric_choice.charted,
+        marked: best_index,
+        charted: metric_choice.metrics,
         unit: metric_choice.unit,
         link,
     }

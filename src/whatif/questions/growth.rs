@@ -7,7 +7,7 @@ use crate::base::prng::Prng;
 use crate::dskit::ring::{RingConfig, token_distance};
 use crate::whatif::counting::random_ring;
 use crate::whatif::counting::zone_sizes::{ZONES, assign_zones, even_zone_sizes, format_unequal_sizes};
-use crate::whatif::parameter::MEGABYTES;
+use crate::whatif::parameter::INGEST_RATE_MB;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, example_runs,
@@ -24,10 +24,10 @@ pub(crate) static ADD_INGESTERS: Question = Question {
         Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
             .with_suggestions(&["1", "3", "5"]),
         ZONES,
-        MEGABYTES,
+        INGEST_RATE_MB,
     ],
     runs: 20,
-    jobs: |query| {
+    create_jobs: |query| {
         let (from, replication_factor) = (query.number("ingesters"), query.number("replication_factor"));
         let zones = query.number(ZONES.name);
         let job = |added| WhatIfJob {
@@ -35,7 +35,7 @@ pub(crate) static ADD_INGESTERS: Question = Question {
         };
         Ok((1..=MAX_ADDED).map(job).collect())
     },
-    conclude: |query, samples| add_ingesters(query, samples),
+    build_answer: |query, samples| build_answer(query, samples),
 };
 
 /// A ring that grows from `from` to `to` ingesters.
@@ -50,13 +50,13 @@ pub(crate) struct RingGrowth {
 
 impl RingGrowth {
     /// Compares one random ring before and after it grows. Returns the share of streams with at least one
-    /// moved copy, the share of copies that move, and the busiest ingester's share of streams before and
+    /// moved replica, the share of replicas that move, and the busiest ingester's share of streams before and
     /// after.
     pub(crate) fn sample(&self, seed: u64, run: u32) -> Vec<f64> {
         // Both rings use the same seed, so the existing ingesters keep their tokens.
         let seed = seed.wrapping_mul(1_000_003).wrapping_add(u64::from(run));
         let (before, after) = (self.replica_sets(self.from, seed), self.replica_sets(self.to, seed));
-        let (mut streams_moved, mut copies_moved) = (0.0, 0.0);
+        let (mut streams_moved, mut replicas_moved) = (0.0, 0.0);
         let mut old_index = 0;
         let mut range_start = 0_u64;
         for (token, new_replicas) in &after {
@@ -70,14 +70,14 @@ impl RingGrowth {
             if moved > 0 {
                 streams_moved += share;
             }
-            copies_moved += share * moved as f64 / new_replicas.len() as f64;
+            replicas_moved += share * moved as f64 / new_replicas.len() as f64;
             range_start = u64::from(*token);
         }
-        vec![streams_moved, copies_moved, busiest_share(&before, self.from), busiest_share(&after, self.to)]
+        vec![streams_moved, replicas_moved, busiest_share(&before, self.from), busiest_share(&after, self.to)]
     }
 
-    /// Generates a random ring and returns each token with the ingesters that replicate the range before it.
-    /// The ring is split at 0.
+    /// Generates a random ring and returns each token with the ingesters that replicate the key range that
+    /// ends at the token. The list starts at key 0.
     fn replica_sets(&self, ingesters: usize, seed: u64) -> Vec<(u32, Vec<u32>)> {
         let tokens = |ingester| {
             let mut prng = Prng::stream(seed, "tokens", ingester);
@@ -95,7 +95,7 @@ impl RingGrowth {
 
 const KEY_SPACE_SIZE: f64 = 4_294_967_296.0;
 
-/// The share of streams that the busiest ingester has a copy of.
+/// The share of streams that the busiest ingester replicates.
 fn busiest_share(replica_sets: &[(u32, Vec<u32>)], ingesters: usize) -> f64 {
     let mut shares = vec![0.0; ingesters];
     let mut previous_token = replica_sets.last().map_or(0, |(token, _)| *token);
@@ -107,22 +107,22 @@ fn busiest_share(replica_sets: &[(u32, Vec<u32>)], ingesters: usize) -> f64 {
     shares.into_iter().fold(0.0, f64::max)
 }
 
-/// The share of copies that move if hash-mod-N picks the ingester for the first copy, and the following
+/// The share of replicas that move if hash-mod-N picks the ingester for the first replica, and the following
 /// ingesters hold the others.
-fn hash_mod_n_moved(from: usize, to: usize, replication_factor: usize) -> f64 {
+fn hash_mod_n_moved_share(from: usize, to: usize, replication_factor: usize) -> f64 {
     let (period, replicas) = (from * to, replication_factor.min(from));
-    let is_new = |hash: usize, copy: usize| {
-        let ingester = (hash + copy) % to;
+    let is_new = |hash: usize, replica: usize| {
+        let ingester = (hash + replica) % to;
         (0..replicas).all(|old| (hash + old) % from != ingester)
     };
-    let all_copies = (0..period).flat_map(|hash| (0..replicas).map(move |copy| (hash, copy)));
-    all_copies.filter(|(hash, copy)| is_new(*hash, *copy)).count() as f64 / (period * replicas) as f64
+    let all_replicas = (0..period).flat_map(|hash| (0..replicas).map(move |replica| (hash, replica)));
+    all_replicas.filter(|(hash, replica)| is_new(*hash, *replica)).count() as f64 / (period * replicas) as f64
 }
 
-fn add_ingesters(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
+fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (from, added) = (query.number("ingesters"), query.number("added"));
     let (replication_factor, zones) = (query.number("replication_factor"), query.number(ZONES.name));
-    let bytes_per_second = query.number(MEGABYTES.name) as f64 * 1e6;
+    let bytes_per_second = query.number(INGEST_RATE_MB.name) as f64 * 1e6;
     let busiest_load = |runs: &Samples, metric: usize| {
         Estimate::spread(runs.iter().map(|run| run[metric] * bytes_per_second))
     };
@@ -135,15 +135,15 @@ fn add_ingesters(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
                 ("copies_moved", spread(1)),
                 (
                     "hash_mod_n_moved",
-                    Estimate::exact(hash_mod_n_moved(from, from + index + 1, replication_factor)),
+                    Estimate::exact(hash_mod_n_moved_share(from, from + index + 1, replication_factor)),
                 ),
                 ("busiest_bytes_per_second", busiest_load(runs, 3)),
             ],
         }
     };
     let points: Vec<_> = samples.iter().enumerate().map(point).collect();
-    let marked_point = &points[added - 1];
-    let moved = marked_point.estimate("copies_moved");
+    let selected_point = &points[added - 1];
+    let moved = selected_point.estimate("copies_moved");
     let noun = if added == 1 { "ingester" } else { "ingesters" };
     let format_load = |estimate: Estimate| ChartUnit::BytesPerSecond.format(estimate.rounded(estimate.value));
     let [before, after] = [2, 3].map(|metric| format_load(busiest_load(&samples[added - 1], metric)));
@@ -169,7 +169,7 @@ fn add_ingesters(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
              new logs go to the same ingesters as before. With plain hash-mod-N, {:.0}\u{202f}% would move. Existing logs \
              stay where they are until they are in object storage, and queries ask every ingester.",
             ChartUnit::BytesPerSecond.format(bytes_per_second),
-            marked_point.value("hash_mod_n_moved") * 100.0
+            selected_point.value("hash_mod_n_moved") * 100.0
         ),
         method: format!(
             "Median of {} random rings with 128 tokens per ingester; lines show 90\u{202f}% of the runs",

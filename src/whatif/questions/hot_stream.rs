@@ -9,7 +9,7 @@ use crate::dskit::ring::{
     LookupBuffer, Operation, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
 };
 use crate::whatif::counting::random_ring;
-use crate::whatif::parameter::MEGABYTES;
+use crate::whatif::parameter::INGEST_RATE_MB;
 use crate::whatif::{
     AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, Estimate, JobKind, Parameter, Question, Samples,
     WhatIfAnswer, WhatIfJob, WhatIfQuery, build_points,
@@ -35,10 +35,10 @@ pub(crate) static HOT_STREAM: Question = Question {
             AllowedValues::OneOf(&["16", "64", "128", "512", SPREAD_MINIMIZING]),
             "128",
         ),
-        MEGABYTES,
+        INGEST_RATE_MB,
     ],
     runs: 40,
-    jobs: |query| {
+    create_jobs: |query| {
         let ingesters = query.number("ingesters");
         let tokens = match query.text("tokens") {
             SPREAD_MINIMIZING => {
@@ -56,10 +56,10 @@ pub(crate) static HOT_STREAM: Question = Question {
         };
         Ok(query.axis_values("shards").0.iter().map(job).collect())
     },
-    conclude: |query, samples| hot_stream(query, samples),
+    build_answer: |query, samples| build_answer(query, samples),
 };
 
-/// Splits every large stream, as `shard_streams` does.
+/// The value of the `split` parameter that shards every large stream, as Loki's `shard_streams` does.
 const SPLIT_ALL_LARGE: &str = "all_large_ones";
 /// dskit always gives each ingester 512 spread-minimizing tokens, so there is no count to choose.
 const SPREAD_MINIMIZING: &str = "spread-minimizing";
@@ -77,9 +77,9 @@ pub(crate) struct LoadModel {
 
 #[derive(Debug, Clone)]
 enum TokenStrategy {
-    /// This many tokens for each ingester, regenerated for every run.
+    /// The number of random tokens per ingester. Every run generates new tokens.
     Random(usize),
-    /// These tokens are deterministic, so all runs share one ring.
+    /// Spread-minimizing tokens are deterministic, so all runs share one ring.
     SpreadMinimizing(Arc<Ring>),
 }
 
@@ -125,11 +125,12 @@ impl LoadModel {
                 Arc::new(zone_aware_ring(tokens))
             }
         };
-        let owned = ring.topology().owned_keys().into_iter().map(|keys| keys as f64);
+        let owned_keys = ring.topology().owned_keys().into_iter().map(|keys| keys as f64);
         let mut load = vec![0.0; self.ingesters];
         let mut buffer = LookupBuffer::default();
         for stream in 0..STREAMS {
-            // One generator per stream keeps the first shards on the same keys, whatever the shard count.
+            // Each stream has its own random generator, so its first shards keep their keys when the shard
+            // count changes.
             let mut key_prng = Prng::stream(seed, "stream", u64::from(run) << 16 | stream as u64);
             // Loki creates one shard for each desired_rate of a stream's traffic, so the second stream gets
             // half as many.
@@ -149,12 +150,12 @@ impl LoadModel {
             let sum: f64 = values.iter().sum();
             values.iter().copied().fold(0.0, f64::max) * self.ingesters as f64 / sum.max(1e-12)
         };
-        vec![peak_to_mean(&owned.into_iter().collect::<Vec<_>>()), peak_to_mean(&load)]
+        vec![peak_to_mean(&owned_keys.into_iter().collect::<Vec<_>>()), peak_to_mean(&load)]
     }
 }
 
-fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
-    let bytes_per_second = query.number(MEGABYTES.name) as f64 * 1e6;
+fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
+    let bytes_per_second = query.number(INGEST_RATE_MB.name) as f64 * 1e6;
     // The load of each ingester if the load were spread evenly.
     let mean_load = bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number("ingesters") as f64;
     let metrics = |runs: &Samples| {
@@ -164,11 +165,11 @@ fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             Estimate { value: value * mean_load, low: low * mean_load, high: high * mean_load, runs };
         vec![("ownership_peak", spread(0)), ("load_peak", spread(1)), ("busiest_bytes_per_second", busiest)]
     };
-    let (shards, marked) = query.axis_values("shards");
+    let (shards, selected_index) = query.axis_values("shards");
     let points = build_points(shards.iter().map(String::as_str), samples, metrics);
     let load = |index: usize| points[index].value("load_peak");
     let last = points.len() - 1;
-    let headline = match marked {
+    let headline = match selected_index {
         0 => format!(
             "With one hot stream, the busiest ingester gets {:.1} times the mean load. Split that stream into {} shards, and the busiest gets {:.1} times the mean load.",
             load(0),
@@ -177,12 +178,12 @@ fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         ),
         _ => format!(
             "Split the hot stream into {} shards, and the busiest ingester gets {:.1} times the mean load instead of {:.1} times.",
-            shards[marked],
-            load(marked),
+            shards[selected_index],
+            load(selected_index),
             load(0)
         ),
     };
-    let ownership_peak = points[marked].value("ownership_peak");
+    let ownership_peak = points[selected_index].value("ownership_peak");
     let tokens_note = match query.text("tokens") {
         SPREAD_MINIMIZING => format!(
             "With spread-minimizing tokens, 512 per ingester, the ingester with the largest share of the ring has \
@@ -208,7 +209,7 @@ fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
              tokens there are. shard_streams splits it into one shard for each desired_rate, and each shard has its own 3 \
              ingesters. {split_note} {tokens_note}",
             format_rate(bytes_per_second),
-            format_rate(points[marked].value("busiest_bytes_per_second")),
+            format_rate(points[selected_index].value("busiest_bytes_per_second")),
             format_rate(mean_load)
         ),
         method: format!(
@@ -218,7 +219,7 @@ fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         axis: "shards",
         axis_words: "shards of the hottest stream",
         points,
-        marked,
+        marked: selected_index,
         charted: &[("load_peak", "most load"), ("ownership_peak", "most tokens")],
         grid: None,
         unit: ChartUnit::Times,

@@ -6,13 +6,13 @@ use super::store_outage::FAILURE_SHARE_METRICS;
 use crate::base::text::{format_short_list, is_or_are, plain_plural};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::dskit::ring::{DisplayedState, query_quorum, query_spare_zones};
-use crate::loki::odds::refused_share_with_replicas;
+use crate::loki::odds::failed_fraction_with_replicas;
 use crate::whatif::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, case_condition, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
     STREAMS_PER_PUSH, TYPICAL_STREAMS, probability_of_any, typical_push_note,
 };
-use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_copies};
+use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::counting::{loss_cases, zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
@@ -21,12 +21,12 @@ use crate::whatif::{
     WhatifError,
 };
 
-/// The upper end of the chart's axis.
+/// The maximum number of lost ingesters on the chart's axis.
 const MAX_LOST: usize = 10;
 /// If the number of possible losses times the number of replica sets exceeds this, losses are sampled.
 const MAX_WORK: usize = 8_000_000;
-/// Up to this many possible losses are all tried for a real ring, whose worst loss is searched for while the
-/// user waits.
+/// For a real ring, the search for the worst loss is exhaustive up to this many combinations. The limit keeps
+/// the user's wait short.
 const MAX_COMBINATIONS: usize = 1_000_000;
 /// The maximum number of ingester names in a sentence.
 const MAX_NAMES: usize = 4;
@@ -49,10 +49,10 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
         ZONE_SIZES,
     ],
     runs: 0,
-    jobs: |query| {
+    create_jobs: |query| {
         chosen_ingesters(query).and_then(|_| zone_sizes::parse_zone_sizes(query)).map(|_| Vec::new())
     },
-    conclude: |query, _| lose_ingesters(query),
+    build_answer: |query, _| build_answer(query),
 };
 
 /// The names from the `/ring` response if there is one, and otherwise the names that the linked simulation
@@ -68,21 +68,21 @@ fn ingester_names(query: &WhatIfQuery) -> Vec<String> {
 fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
     let names = ingester_names(query);
     let mut chosen = Vec::new();
-    for wanted in query.text("which").split(',').map(str::trim).filter(|wanted| !wanted.is_empty()) {
-        let suffix = format!("-{wanted}");
+    for requested_name in query.text("which").split(',').map(str::trim).filter(|wanted| !wanted.is_empty()) {
+        let suffix = format!("-{requested_name}");
         let mut suffix_matches = (0..names.len()).filter(|index| names[*index].ends_with(&suffix));
         let unique_match = suffix_matches.next().filter(|_| suffix_matches.next().is_none());
-        let found = names.iter().position(|name| name == wanted).or(unique_match).ok_or_else(|| {
+        let ingester_index = names.iter().position(|name| name == requested_name).or(unique_match).ok_or_else(|| {
             WhatifError::Ingester {
-                name: wanted.chars().take(40).collect(),
+                name: requested_name.chars().take(40).collect(),
                 known: match (&query.ring, names.len() - 1) {
                     (None, last @ 1..) => format!("0–{last} or loki-0…loki-{last}"),
                     _ => format_short_list(&names, 2 * MAX_NAMES),
                 },
             }
         })?;
-        if !chosen.contains(&found) {
-            chosen.push(found);
+        if !chosen.contains(&ingester_index) {
+            chosen.push(ingester_index);
         }
     }
     Ok(chosen)
@@ -104,7 +104,7 @@ struct LossOutcome {
     is_exhaustive: bool,
 }
 
-fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
+fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let model = LossModel::new(query);
     let LossModel {
         ingesters,
@@ -117,29 +117,29 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         ref chosen,
         ..
     } = model;
-    let losses: Vec<_> = (0..=model.max_lost).map(|lost| model.evaluate(lost)).collect();
-    let marked_loss = &losses[marked];
+    let outcomes: Vec<_> = (0..=model.max_lost).map(|lost| model.evaluate(lost)).collect();
+    let selected_outcome = &outcomes[marked];
     let names = ingester_names(query);
     let mut headline =
-        loss_headline(replica_map, &marked_loss.cases, marked, streams, &format_names(&names, chosen));
+        loss_headline(replica_map, &selected_outcome.cases, marked, streams, &format_names(&names, chosen));
     let mut detail = describe_tolerance(replica_map);
     let single_stream_failures =
-        marked_loss.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
-    let they_are = if marked == 1 { "the lost ingester is" } else { "the lost ingesters are" };
+        selected_outcome.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
+    let condition_subject = if marked == 1 { "the lost ingester is" } else { "the lost ingesters are" };
     detail += &typical_push_note(
-        marked_loss.typical_push_failures,
+        selected_outcome.typical_push_failures,
         single_stream_failures,
-        case_condition(&marked_loss.cases, marked_loss.cases.len() - 1, marked, they_are),
+        case_condition(&selected_outcome.cases, selected_outcome.cases.len() - 1, marked, condition_subject),
     );
     if let Some(page) = &query.ring {
-        headline = real_ring_headline(page, replica_map, &losses[0].cases, marked, streams, &headline);
-        headline += &model.critical_ingester_note(&losses[0], &names);
-        detail += &model.worst_loss_note(marked_loss, &names);
-        detail += &zone_awareness_note(marked_loss, streams);
+        headline = real_ring_headline(page, replica_map, &outcomes[0].cases, marked, streams, &headline);
+        headline += &model.critical_ingester_note(&outcomes[0], &names);
+        detail += &model.worst_loss_note(selected_outcome, &names);
+        detail += &zone_awareness_note(selected_outcome, streams);
         detail += &leaving_note(page, chosen);
     }
     let is_exact =
-        losses.iter().all(|loss| loss.is_exhaustive) || is_generic_loss && streams == 1 && !is_zone_aware;
+        outcomes.iter().all(|outcome| outcome.is_exhaustive) || is_generic_loss && streams == 1 && !is_zone_aware;
     let coverage = match (chosen.is_empty(), is_exact) {
         (false, _) => "exactly this loss",
         (true, true) => "every way to lose them",
@@ -160,7 +160,8 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         streams_per_push: streams,
     };
     let title = format!("Losing {marked} of {ingesters} ingesters");
-    // The simulator spreads ingesters evenly.
+    // The simulator spreads ingesters evenly over zones, so it can't reproduce a real ring or custom zone
+    // sizes.
     let can_simulate = query.ring.is_none() && query.text(ZONE_SIZES.name).is_empty();
     WhatIfAnswer {
         headline,
@@ -168,7 +169,7 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         method: format!("{}: {coverage}, on {ring}", if is_exact { "Exact" } else { "Sampled" }),
         axis: "lost",
         axis_words: if is_zone_aware { "ingesters lost, in different zones" } else { "ingesters lost" },
-        points: losses.into_iter().map(|loss| loss.point).collect(),
+        points: outcomes.into_iter().map(|outcome| outcome.point).collect(),
         marked,
         charted: if is_zone_aware { CROSS_ZONE_METRICS } else { FAILURE_SHARE_METRICS },
         grid: None,
@@ -200,7 +201,7 @@ impl LossModel {
     fn new(query: &WhatIfQuery) -> Self {
         let (replication_factor, ingesters) = (query.number("replication_factor"), query.number("ingesters"));
         let (streams, is_zone_aware) = (query.number(STREAMS_PER_PUSH.name), query.number(ZONES.name) > 1);
-        // `jobs` has already rejected invalid zone sizes and unknown names.
+        // `create_jobs` has already rejected invalid zone sizes and unknown names.
         let (zone_sizes, chosen) = (
             zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
             chosen_ingesters(query).unwrap_or_default(),
@@ -216,7 +217,8 @@ impl LossModel {
             .map(|page| ReplicaMap::from_page(page, replication_factor, false));
         let live = replica_map.live_ingesters();
         let max_lost = if chosen.is_empty() { MAX_LOST.min(live.len()) } else { chosen.len() };
-        let marked = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
+        let selected_count = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
+        // True if neither a real ring nor specific ingesters were given.
         let is_generic_loss = query.ring.is_none() && chosen.is_empty();
         Self {
             ingesters,
@@ -229,7 +231,7 @@ impl LossModel {
             live,
             chosen,
             max_lost,
-            marked,
+            marked: selected_count,
             is_generic_loss,
         }
     }
@@ -239,7 +241,7 @@ impl LossModel {
         let Self { is_generic_loss, seed, ref replica_map, ref live, ref chosen, .. } = *self;
         let sample_size = (MAX_WORK / replica_map.replica_sets.len().max(1)).max(200);
         match chosen.get(..lost) {
-            Some(first) if !chosen.is_empty() => (vec![to_bit_set(first)], true),
+            Some(lost_indices) if !chosen.is_empty() => (vec![to_bit_set(lost_indices)], true),
             _ => loss_combinations(
                 live,
                 lost,
@@ -260,14 +262,14 @@ impl LossModel {
         let Self { ingesters, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
         if is_generic_loss {
             // The mean over all losses is the same for every ring, so no sampling is needed.
-            let without_copies = share_without_copies(ingesters, lost, replica_map.copies_per_stream());
-            let unwritable = refused_share_with_replicas(
+            let without_replicas = share_without_replicas(ingesters, lost, replica_map.replicas_per_stream());
+            let unwritable = failed_fraction_with_replicas(
                 ingesters,
                 lost,
-                replica_map.copies_per_stream(),
+                replica_map.replicas_per_stream(),
                 replication_factor,
             );
-            (Estimate::exact(unwritable), Estimate::exact(without_copies))
+            (Estimate::exact(unwritable), Estimate::exact(without_replicas))
         } else {
             let unwritable = estimate(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
             (unwritable, estimate(is_exhaustive, impacts.iter().map(|(_, without_copies)| *without_copies)))
@@ -289,42 +291,42 @@ impl LossModel {
         let rare_losses =
             if is_exhaustive { Vec::new() } else { losses_by_zone_count(live, lost, &replica_map.zones) };
         let cases_for = |streams: usize| {
-            let tried = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
+            let evaluated_losses = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
             let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
             group_into_cases(
                 replica_map,
-                tried
+                evaluated_losses
                     .chain(rare_losses)
                     .map(|(lost, unwritable)| (lost, push_failure_share(streams, unwritable))),
             )
         };
         let mut loss_cases = cases_for(streams);
-        if let [only] = &mut loss_cases[..]
+        if let [only_case] = &mut loss_cases[..]
             && replica_map.zones.is_empty()
         {
-            (only.failed_pushes, only.is_mean) =
+            (only_case.failed_pushes, only_case.is_mean) =
                 (Estimate::exact(failed_pushes.value), is_generic_loss || loss_sets.len() > 1);
         }
         let worst_index = (0..loss_sets.len()).fold(0, |worst_index, index| {
             if impacts[index].0 > impacts[worst_index].0 { index } else { worst_index }
         });
-        let queries = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
+        let query_failures = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
         let mut metrics = vec![
             ("streams_failed", failed_streams),
             ("pushes_failed", failed_pushes),
-            ("queries_failed", estimate(is_exhaustive, queries)),
+            ("queries_failed", estimate(is_exhaustive, query_failures)),
             ("streams_failed_worst", Estimate::exact(impacts[worst_index].0)),
             ("streams_without_any_copy", without_copies),
         ];
         if let Some(worst_case) = loss_cases.last().filter(|_| !replica_map.zones.is_empty()) {
-            let queries = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
+            let query_failures = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
             metrics.extend([
-                ("queries_failed_apart", queries),
+                ("queries_failed_apart", query_failures),
                 ("pushes_failed_apart", worst_case.failed_pushes),
             ]);
         }
-        let is_marked_single_stream = streams == 1 && lost == marked;
-        let typical_push_failures = if is_marked_single_stream {
+        let needs_typical_push_note = streams == 1 && lost == marked;
+        let typical_push_failures = if needs_typical_push_note {
             cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
         } else {
             0.0
@@ -348,12 +350,12 @@ impl LossModel {
     /// Names an ingester whose loss alone makes more requests fail than in `current`.
     fn critical_ingester_note(&self, current: &LossOutcome, names: &[String]) -> String {
         let Self { replica_map, live, chosen, .. } = self;
-        let critical = live.iter().find(|ingester| {
+        let critical_ingester = live.iter().find(|ingester| {
             let lost = 1 << **ingester;
             replica_map.unwritable_share(lost) > replica_map.unwritable_share(0)
                 || replica_map.queries_fail(lost) && !replica_map.queries_fail(0)
         });
-        let Some(critical) = critical.filter(|_| chosen.is_empty()) else { return String::new() };
+        let Some(critical) = critical_ingester.filter(|_| chosen.is_empty()) else { return String::new() };
         let more = if current.cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
         format!(" Losing {} alone is enough to make {more}requests fail.", names[*critical])
     }
@@ -407,15 +409,15 @@ fn loss_headline(
     streams: usize,
     names: &str,
 ) -> String {
-    let (copies, needed, ingesters) =
-        (replica_map.copies_per_stream(), replica_map.copies_needed(), replica_map.ingesters);
-    if copies < needed {
+    let (copies, write_quorum, ingesters) =
+        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingesters);
+    if copies < write_quorum {
         let capacity = match replica_map.zones.len() {
             0 => plain_plural(ingesters, "ingester"),
             zones => plain_plural(zones, "zone"),
         };
         return format!(
-            "Every push fails, even if no ingester is lost: replication factor {} needs {needed} copies, and {capacity} \
+            "Every push fails, even if no ingester is lost: replication factor {} needs {write_quorum} copies, and {capacity} \
              can only hold {copies}.",
             replica_map.replication_factor
         );
@@ -426,7 +428,7 @@ fn loss_headline(
         _ if replica_map.down | replica_map.query_only > 0 => format!("Lose {lost} more"),
         (1, 1) => "Lose the only ingester".to_owned(),
         (2, 2) => "Lose both ingesters".to_owned(),
-        (lost, all) if lost == all => format!("Lose all {all} ingesters"),
+        (lost, total) if lost == total => format!("Lose all {total} ingesters"),
         _ => format!("Lose {lost} of {ingesters} ingesters"),
     };
     loss_cases::describe_cases(&opening, cases, lost, streams)
@@ -434,24 +436,24 @@ fn loss_headline(
 
 /// Explains how many losses queries and pushes tolerate.
 fn describe_tolerance(replica_map: &ReplicaMap) -> String {
-    let (copies, needed, ingesters) =
-        (replica_map.copies_per_stream(), replica_map.copies_needed(), replica_map.ingesters);
-    let quorum = query_quorum(ingesters, replica_map.replication_factor);
-    let (noun, only, tolerated) = match replica_map.zones.len() {
-        0 => ("ingester", "only ", ingesters.checked_sub(quorum)),
+    let (copies, write_quorum, ingesters) =
+        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingesters);
+    let read_quorum = query_quorum(ingesters, replica_map.replication_factor);
+    let (noun, qualifier, tolerated) = match replica_map.zones.len() {
+        0 => ("ingester", "only ", ingesters.checked_sub(read_quorum)),
         zones => ("zone", "", Some(query_spare_zones(zones, replica_map.replication_factor))),
     };
     let query_rule = match tolerated {
         None => format!(
-            "A query for recent logs needs {quorum} ingesters, but there {} only {ingesters}.",
+            "A query for recent logs needs {read_quorum} ingesters, but there {} only {ingesters}.",
             is_or_are(ingesters)
         ),
         Some(0) => format!("A query for recent logs asks every {noun}, and needs them all."),
         Some(tolerated) => {
-            format!("A query for recent logs asks every {noun}, and tolerates the loss of {only}{tolerated}.")
+            format!("A query for recent logs asks every {noun}, and tolerates the loss of {qualifier}{tolerated}.")
         }
     };
-    match copies.checked_sub(needed) {
+    match copies.checked_sub(write_quorum) {
         // The headline already says that every push fails.
         None => query_rule,
         Some(0) => {
@@ -476,18 +478,18 @@ fn real_ring_headline(
 ) -> String {
     let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
     let states: Vec<_> = states.filter(|state| *state != DisplayedState::ACTIVE).collect();
-    let Some(first) = states.first() else { return headline.to_owned() };
-    let state_clause = if states.iter().all(|state| state == first) {
-        format!("{} {first}", is_or_are(states.len()))
+    let Some(first_state) = states.first() else { return headline.to_owned() };
+    let state_clause = if states.iter().all(|state| state == first_state) {
+        format!("{} {first_state}", is_or_are(states.len()))
     } else {
         "aren’t ACTIVE".to_owned()
     };
     let failing_case = current_cases.iter().find(|case| !case.is_harmless());
     let failure_clause =
         failing_case.map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(streams)));
-    let rest = if lost > 0 { format!(" {headline}") } else { String::new() };
+    let headline_suffix = if lost > 0 { format!(" {headline}") } else { String::new() };
     format!(
-        "{} of your {} ingesters {state_clause}{failure_clause}{rest}",
+        "{} of your {} ingesters {state_clause}{failure_clause}{headline_suffix}",
         states.len(),
         replica_map.ingesters
     )

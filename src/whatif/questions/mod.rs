@@ -1,4 +1,4 @@
-//! The questions, one module each.
+//! The what-if questions, grouped into modules by topic.
 
 pub(super) mod custom;
 pub(super) mod growth;

@@ -5,7 +5,7 @@ use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAMS};
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::unit::{MINUTES_PER_MONTH, duration_in_words};
+use crate::whatif::unit::{MINUTES_PER_MONTH, format_long_duration};
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
 };
@@ -27,46 +27,46 @@ pub(crate) static REPLICATION_FACTOR: Question = Question {
         STREAMS_PER_PUSH,
     ],
     runs: 0,
-    jobs: |_| Ok(Vec::new()),
-    conclude: |query, _| conclude(query),
+    create_jobs: |_| Ok(Vec::new()),
+    build_answer: |query, _| build_answer(query),
 };
 
-fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
+fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let (ingesters, zones) = (query.number("ingesters"), query.number(ZONES.name));
     let (replication_factor, streams) =
         (query.number("replication_factor"), query.number(STREAMS_PER_PUSH.name));
     let zone_sizes = if zones > 1 { even_zone_sizes(ingesters, zones) } else { Vec::new() };
-    let cluster_with = |replication_factor: usize| DowntimeModel {
+    let model_for = |replication_factor: usize| DowntimeModel {
         ingesters,
         zone_sizes: &zone_sizes,
         replication_factor,
         down_probability: query.number("down_minutes") as f64 / MINUTES_PER_MONTH,
     };
     let point = |replication_factor: usize| {
-        let cluster = cluster_with(replication_factor);
+        let model = model_for(replication_factor);
         let exact = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
         DataPoint {
             at: replication_factor.to_string(),
             metrics: vec![
-                ("pushes_may_lose", exact(cluster.push_tolerance())),
-                ("queries_may_lose", exact(cluster.query_tolerance())),
-                ("push_minutes", Estimate::exact(cluster.push_failure_rate(streams) * MINUTES_PER_MONTH)),
-                ("query_minutes", Estimate::exact(cluster.query_failure_rate() * MINUTES_PER_MONTH)),
-                ("bytes_stored", exact(Some(cluster.copies_per_stream()))),
+                ("pushes_may_lose", exact(model.push_tolerance())),
+                ("queries_may_lose", exact(model.query_tolerance())),
+                ("push_minutes", Estimate::exact(model.push_failure_rate(streams) * MINUTES_PER_MONTH)),
+                ("query_minutes", Estimate::exact(model.query_failure_rate() * MINUTES_PER_MONTH)),
+                ("bytes_stored", exact(Some(model.replicas_per_stream()))),
             ],
         }
     };
     let points: Vec<_> = (1..=7).map(point).collect();
-    let (marked_point, cluster) = (&points[replication_factor - 1], cluster_with(replication_factor));
-    let is_too_small = cluster.push_tolerance().is_none();
-    let tolerated = cluster.query_tolerance().min(cluster.push_tolerance()).unwrap_or(0);
-    let loss = match (tolerated, zone_sizes.len()) {
+    let (selected_point, model) = (&points[replication_factor - 1], model_for(replication_factor));
+    let is_too_small = model.push_tolerance().is_none();
+    let tolerated = model.query_tolerance().min(model.push_tolerance()).unwrap_or(0);
+    let tolerance_clause = match (tolerated, zone_sizes.len()) {
         (_, 0) if is_too_small => {
             format!("{} {} too few", plain_plural(ingesters, "ingester"), is_or_are(ingesters))
         }
         (_, zones) if is_too_small => format!("{} {} too few", plain_plural(zones, "zone"), is_or_are(zones)),
-        // Each ingester has a copy of every stream.
-        (0, _) if cluster.copies_per_stream() == ingesters => {
+        // Every ingester replicates every stream.
+        (0, _) if model.replicas_per_stream() == ingesters => {
             "losing 1 ingester makes every push fail".to_owned()
         }
         (0, _) => "losing 1 ingester makes some pushes fail".to_owned(),
@@ -74,9 +74,9 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
         (1, _) => "you can lose a whole zone and nothing fails".to_owned(),
         (tolerated, _) => format!("you can lose {tolerated} whole zones and nothing fails"),
     };
-    let query_sentence = describe_query_failures(&cluster, marked_point);
-    let push_sentence = describe_push_failures(&cluster, marked_point, streams);
-    let simulated = LinkedCluster {
+    let query_sentence = describe_query_failures(&model, selected_point);
+    let push_sentence = describe_push_failures(&model, selected_point, streams);
+    let linked_cluster = LinkedCluster {
         ingesters,
         replication_factor,
         zones,
@@ -92,7 +92,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
     });
     let lost: Vec<_> = lost.into_iter().collect();
     WhatIfAnswer {
-        headline: format!("With replication factor {replication_factor}, {loss}. {query_sentence}"),
+        headline: format!("With replication factor {replication_factor}, {tolerance_clause}. {query_sentence}"),
         detail: format!(
             "{push_sentence} With an even replication factor, pushes tolerate no more losses than with the odd one below it, but \
              you pay for one more copy. These times assume that ingesters fail one by one. A rollout or the loss of a zone \
@@ -106,7 +106,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: &[("query_minutes", "queries fail"), ("push_minutes", "pushes fail")],
         grid: None,
         unit: ChartUnit::Minutes,
-        link: simulated
+        link: linked_cluster
             .loss_link(&format!("{} lost with replication factor {replication_factor}", lost.len()), &lost),
     }
 }
@@ -116,17 +116,17 @@ fn describe_query_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint
     match (marked_point.value("query_minutes"), cluster.zone_sizes.len()) {
         (MINUTES_PER_MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
         (minutes, zones) => {
-            let down = match zones {
+            let condition = match zones {
                 0 => format!("{min_failing} or more are down"),
                 _ => format!("ingesters are down in {min_failing} or more zones"),
             };
             let time = match minutes {
-                0.02.. => format!("{} a month", duration_in_words(minutes * 60.0)),
+                0.02.. => format!("{} a month", format_long_duration(minutes * 60.0)),
                 _ => "practically never".to_owned(),
             };
             match min_failing {
                 1 => format!("Queries fail while any ingester is down: {time}."),
-                _ => format!("Queries fail only while {down}: {time}."),
+                _ => format!("Queries fail only while {condition}: {time}."),
             }
         }
     }
@@ -135,7 +135,7 @@ fn describe_query_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint
 fn describe_push_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint, streams: usize) -> String {
     let describe_failure_time = |minutes: f64| match minutes {
         MINUTES_PER_MONTH.. => "always fail".to_owned(),
-        0.02.. => format!("fail for {} a month", duration_in_words(minutes * 60.0)),
+        0.02.. => format!("fail for {} a month", format_long_duration(minutes * 60.0)),
         _ => "practically never fail".to_owned(),
     };
     let failure_time = describe_failure_time(marked_point.value("push_minutes"));

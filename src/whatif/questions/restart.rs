@@ -1,4 +1,4 @@
-//! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
+//! The `plan` question: what fails, and for how long, during a rolling restart of all ingesters.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::time::DurationStyle;
 use crate::sim::Scenario;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutRun};
-use crate::whatif::counting::replica_sets::share_without_copies;
+use crate::whatif::counting::replica_sets::share_without_replicas;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::unit::describe_share;
 use crate::whatif::{
@@ -17,11 +17,12 @@ use crate::whatif::{
     Samples, WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };
 
-/// When the next pods restart: as soon as the previous ones are Ready, or after a fixed number of seconds.
+/// The values of the `pace` parameter. The next pods restart as soon as the previous ones are Ready, or after
+/// a fixed number of seconds.
 const PACES: &[&str] = &["ready", "10", "20", "30", "45", "60", "90"];
 const ZONE_COUNTS: &[&str] = &["0", "2", "3"];
-/// Which pods of a cluster with zones restart together. Kubernetes uses the first strategy, and the rollout
-/// operator the second.
+/// The strategies that decide which pods of a cluster with zones restart together. Kubernetes uses
+/// `one-in-each-zone`, and the rollout operator uses `zone-after-zone`.
 const STRATEGIES: &[&str] = &["one-in-each-zone", "zone-after-zone", "one-at-a-time"];
 
 /// Seconds from a process's SIGTERM until its successor starts. In that time, the server waits for open
@@ -52,14 +53,14 @@ pub(crate) static RESTART: Question = Question {
         ),
     ],
     runs: 5,
-    jobs: |query| {
+    create_jobs: |query| {
         let job = |axis_value: &&str| -> Result<WhatIfJob, WhatifError> {
-            let rolling = RolloutRun::new(RestartPlan::from_query(query, axis_value).scenario()?);
-            Ok(WhatIfJob { kind: JobKind::RollingRestart(Box::new(rolling)) })
+            let rollout = RolloutRun::new(RestartPlan::from_query(query, axis_value).scenario()?);
+            Ok(WhatIfJob { kind: JobKind::RollingRestart(Box::new(rollout)) })
         };
         choose_axis(query).2.iter().map(job).collect()
     },
-    conclude,
+    build_answer: conclude,
 };
 
 /// The name, the label and the values of the parameter that the chart compares.
@@ -71,10 +72,11 @@ fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'
     }
 }
 
-/// Simulates one rollout. The first five numbers match those of `runs::ScenarioJob`. They are followed by the
-/// rollout's duration in seconds, and by the share of streams that can't be written while pushes fail.
-pub(crate) fn sample(rolling: &RolloutRun, seed: u64, run: u32) -> Result<Vec<f64>, WhatifError> {
-    let outcome = rolling.run(seed.wrapping_add(u64::from(run)))?;
+/// Simulates one rollout. The first five numbers match those of `store_outage::ScenarioJob::run`. They are
+/// followed by the rollout's duration in seconds, and by the share of streams that can't be written while
+/// pushes fail.
+pub(crate) fn simulate_rollout(rollout: &RolloutRun, seed: u64, run: u32) -> Result<Vec<f64>, WhatifError> {
+    let outcome = rollout.run(seed.wrapping_add(u64::from(run)))?;
     let duration = outcome.lasts.as_secs_f64().max(1.0);
     let failures_of = |kind: RequestKind| {
         let periods = outcome.failing.iter().filter(|period| period.what == kind);
@@ -88,7 +90,7 @@ pub(crate) fn sample(rolling: &RolloutRun, seed: u64, run: u32) -> Result<Vec<f6
     Ok(vec![
         weighted_pushes / duration,
         weighted_queries / duration,
-        outcome.failing.first().map_or(-1.0, |first| first.from.as_secs_f64()),
+        outcome.failing.first().map_or(-1.0, |period| period.from.as_secs_f64()),
         push_failure_secs,
         query_failure_secs,
         duration,
@@ -111,9 +113,9 @@ struct RestartPlan<'a> {
     zones: usize,
     strategy: &'a str,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
-    pace: Option<usize>,
-    wal_replay: usize,
-    unregisters: bool,
+    interval_secs: Option<usize>,
+    wal_replay_secs: usize,
+    unregister_on_shutdown: bool,
 }
 
 impl<'a> RestartPlan<'a> {
@@ -133,9 +135,9 @@ impl<'a> RestartPlan<'a> {
             ingesters: query.number("ingesters").div_ceil(zones.max(1)),
             zones,
             strategy,
-            pace: pace.parse().ok(),
-            wal_replay: query.number("wal_replay"),
-            unregisters: match query.text("unregister_on_shutdown") {
+            interval_secs: pace.parse().ok(),
+            wal_replay_secs: query.number("wal_replay"),
+            unregister_on_shutdown: match query.text("unregister_on_shutdown") {
                 "default" => zones == 0,
                 text => text == "true",
             },
@@ -147,7 +149,7 @@ impl<'a> RestartPlan<'a> {
     }
 
     /// The names of the ingesters' StatefulSets.
-    fn groups(self) -> Vec<String> {
+    fn stateful_set_names(self) -> Vec<String> {
         match self.zones {
             0 => vec!["loki".into()],
             zones => ('a'..).take(zones).map(|zone| format!("loki-ingester-zone-{zone}")).collect(),
@@ -174,50 +176,50 @@ impl<'a> RestartPlan<'a> {
     /// The number of steps whose pods are down at the same time.
     fn overlapping_steps(self) -> usize {
         let steps = self.steps().len();
-        self.pace.map_or(1, |pace| (RESTART_GAP_SECS + self.wal_replay) / pace + 1).min(steps)
+        self.interval_secs.map_or(1, |pace| (RESTART_GAP_SECS + self.wal_replay_secs) / pace + 1).min(steps)
     }
 
-    /// The share of streams whose copies are all on pods that are down. If those pods have left the ring,
+    /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
     /// queries succeed but silently miss these streams.
     fn missing_stream_share(self) -> f64 {
         let overlap = self.overlapping_steps();
         match self.zones {
-            _ if !self.unregisters => 0.0,
-            0 => share_without_copies(self.ingesters, overlap, DEFAULT_REPLICATION_FACTOR),
+            _ if !self.unregister_on_shutdown => 0.0,
+            0 => share_without_replicas(self.ingesters, overlap, DEFAULT_REPLICATION_FACTOR),
             zones => {
                 let steps = self.steps();
                 let share_down = |steps: &[Vec<(usize, usize)>], zone: usize| {
                     let pods = steps.iter().flatten().filter(|(group, _)| *group == zone);
                     pods.count() as f64 / self.ingesters as f64
                 };
-                let missing =
+                let missing_share =
                     |steps: &[Vec<(usize, usize)>]| (0..zones).map(|zone| share_down(steps, zone)).product();
-                steps.windows(overlap).map(missing).fold(0.0, f64::max)
+                steps.windows(overlap).map(missing_share).fold(0.0, f64::max)
             }
         }
     }
 
     fn scenario(self) -> Result<Scenario, WhatifError> {
-        let groups = self.groups();
+        let groups = self.stateful_set_names();
         let group = |(name, zone): (&String, char)| match self.zones {
             0 => json!({ "name": name, "count": self.ingesters }),
             _ => json!({
                 "name": name, "count": self.ingesters, "target": "ingester", "zones": [format!("zone-{zone}")],
             }),
         };
-        let mut pods: Vec<_> = groups.iter().zip('a'..).map(group).collect();
+        let mut pod_groups: Vec<_> = groups.iter().zip('a'..).map(group).collect();
         if self.zones > 0 {
             // Distributors and queriers don't restart with the ingesters.
-            pods.extend(
+            pod_groups.extend(
                 ["distributor", "querier"]
                     .map(|target| json!({ "name": format!("loki-{target}"), "count": 2, "target": target })),
             );
         }
         let start = FIRST_STEP_AT.as_secs() as usize;
         let step = |at: usize, action: Value| json!({ "at": format!("{at}s"), "do": action });
-        let clients = json!({ "pushes_per_second": 5, "streams_per_push": 20, "queries_per_second": 2 });
-        let mut steps = vec![step(start - 20, json!({ "workload": clients }))];
-        match self.pace {
+        let workload = json!({ "pushes_per_second": 5, "streams_per_push": 20, "queries_per_second": 2 });
+        let mut steps = vec![step(start - 20, json!({ "workload": workload }))];
+        match self.interval_secs {
             None if self.zones == 0 || self.strategy == "one-in-each-zone" => {
                 steps
                     .extend(groups.iter().map(|group| step(start, json!({ "rollout": { "group": group } }))));
@@ -241,18 +243,18 @@ impl<'a> RestartPlan<'a> {
             }
         }
         // A pod is Ready about 45 seconds after its write-ahead log is replayed.
-        let step_secs = self.pace.unwrap_or(RESTART_GAP_SECS + self.wal_replay + 45);
-        let until = start + self.steps().len() * step_secs + self.wal_replay + 60;
+        let step_secs = self.interval_secs.unwrap_or(RESTART_GAP_SECS + self.wal_replay_secs + 45);
+        let until = start + self.steps().len() * step_secs + self.wal_replay_secs + 60;
         let scenario = json!({
             "name": "restart",
             "title": format!("{} ingesters restart", self.total_ingesters()),
             "until": format!("{until}s"),
             "options": {
                 "settled": true,
-                "groups": pods,
+                "groups": pod_groups,
                 "zone_awareness_enabled": self.zones > 0,
-                "lifecycler": { "unregister_on_shutdown": self.unregisters },
-                "ingester": { "wal_replay": format!("{}s", self.wal_replay) },
+                "lifecycler": { "unregister_on_shutdown": self.unregister_on_shutdown },
+                "ingester": { "wal_replay": format!("{}s", self.wal_replay_secs) },
                 "deployment": { "replacement": POD_REPLACEMENT_TIME },
             },
             "steps": steps,
@@ -264,7 +266,7 @@ impl<'a> RestartPlan<'a> {
     fn describe(self) -> String {
         let total = self.total_ingesters();
         let is_parallel = self.strategy == "one-in-each-zone" && self.zones > 0;
-        match self.pace {
+        match self.interval_secs {
             None if is_parallel => {
                 format!(
                     "Restart {total} ingesters as Kubernetes does it, 1 in each of {} zones at once",
@@ -332,27 +334,27 @@ fn describe_rollout(point: &DataPoint) -> String {
 }
 
 fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
-    let (axis, axis_words, values) = choose_axis(query);
+    let (axis, axis_label, values) = choose_axis(query);
     let mut points = build_points(values.iter().copied(), samples, metrics);
     for point in &mut points {
-        let missing = RestartPlan::from_query(query, &point.at).missing_stream_share();
-        point.metrics.insert(2, ("streams_missing", Estimate::exact(missing)));
+        let missing_share = RestartPlan::from_query(query, &point.at).missing_stream_share();
+        point.metrics.insert(2, ("streams_missing", Estimate::exact(missing_share)));
     }
-    let marked = query.choice_index(axis);
-    let (marked_point, restart) = (&points[marked], RestartPlan::from_query(query, values[marked]));
-    let missing = match marked_point.value("streams_missing") {
+    let selected_index = query.choice_index(axis);
+    let (selected_point, plan) = (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
+    let missing_logs_clause = match selected_point.value("streams_missing") {
         0.0 => String::new(),
         share => {
             format!(", but queries silently miss logs of {}", describe_share(share, "stream", "streams"))
         }
     };
     let headline = format!(
-        "{}, and {}{missing}. It takes {}.",
-        restart.describe(),
-        describe_failures(marked_point),
-        describe_measured_time(marked_point.value("lasts"))
+        "{}, and {}{missing_logs_clause}. It takes {}.",
+        plan.describe(),
+        describe_failures(selected_point),
+        describe_measured_time(selected_point.value("lasts"))
     );
-    let mut detail = match (restart.pace, restart.zones, restart.strategy) {
+    let mut detail = match (plan.interval_secs, plan.zones, plan.strategy) {
         (Some(_), ..) => format!(
             "A pod first replays its write-ahead log, which can take minutes. {} If each restart waits until the pods \
              before it are Ready, {}.",
@@ -379,23 +381,23 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             describe_rollout(&points[0])
         ),
     };
-    if marked_point.value("pushes_fail_for") > 0.0 {
+    if selected_point.value("pushes_fail_for") > 0.0 {
         detail += " A push with many streams fails if one of them can’t be written.";
     }
     let requested = query.number("ingesters");
-    if restart.total_ingesters() != requested {
-        let total = restart.total_ingesters();
+    if plan.total_ingesters() != requested {
+        let total = plan.total_ingesters();
         detail += &format!(
             " The Helm chart gives every zone the same number of ingesters, so {requested} become {total}."
         );
     }
-    let pace = restart.pace.unwrap_or_default();
+    let pace = plan.interval_secs.unwrap_or_default();
     // The time at which the most pods are down.
-    let peak_time = FIRST_STEP_AT.as_secs() + (pace * (restart.overlapping_steps() - 1)) as u64 + 4;
-    let link = restart
+    let peak_time = FIRST_STEP_AT.as_secs() + (pace * (plan.overlapping_steps() - 1)) as u64 + 4;
+    let link = plan
         .scenario()
         .ok()
-        .and_then(|scenario| example_runs::first_failure_link(query, scenario, &samples[marked], peak_time));
+        .and_then(|scenario| example_runs::first_failure_link(query, scenario, &samples[selected_index], peak_time));
     WhatIfAnswer {
         headline,
         detail,
@@ -404,9 +406,9 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             query.runs
         ),
         axis,
-        axis_words,
+        axis_words: axis_label,
         points,
-        marked,
+        marked: selected_index,
         charted: FAILURE_TIME_METRICS,
         grid: None,
         unit: ChartUnit::Seconds,
@@ -414,13 +416,13 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     }
 }
 
-/// A sentence that names the shortest interval from which on nothing fails.
+/// A sentence that names the shortest restart interval at and above which nothing fails.
 fn describe_safe_interval(points: &[DataPoint]) -> String {
     let is_safe =
         |point: &DataPoint| point.value("runs_with_failures") == 0.0 && point.value("streams_missing") == 0.0;
     let shortest_safe = points[1..].iter().rev().take_while(|point| is_safe(point)).last();
     shortest_safe.map_or_else(
         || "None of the intervals tried is safe.".to_owned(),
-        |first| format!("With {} seconds or more between restarts, nothing failed in any run.", first.at),
+        |point| format!("With {} seconds or more between restarts, nothing failed in any run.", point.at),
     )
 }

@@ -1,5 +1,5 @@
-//! Simulates whole clusters and counts their failed requests. Also holds the `store` question, about an
-//! outage of Consul or etcd, which needs nothing else.
+//! The `store` question, about an outage of Consul or etcd, and `ScenarioJob`, which simulates a whole
+//! cluster and counts its failed requests. Other questions also use `ScenarioJob` and its metrics.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::whatif::{
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };
 
-/// Clients start once the cluster is up.
+/// The scenario step that starts the client workload once the cluster is up.
 const START_CLIENTS_STEP: &str =
     r#"{"at":"40s","do":{"workload":{"pushes_per_second":5,"queries_per_second":2}}}"#;
 
@@ -22,7 +22,7 @@ pub(crate) const FAILURE_SHARE_METRICS: &[(&str, &str)] =
 pub(crate) const FAILURE_TIME_METRICS: &[(&str, &str)] =
     &[("queries_fail_for", "queries fail"), ("pushes_fail_for", "pushes fail")];
 
-/// A scenario to simulate, with requests counted from `count_from` on.
+/// A scenario to simulate. Requests are counted starting at `count_from`.
 #[derive(Debug)]
 pub(crate) struct ScenarioJob {
     scenario: Scenario,
@@ -32,12 +32,12 @@ pub(crate) struct ScenarioJob {
 }
 
 impl ScenarioJob {
-    fn job(scenario: Scenario) -> WhatIfJob {
+    fn without_ring_check(scenario: Scenario) -> WhatIfJob {
         Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: false }.into()
     }
 
     /// Creates a job that also checks for outdated rings.
-    pub(crate) fn with_rings(scenario: Scenario) -> WhatIfJob {
+    pub(crate) fn with_ring_check(scenario: Scenario) -> WhatIfJob {
         Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: true }.into()
     }
 
@@ -52,9 +52,9 @@ impl ScenarioJob {
         let seed = seed.wrapping_add(u64::from(run));
         let mut simulation = Simulation::from_scenario(&Scenario { seed, ..self.scenario.clone() })?;
         simulation.run_until(self.count_from);
-        let initial_tally = simulation.world.ledger.tally;
+        let initial_totals = simulation.world.ledger.tally;
         let initial_traffic = simulation.world.traffic.total();
-        let mut outdated = Duration::ZERO;
+        let mut outdated_ring_time = Duration::ZERO;
         let (mut push_failure_time, mut query_failure_time) = (Duration::ZERO, Duration::ZERO);
         let mut first_failure = None;
         let mut entries_read = simulation.world.journal.total_written();
@@ -72,7 +72,7 @@ impl ScenarioJob {
                 query_failure_time += step;
             }
             if self.compares_rings && !snapshot::all_agree(&simulation) {
-                outdated += step;
+                outdated_ring_time += step;
             }
             let written = simulation.world.journal.total_written();
             let new_entries =
@@ -88,7 +88,7 @@ impl ScenarioJob {
             entries_read = written;
         }
         let RequestTotals { pushes_ok, pushes_failed, queries_ok, queries_failed, .. } =
-            simulation.world.ledger.tally.since(initial_tally);
+            simulation.world.ledger.tally.since(initial_totals);
         let traffic = simulation.world.traffic.total();
         let seconds = end.since(self.count_from).as_secs_f64().max(1.0);
         let share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
@@ -98,7 +98,7 @@ impl ScenarioJob {
             first_failure.map_or(-1.0, |at| at.since(self.count_from).as_secs_f64()),
             push_failure_time.as_secs_f64(),
             query_failure_time.as_secs_f64(),
-            outdated.as_secs_f64(),
+            outdated_ring_time.as_secs_f64(),
             (traffic.messages - initial_traffic.messages) as f64 / seconds,
             (traffic.bytes - initial_traffic.bytes) as f64 / seconds,
         ])
@@ -106,8 +106,8 @@ impl ScenarioJob {
 }
 
 impl From<ScenarioJob> for WhatIfJob {
-    fn from(simulated: ScenarioJob) -> Self {
-        Self { kind: JobKind::Scenario(Box::new(simulated)) }
+    fn from(job: ScenarioJob) -> Self {
+        Self { kind: JobKind::Scenario(Box::new(job)) }
     }
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
     let column = |metric: usize| runs.iter().map(|run| run[metric]).collect::<Vec<_>>();
     let seconds = |metric: usize| Estimate::spread(column(metric).into_iter());
     let runs_with_failures = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
-    let first_failures = runs.iter().map(|run| run[2]).filter(|first_failures| *first_failures >= 0.0);
+    let first_failure_secs = runs.iter().map(|run| run[2]).filter(|first_failures| *first_failures >= 0.0);
     let mut metrics = vec![
         ("pushes_failed", Estimate::mean(&column(0))),
         ("queries_failed", Estimate::mean(&column(1))),
@@ -124,7 +124,7 @@ pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
         ("queries_fail_for", seconds(4)),
     ];
     if runs_with_failures > 0 {
-        metrics.push(("first_failure_after", Estimate::spread(first_failures)));
+        metrics.push(("first_failure_after", Estimate::spread(first_failure_secs)));
     }
     metrics
 }
@@ -177,35 +177,35 @@ pub(crate) static STORE: Question = Question {
             .with_suggestions(&["3", "6", "12"]),
     ],
     runs: 5,
-    jobs: |query| {
-        let job = |outage: &String| Ok(ScenarioJob::job(store_outage_scenario(query, outage)?));
+    create_jobs: |query| {
+        let job = |outage: &String| Ok(ScenarioJob::without_ring_check(store_outage_scenario(query, outage)?));
         query.axis_values("outage").0.iter().map(job).collect()
     },
-    conclude: |query, samples| {
-        let (outages, marked) = query.axis_values("outage");
+    build_answer: |query, samples| {
+        let (outages, selected_index) = query.axis_values("outage");
         let points = build_points(outages.iter().map(String::as_str), samples, failure_metrics);
-        let (store, marked_point) = (query.text("store"), &points[marked]);
+        let (store, selected_point) = (query.text("store"), &points[selected_index]);
         let name = match store {
             "consul" => "Consul",
             store => store,
         };
-        let headline = match (store, marked_point.value("runs_with_failures")) {
+        let headline = match (store, selected_point.value("runs_with_failures")) {
             ("memberlist", _) => {
                 "With memberlist there is no central store that can go down. Nothing fails.".to_owned()
             }
-            (_, 0.0) => format!("{name} is down for {} seconds, and nothing fails.", marked_point.at),
+            (_, 0.0) => format!("{name} is down for {} seconds, and nothing fails.", selected_point.at),
             _ => format!(
                 "{name} is down for {} seconds. After {:.0} seconds, pushes and queries fail, for {:.0} seconds.",
-                marked_point.at,
-                marked_point.value("first_failure_after"),
-                marked_point.value("queries_fail_for")
+                selected_point.at,
+                selected_point.value("first_failure_after"),
+                selected_point.value("queries_fail_for")
             ),
         };
-        // Just before the store comes back.
-        let link_time = FIRST_STEP_AT.as_secs() + marked_point.at.parse().unwrap_or(60) - 2;
-        let scenario = store_outage_scenario(query, &marked_point.at).ok();
+        // The link opens just before the store recovers.
+        let link_time = FIRST_STEP_AT.as_secs() + selected_point.at.parse().unwrap_or(60) - 2;
+        let scenario = store_outage_scenario(query, &selected_point.at).ok();
         let link = scenario.and_then(|scenario| {
-            example_runs::first_failure_link(query, scenario, &samples[marked], link_time)
+            example_runs::first_failure_link(query, scenario, &samples[selected_index], link_time)
         });
         WhatIfAnswer {
             headline,
@@ -221,7 +221,7 @@ pub(crate) static STORE: Question = Question {
             axis: "outage",
             axis_words: "seconds that the store is down",
             points,
-            marked,
+            marked: selected_index,
             charted: FAILURE_TIME_METRICS,
             grid: None,
             unit: ChartUnit::Seconds,

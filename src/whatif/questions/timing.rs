@@ -1,5 +1,5 @@
-//! The `heartbeats` and `size` questions: how long it takes until a dead process is noticed, and until all
-//! others know about it.
+//! The `heartbeats` and `size` questions: how long it takes to detect a dead process, and to propagate that
+//! failure to all other nodes.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::base::text::format_short_percent;
 use crate::dskit::memberlist::Config;
 use crate::sim::experiment::convergence::{self, Metric};
-use crate::whatif::unit::duration_in_words;
+use crate::whatif::unit::format_long_duration;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, build_points, example_runs,
@@ -31,8 +31,8 @@ pub(crate) static HEARTBEATS: Question = Question {
             .with_suggestions(&["10", "30", "90"]),
     ],
     runs: 0,
-    jobs: |_| Ok(Vec::new()),
-    conclude: |query, _| answer_heartbeats(query),
+    create_jobs: |_| Ok(Vec::new()),
+    build_answer: |query, _| answer_heartbeats(query),
 };
 
 pub(crate) static CLUSTER_SIZE: Question = Question {
@@ -41,12 +41,12 @@ pub(crate) static CLUSTER_SIZE: Question = Question {
     knobs: &[Parameter::new("nodes", "nodes", AllowedValues::Number(3, 1000), "200")
         .with_suggestions(&["3", "10", "30", "100", "200", "1000"])],
     runs: 20,
-    jobs: |query| {
+    create_jobs: |query| {
         let job =
             |nodes: &String| WhatIfJob { kind: JobKind::GossipSpread { nodes: nodes.parse().unwrap_or(3) } };
         Ok(query.axis_values("nodes").0.iter().map(job).collect())
     },
-    conclude: |query, samples| answer_cluster_size(query, samples),
+    build_answer: |query, samples| answer_cluster_size(query, samples),
 };
 
 fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
@@ -54,8 +54,8 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
     let point = |timeout: &String| {
         let timeout_secs: f64 = timeout.parse().unwrap_or_default();
         let period_exceeds_timeout = period >= timeout_secs;
-        // The process can die at any time between two heartbeats, and is marked once its last heartbeat is
-        // older than the timeout.
+        // The process can die at any time between two heartbeats, and is marked UNHEALTHY once its last
+        // heartbeat is older than the timeout.
         let earliest = (timeout_secs - period).max(0.0);
         let mean = if period_exceeds_timeout {
             timeout_secs * timeout_secs / (2.0 * period)
@@ -63,40 +63,41 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
             timeout_secs - period / 2.0
         };
         let detection_time = Estimate { value: mean, low: earliest, high: timeout_secs, runs: 0 };
-        // The process sends a heartbeat as soon as it resumes, so the gap is the pause plus the time before it.
-        let false_alarm =
+        // The process sends a heartbeat as soon as it resumes, so the gap between heartbeats is the pause
+        // plus the time from the last heartbeat to the start of the pause.
+        let false_alarm_probability =
             if period_exceeds_timeout { 1.0 } else { ((pause - earliest) / period).clamp(0.0, 1.0) };
         DataPoint {
             at: timeout.clone(),
             metrics: vec![
                 ("noticed_after", detection_time),
                 ("pause_unnoticed", Estimate::exact(earliest)),
-                ("false_alarm", Estimate::exact(false_alarm)),
+                ("false_alarm", Estimate::exact(false_alarm_probability)),
             ],
         }
     };
-    let (timeouts, marked) = query.axis_values("heartbeat_timeout");
+    let (timeouts, selected_index) = query.axis_values("heartbeat_timeout");
     let points: Vec<_> = timeouts.iter().map(point).collect();
-    let marked_point = &points[marked];
-    let pause_note = match marked_point.value("pause_unnoticed") {
+    let selected_point = &points[selected_index];
+    let pause_note = match selected_point.value("pause_unnoticed") {
         0.0 => "Live ones are also marked, again and again, because heartbeats are too far apart for that timeout"
             .to_owned(),
         tolerated_pause => {
-            let false_alarm_note = match marked_point.value("false_alarm") {
+            let false_alarm_note = match selected_point.value("false_alarm") {
                 0.0 => String::new(),
-                1.0.. => format!(". If it hangs for {}, it is always marked", duration_in_words(pause)),
+                1.0.. => format!(". If it hangs for {}, it is always marked", format_long_duration(pause)),
                 share => {
                     let share = format_short_percent(share * 100.0);
-                    format!(". If it hangs for {}, it is marked in {share} of the cases", duration_in_words(pause))
+                    format!(". If it hangs for {}, it is marked in {share} of the cases", format_long_duration(pause))
                 }
             };
-            format!("A live one can hang for {} before it is marked{false_alarm_note}", duration_in_words(tolerated_pause))
+            format!("A live one can hang for {} before it is marked{false_alarm_note}", format_long_duration(tolerated_pause))
         }
     };
-    let lifecycler = json!({ "heartbeat_period": format!("{period}s"), "heartbeat_timeout": format!("{}s", marked_point.at) });
-    let link = node_death_link(3, lifecycler, marked_point.estimate("noticed_after").high);
+    let lifecycler = json!({ "heartbeat_period": format!("{period}s"), "heartbeat_timeout": format!("{}s", selected_point.at) });
+    let link = node_death_link(3, lifecycler, selected_point.estimate("noticed_after").high);
     WhatIfAnswer {
-        headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", duration_in_words(marked_point.value("noticed_after"))),
+        headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", format_long_duration(selected_point.value("noticed_after"))),
         detail: "A longer timeout tolerates longer pauses, but also detects a dead ingester later. Until then, \
                  requests still go to it and fail: at once if the connection is refused, after a timeout if the \
                  machine is gone."
@@ -105,7 +106,7 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
         axis: "heartbeat_timeout",
         axis_words: "heartbeat_timeout in seconds",
         points,
-        marked,
+        marked: selected_index,
         charted: &[
             ("noticed_after", "time to detect"),
             ("pause_unnoticed", "pause tolerated"),
@@ -116,8 +117,8 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
     }
 }
 
-/// A link to a simulation in which one of `nodes` dies. It opens just over `seconds` later, when the others
-/// have noticed.
+/// A link to a simulation in which one of `nodes` nodes dies. The link opens just over `seconds` after the
+/// death, when the other nodes have detected it.
 fn node_death_link(nodes: usize, lifecycler: Value, seconds: f64) -> Option<String> {
     let options = json!({ "groups": [{ "name": "loki", "count": nodes }], "lifecycler": lifecycler });
     let kill = json!({ "kill": { "pod": "loki-1" } });
@@ -127,7 +128,7 @@ fn node_death_link(nodes: usize, lifecycler: Value, seconds: f64) -> Option<Stri
 /// Simulates one cluster. Returns the seconds until a message reaches half of the nodes and all of them,
 /// followed by the seconds until a dead node is suspected, first declared dead, and known as dead everywhere.
 pub(crate) fn measure_gossip_spread(nodes: usize, seed: u64, run: u32) -> Vec<f64> {
-    /// Larger clusters start in a settled state instead of joining.
+    /// Larger clusters start already converged, instead of joining node by node.
     const MAX_JOINING_NODES: usize = 200;
 
     let measure = if nodes <= MAX_JOINING_NODES { convergence::run } else { convergence::run_settled };
@@ -146,16 +147,16 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
             ("death_known_everywhere", spread(Metric::KillToDeadEverywhere)),
         ]
     };
-    let (sizes, marked) = query.axis_values("nodes");
+    let (sizes, selected_index) = query.axis_values("nodes");
     let points = build_points(sizes.iter().map(String::as_str), samples, metrics);
-    let marked_point = &points[marked];
-    let (nodes, death_known_secs) = (query.number("nodes"), marked_point.value("death_known_everywhere"));
+    let selected_point = &points[selected_index];
+    let (nodes, death_known_secs) = (query.number("nodes"), selected_point.value("death_known_everywhere"));
     WhatIfAnswer {
         headline: format!(
             "In a {}-node cluster, an update reaches every node in {:.1} s. When a node dies, all \
              others know after {death_known_secs:.0} s. Independently of that, the ring marks it UNHEALTHY once its heartbeat is too old.",
-            marked_point.at,
-            marked_point.value("message_to_all"),
+            selected_point.at,
+            selected_point.value("message_to_all"),
         ),
         detail: "Each node that hears something new tells 3 others every 200 ms, so a cluster of 10 times the size \
                  takes only a little longer. A dead node first misses a probe, and is then suspect for a while. \
@@ -166,7 +167,7 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
         axis: "nodes",
         axis_words: "nodes",
         points,
-        marked,
+        marked: selected_index,
         charted: &[("death_known_everywhere", "dead node"), ("message_to_all", "update")],
         grid: None,
         unit: ChartUnit::Seconds,

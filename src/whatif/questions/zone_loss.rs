@@ -1,7 +1,7 @@
 //! The `lose-a-zone` question: what fails when a whole zone goes down.
 
 use super::store_outage::FAILURE_SHARE_METRICS;
-use crate::loki::odds::refused_share;
+use crate::loki::odds::failed_push_fraction;
 use crate::whatif::counting::combinations::{loss_combinations, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
@@ -30,14 +30,14 @@ pub(crate) static LOSE_A_ZONE: Question = Question {
         ZONE_SIZES,
     ],
     runs: 0,
-    jobs: |query| zone_sizes::parse_zone_sizes(query).map(|_| Vec::new()),
-    conclude: |query, _| lose_a_zone(query),
+    create_jobs: |query| zone_sizes::parse_zone_sizes(query).map(|_| Vec::new()),
+    build_answer: |query, _| build_answer(query),
 };
 
-fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
+fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
     let is_zone_aware = query.text("zone_awareness") == "on";
-    // `jobs` has already rejected invalid zone sizes.
+    // `create_jobs` has already rejected invalid zone sizes.
     let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
     let replica_map =
         ReplicaMap::random(ingesters, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
@@ -45,16 +45,16 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         .map(|requested| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested))
         .map(|(point, cases, typical_share)| (point, (cases, typical_share)))
         .unzip();
-    let marked = query.number("more");
-    let (marked_cases, typical_share) = &outcomes[marked];
-    let extra_clause = match marked {
+    let extra_lost_pods = query.number("more");
+    let (selected_cases, typical_share) = &outcomes[extra_lost_pods];
+    let extra_clause = match extra_lost_pods {
         0 => String::new(),
         1 => " and one more pod".to_owned(),
         count => format!(" and {count} more pods"),
     };
-    let mut headline = describe_cases(&format!("Lose a zone{extra_clause}"), marked_cases, marked, streams);
+    let mut headline = describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, streams);
     let breaks_queries = |cases: &[LossCase]| cases.iter().any(|case| case.queries_fail);
-    if !breaks_queries(marked_cases) && outcomes.get(marked + 1).is_some_and(|(next, _)| breaks_queries(next))
+    if !breaks_queries(selected_cases) && outcomes.get(extra_lost_pods + 1).is_some_and(|(next, _)| breaks_queries(next))
     {
         headline += " Lose one more pod, and every query for recent logs fails.";
     }
@@ -77,7 +77,7 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
     if streams == 1 {
         detail += &typical_push_note(
             *typical_share,
-            marked_cases.last().map_or(0.0, |worst| worst.failed_pushes.value),
+            selected_cases.last().map_or(0.0, |worst| worst.failed_pushes.value),
             None,
         );
     }
@@ -88,8 +88,8 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         is_zone_aware,
         streams_per_push: streams,
     };
-    let lost = std::iter::once("zone:zone-0".to_owned()).chain((1..=marked).map(|pod| format!("loki-{pod}")));
-    // The simulator spreads ingesters evenly.
+    let lost = std::iter::once("zone:zone-0".to_owned()).chain((1..=extra_lost_pods).map(|pod| format!("loki-{pod}")));
+    // The simulator spreads ingesters evenly over zones, so it can't reproduce custom zone sizes.
     let can_simulate = query.text(ZONE_SIZES.name).is_empty();
     WhatIfAnswer {
         headline,
@@ -100,7 +100,7 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         axis: "more",
         axis_words: "pods lost in other zones",
         points,
-        marked,
+        marked: extra_lost_pods,
         charted: FAILURE_SHARE_METRICS,
         grid: None,
         unit: ChartUnit::Share,
@@ -121,10 +121,10 @@ fn evaluate_loss(
 ) -> (DataPoint, Vec<LossCase>, f64) {
     let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
     let zone_of = zone_sizes::assign_zones(sizes);
-    let (lost_zone, others): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
+    let (lost_zone, other_ingesters): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
     let lost_zone = to_bit_set(&lost_zone);
-    let extra_pods = requested.min(others.len());
-    let (extra_losses, _) = loss_combinations(&others, extra_pods, usize::MAX, 0, query.seed);
+    let extra_pods = requested.min(other_ingesters.len());
+    let (extra_losses, _) = loss_combinations(&other_ingesters, extra_pods, usize::MAX, 0, query.seed);
     let losses: Vec<_> = extra_losses
         .iter()
         .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
@@ -146,7 +146,7 @@ fn evaluate_loss(
     let failed_streams = if is_zone_aware {
         mean(&|_, unwritable| unwritable)
     } else {
-        Estimate::exact(refused_share(
+        Estimate::exact(failed_push_fraction(
             ingesters,
             lost_zone.count_ones() as usize + extra_pods,
             DEFAULT_REPLICATION_FACTOR,
@@ -154,7 +154,7 @@ fn evaluate_loss(
     };
     let mut loss_cases = cases_for(streams);
     let failed_pushes = match &mut loss_cases[..] {
-        [only] if is_zone_aware => only.failed_pushes,
+        [only_case] if is_zone_aware => only_case.failed_pushes,
         all_cases => {
             let failed_pushes = if streams == 1 {
                 failed_streams

@@ -7,8 +7,8 @@ fn link_parameters_are_applied_or_rejected() {
     let parse = |query: &str| {
         WhatIfQuery::from_link(&format!("https://example.org/whatif/lose-ingesters.html?{query}"))
     };
-    let whatif = parse("ingesters=9&zones=2&lost=1#numbers").unwrap();
-    assert_eq!(["ingesters", "zones", "lost"].map(|name| whatif.text(name)), ["9", "2", "1"]);
+    let parsed = parse("ingesters=9&zones=2&lost=1#numbers").unwrap();
+    assert_eq!(["ingesters", "zones", "lost"].map(|name| parsed.text(name)), ["9", "2", "1"]);
     for (query, expected) in
         [("zones=9", "from 0 to 7"), ("ingester=9", "replication_factor"), ("lost=%ff", "lost")]
     {
@@ -24,13 +24,13 @@ fn link_parameters_are_applied_or_rejected() {
 }
 
 #[test]
-fn any_number_in_its_range_is_a_point_of_the_axis() {
+fn axis_includes_any_valid_parameter_value() {
     for (name, setting, value) in
         [("heartbeats", "heartbeat_timeout", "45"), ("size", "nodes", "7"), ("hot-stream", "shards", "5")]
     {
-        let mut whatif = query_with(name, &[(setting, value)]);
-        whatif.runs = whatif.runs.min(1);
-        let answer = whatif.answer().unwrap();
+        let mut query = query_with(name, &[(setting, value)]);
+        query.runs = query.runs.min(1);
+        let answer = query.answer().unwrap();
         assert_eq!(answer.points[answer.marked].at, value);
         let axis_values = answer.points.iter().map(|point| point.at.parse::<usize>().unwrap());
         assert!(axis_values.is_sorted_by(|a, b| a < b), "{name}");

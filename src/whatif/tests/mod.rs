@@ -1,3 +1,5 @@
+//! Tests of the what-if questions: their numbers, texts, charts and simulator links.
+
 mod links;
 mod snapshots;
 mod zones;
@@ -63,7 +65,7 @@ fn replica_map_agrees_with_ring_lookups() {
             RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
         let ring = Ring::new(&(0..ingesters).map(instance).collect::<Desc>(), config);
         for lost in 0_u128..1 << ingesters {
-            let fails = service::query_outlook(&ring, now, |ingester| lost >> ingester & 1 == 0).service
+            let fails = service::predict_query(&ring, now, |ingester| lost >> ingester & 1 == 0).service
                 == Availability::Fails;
             assert_eq!(
                 replica_map.queries_fail(lost),
@@ -73,9 +75,9 @@ fn replica_map_agrees_with_ring_lookups() {
         }
         for (replicas, share) in replica_map.replica_sets.iter().take(20) {
             assert!(*share > 0.0 && replicas.count_ones() as usize == replication_factor.min(ingesters));
-            let others = ((1_u128 << ingesters) - 1) & !replicas;
-            let is_writable = replica_map.unwritable_share(others) < 1.0
-                || replica_map.copies_per_stream() < replica_map.copies_needed();
+            let non_replicas = ((1_u128 << ingesters) - 1) & !replicas;
+            let is_writable = replica_map.unwritable_share(non_replicas) < 1.0
+                || replica_map.replicas_per_stream() < replica_map.write_quorum();
             assert!(is_writable, "enough copies can be written");
         }
     }
@@ -97,8 +99,8 @@ fn predictions_match_recordings_of_real_clusters() {
     for (name, text) in files {
         let answer = WhatIfQuery::from_json(&text).unwrap().answer().unwrap();
         let json: serde_json::Value = serde_json::from_str(&text).unwrap();
-        for (requests, metric) in [("pushes", "pushes_failed"), ("queries", "queries_failed")] {
-            let Some(counts) = json["recorded"][requests].as_array() else { continue };
+        for (request_kind, metric) in [("pushes", "pushes_failed"), ("queries", "queries_failed")] {
+            let Some(counts) = json["recorded"][request_kind].as_array() else { continue };
             let count = |index: usize| counts[index].as_u64().unwrap() as usize;
             let measured = Estimate::share(count(0), count(1));
             let metrics = &answer.points[answer.marked].metrics;
@@ -125,10 +127,10 @@ fn replica_map_of_a_real_ring_agrees_with_its_lookups() {
         let tokens = ring.topology().tokens();
         for lost in 0_u128..1 << ring.instances().len() {
             let responds = |ingester: u32| (lost | replica_map.down) >> ingester & 1 == 0;
-            let fails = service::query_outlook(&ring, now, responds).service == Availability::Fails;
+            let fails = service::predict_query(&ring, now, responds).service == Availability::Fails;
             assert_eq!(replica_map.queries_fail(lost), fails, "{name}, {lost:b}");
             let fails =
-                |key: &u32| service::push_outlook(&ring, *key, now, responds).service == Availability::Fails;
+                |key: &u32| service::predict_push(&ring, *key, now, responds).service == Availability::Fails;
             let previous_token = |index: usize| tokens[index.checked_sub(1).unwrap_or(tokens.len() - 1)];
             let failing_ranges = (0..tokens.len()).filter(|index| fails(&previous_token(*index)));
             let share: f64 = failing_ranges
@@ -152,7 +154,7 @@ fn query_on_ring(states: &[&str], settings: &[(&str, &str)]) -> WhatIfQuery {
     };
     let shards = states.iter().enumerate().map(shard).collect::<Vec<_>>().join(",");
     let mut query = query_with("lose-ingesters", &[]);
-    query.start_from(ring::parse(&format!(r#"{{"shards":[{shards}]}}"#)).unwrap()).unwrap();
+    query.use_real_ring(ring::parse(&format!(r#"{{"shards":[{shards}]}}"#)).unwrap()).unwrap();
     settings.iter().for_each(|(name, value)| query.set(name, value).unwrap());
     query
 }
@@ -177,11 +179,11 @@ fn unsuitable_starting_rings_are_rejected() {
     let page = |tokens: &str| {
         ring::parse(&format!(r#"{{"shards":[{{"id":"a","state":"ACTIVE","tokens":{tokens}}}]}}"#)).unwrap()
     };
-    let start = |name: &str, tokens| {
-        query_with(name, &[]).start_from(page(tokens)).map_err(|error| error.to_string())
+    let try_use_ring = |name: &str, tokens| {
+        query_with(name, &[]).use_real_ring(page(tokens)).map_err(|error| error.to_string())
     };
-    assert!(start("lose-ingesters", "null").unwrap_err().contains("tokens"));
-    assert!(start("restart", "[1]").unwrap_err().contains("lose-ingesters"));
+    assert!(try_use_ring("lose-ingesters", "null").unwrap_err().contains("tokens"));
+    assert!(try_use_ring("restart", "[1]").unwrap_err().contains("lose-ingesters"));
     assert!(query_on_ring(&["ACTIVE"; 3], &[]).set("ingesters", "4").unwrap_err().to_string().contains('3'));
 }
 
@@ -238,7 +240,7 @@ fn custom_question_accepts_a_scenario_link() {
 }
 
 #[test]
-fn a_pace_at_which_queries_miss_logs_is_not_called_safe() {
+fn restart_interval_with_missing_logs_is_not_reported_as_safe() {
     let mut restart = query_with("restart", &[("wal_replay", "120"), ("pace", "45")]);
     restart.runs = 1;
     let answer = restart.answer().unwrap();
@@ -268,29 +270,29 @@ fn linked_simulation_matches_the_headline() {
         ("store", &[("store", "memberlist")], false),
         ("custom", &[], false),
     ];
-    for (name, settings, fails) in cases {
+    for (name, settings, expect_failures) in cases {
         let mut query = query_with(name, settings);
         query.runs = query.runs.min(2);
         let answer = query.answer().unwrap();
         let link = answer.link.unwrap();
         let Permalink { scenario, at, .. } = Permalink::from_link(&link).unwrap().unwrap();
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-        let mut failures = |at| {
+        let mut failures_until = |at| {
             simulation.run_until(at);
-            let tally = simulation.world.ledger.tally;
-            tally.queries_failed + tally.pushes_failed
+            let totals = simulation.world.ledger.tally;
+            totals.queries_failed + totals.pushes_failed
         };
         // Some clients send requests before the cluster is up.
-        let before = failures(Instant::START + example_runs::FIRST_STEP_AT);
-        let failed = failures(at) > before;
-        let tally = simulation.world.ledger.tally;
-        assert!(tally.queries_ok > 20, "{name} {settings:?}: {tally:?}");
-        assert_eq!(failed, fails, "{name} {settings:?}: {}, {tally:?}", answer.headline);
+        let before = failures_until(Instant::START + example_runs::FIRST_STEP_AT);
+        let failed = failures_until(at) > before;
+        let totals = simulation.world.ledger.tally;
+        assert!(totals.queries_ok > 20, "{name} {settings:?}: {totals:?}");
+        assert_eq!(failed, expect_failures, "{name} {settings:?}: {}, {totals:?}", answer.headline);
     }
 }
 
 #[test]
-fn settings_that_make_no_difference_are_not_called_best() {
+fn equivalent_settings_are_not_reported_as_best() {
     let mut custom = query_with("custom", &[("metric", "messages_per_second")]);
     custom.runs = 3;
     let headline = custom.answer().unwrap().headline;
@@ -298,14 +300,14 @@ fn settings_that_make_no_difference_are_not_called_best() {
 }
 
 #[test]
-fn one_run_is_called_a_first_estimate() {
+fn single_run_is_labelled_as_a_first_estimate() {
     let mut single_run = query_with("add-ingesters", &[]);
     single_run.runs = 1;
     assert!(single_run.answer().unwrap().method.starts_with("First estimate"));
 }
 
 #[test]
-fn a_zone_is_one_loss_only_with_zone_awareness() {
+fn zone_outage_is_tolerated_only_with_zone_awareness() {
     let zone_aware = query_with("lose-a-zone", &[]).answer().unwrap();
     assert_eq!(
         (metric_at(&zone_aware, "0", "queries_failed"), metric_at(&zone_aware, "1", "queries_failed")),
@@ -317,27 +319,27 @@ fn a_zone_is_one_loss_only_with_zone_awareness() {
 }
 
 #[test]
-fn only_the_share_of_new_ingesters_moves() {
+fn adding_ingesters_moves_only_their_share_of_replicas() {
     let answer = query_with("add-ingesters", &[]).answer().unwrap();
-    let (copies, hash_mod_n) =
+    let (replicas_moved, hash_mod_n) =
         (metric_at(&answer, "1", "copies_moved"), metric_at(&answer, "1", "hash_mod_n_moved"));
-    assert!((0.11..0.18).contains(&copies), "one of seven: {copies}");
+    assert!((0.11..0.18).contains(&replicas_moved), "one of seven: {replicas_moved}");
     assert!((hash_mod_n - 4.0 / 7.0).abs() < 1e-9, "{hash_mod_n}");
-    // Each zone holds a third of all copies, and the new ingester is one of three in its zone.
-    let zones = query_with("add-ingesters", &[("zones", "3")]).answer().unwrap();
-    assert!((0.09..0.14).contains(&metric_at(&zones, "1", "copies_moved")), "one of nine");
+    // Each zone holds a third of all replicas, and the new ingester is one of three in its zone.
+    let zoned_answer = query_with("add-ingesters", &[("zones", "3")]).answer().unwrap();
+    assert!((0.09..0.14).contains(&metric_at(&zoned_answer, "1", "copies_moved")), "one of nine");
     let busiest = |answer: &WhatIfAnswer, added| metric_at(answer, added, "busiest_bytes_per_second") / 10e6;
-    assert!((0.5..0.65).contains(&busiest(&zones, "1")), "2 zones still have 2 ingesters");
-    assert!((0.33..0.45).contains(&busiest(&zones, "3")), "3 in each");
+    assert!((0.5..0.65).contains(&busiest(&zoned_answer, "1")), "2 zones still have 2 ingesters");
+    assert!((0.33..0.45).contains(&busiest(&zoned_answer, "3")), "3 in each");
 }
 
 #[test]
-fn shards_even_out_the_load_as_far_as_the_tokens_allow() {
+fn sharding_balances_load_down_to_the_token_imbalance() {
     let answer_for = |tokens| query_with("hot-stream", &[("tokens", tokens)]).answer().unwrap();
     let (random, spread) = (answer_for("128"), answer_for("spread-minimizing"));
     for answer in [&random, &spread] {
         let load: Vec<_> = answer.points.iter().map(|point| point.value("load_peak")).collect();
-        assert!(load.is_sorted_by(|fewer, more| fewer > more), "{load:?}");
+        assert!(load.is_sorted_by(|a, b| a > b), "{load:?}");
         assert!(load[0] > 2.0 && load[6] > answer.points[6].value("ownership_peak"), "{load:?}");
     }
     assert!(metric_at(&random, "1", "ownership_peak") > 1.1);
@@ -377,7 +379,7 @@ fn longer_timeout_tolerates_pauses_but_detects_deaths_later() {
 }
 
 #[test]
-fn every_question_has_an_answer_a_chart_and_a_table_on_any_number_of_workers() {
+fn every_answer_renders_and_is_independent_of_worker_count() {
     for question in QUESTIONS {
         let mut query = query_with(question.name, &[]);
         query.runs = query.runs.min(2);
@@ -388,7 +390,7 @@ fn every_question_has_an_answer_a_chart_and_a_table_on_any_number_of_workers() {
             runs.into_iter().collect::<Vec<_>>()
         };
         let samples: Vec<_> = jobs.iter().map(run_one_by_one).collect();
-        let answer = query.conclude(&samples);
+        let answer = query.build_answer(&samples);
         assert_eq!(answer, query.answer().unwrap(), "{}", question.name);
         assert!(answer.headline.ends_with('.') && answer.headline.len() < 240, "{}", answer.headline);
         assert!(answer.points.len() > 2 && answer.marked < answer.points.len());
@@ -472,21 +474,21 @@ fn store_outage_fails_requests_after_a_minute_except_with_memberlist() {
     let answer = consul.answer().unwrap();
     assert!(metric_at(&answer, "90", "runs_with_failures") > 0.0);
     assert_eq!(metric_at(&answer, "40", "pushes_failed"), 0.0);
-    let mut gossip = query_with("store", &[("store", "memberlist")]);
-    gossip.runs = 1;
-    assert_eq!(metric_at(&gossip.answer().unwrap(), "180", "pushes_failed"), 0.0);
+    let mut memberlist = query_with("store", &[("store", "memberlist")]);
+    memberlist.runs = 1;
+    assert_eq!(metric_at(&memberlist.answer().unwrap(), "180", "pushes_failed"), 0.0);
 }
 
 #[test]
 fn two_varied_settings_give_a_grid_with_labelled_cells() {
     let settings =
         [("values", "1, 3"), ("vary_too", "lifecycler.heartbeat_timeout"), ("values_too", "30s, 1m, 5m")];
-    let mut grid = query_with("custom", &settings);
-    grid.runs = 1;
-    let answer = grid.answer().unwrap();
+    let mut grid_query = query_with("custom", &settings);
+    grid_query.runs = 1;
+    let answer = grid_query.answer().unwrap();
     assert_eq!(answer.points.len(), 6);
     assert!(answer.to_csv().contains("\n3,5m,pushes_failed,"), "{}", answer.to_csv());
-    let last = answer.to_json(&grid)["points"][5]["at"].clone();
+    let last = answer.to_json(&grid_query)["points"][5]["at"].clone();
     assert_eq!((last["value"].as_u64(), last["value_too"].as_str()), (Some(3), Some("5m")));
     // Varying only the first setting gives the same results as the matching row of the grid.
     let mut single_axis = query_with("custom", &[("values", "1, 3")]);

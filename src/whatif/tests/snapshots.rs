@@ -143,7 +143,7 @@ fn simulated_answers_match_their_snapshots() {
         let points = query.jobs().unwrap().len();
         let samples: Vec<_> =
             (0..points).map(|point| vec![runs[usize::from(2 * point >= points)].to_vec(); 2]).collect();
-        *questions.entry(name).or_default() += &render(&query, &query.conclude(&samples));
+        *questions.entry(name).or_default() += &render(&query, &query.build_answer(&samples));
     }
     assert_snapshots("whatif/simulated", questions);
 }

@@ -3,18 +3,19 @@
 use super::*;
 use crate::loki::tally;
 
-/// Distributors and queriers go by the states in `/ring`, and so does the doctor.
+/// Distributors, queriers and the doctor all decide by the states in `/ring`, so the what-if answer must
+/// agree with them.
 #[test]
-fn a_leaving_ingester_answers_queries_and_takes_no_pushes() {
+fn leaving_ingester_serves_queries_but_not_pushes() {
     for states in [["ACTIVE"; 6], ["LEAVING"; 6], ["PENDING"; 6], ["JOINING"; 6]] {
-        for changed in 0..3 {
+        for changed_count in 0..3 {
             let mut ring_states = ["ACTIVE"; 6];
-            ring_states[..changed].copy_from_slice(&states[..changed]);
+            ring_states[..changed_count].copy_from_slice(&states[..changed_count]);
             let query = query_on_ring(&ring_states, &[("lost", "0")]);
             let page = query.ring.as_ref().unwrap();
             let (ring, now) = (Ring::new(&page.desc, RingConfig::default()), WallTime::from_unix_secs(0));
             let answer = query.answer().unwrap();
-            let fails = service::query_outlook(&ring, now, |_| true).service == Availability::Fails;
+            let fails = service::predict_query(&ring, now, |_| true).service == Availability::Fails;
             assert_eq!(
                 metric_at(&answer, "0", "queries_failed"),
                 f64::from(u8::from(fails)),
@@ -37,8 +38,8 @@ fn a_leaving_ingester_answers_queries_and_takes_no_pushes() {
 #[test]
 fn losses_in_one_zone_and_across_zones_are_separate_cases() {
     let answer = query_with("lose-ingesters", &[("ingesters", "6"), ("zones", "3")]).answer().unwrap();
-    // 12 of the 15 pairs are in different zones. Each such pair holds two of the three copies of a quarter of
-    // the streams.
+    // 12 of the 15 pairs are in different zones. Each such pair holds two of the three replicas of a quarter
+    // of the streams.
     assert!((metric_at(&answer, "2", "queries_failed") - 0.8).abs() < 1e-9);
     assert_eq!(metric_at(&answer, "2", "queries_failed_apart"), 1.0);
     assert!((metric_at(&answer, "2", "pushes_failed_apart") - 0.25).abs() < 1e-6);
@@ -51,15 +52,15 @@ fn losses_in_one_zone_and_across_zones_are_separate_cases() {
 }
 
 #[test]
-fn with_two_zones_pushes_need_both_and_queries_one() {
+fn two_zone_ring_needs_both_zones_for_pushes_and_one_for_queries() {
     let two_zones = query_with("lose-a-zone", &[("zones", "2"), ("ingesters", "6")]).answer().unwrap();
     assert!((metric_at(&two_zones, "0", "pushes_failed") - 1.0).abs() < 1e-9);
     assert_eq!(
         (metric_at(&two_zones, "0", "queries_failed"), metric_at(&two_zones, "1", "queries_failed")),
         (0.0, 1.0)
     );
-    // The lost zone has a copy of every stream. The second lost pod holds another copy of a third of the
-    // streams if its zone has 3 pods, and of all streams if it is alone in its zone.
+    // The lost zone has a replica of every stream. The second lost pod holds another replica of a third of
+    // the streams if its zone has 3 pods, and of all streams if it is alone in its zone.
     let uneven = query_with("lose-a-zone", &[("zone_sizes", "5,3,1")]).answer().unwrap();
     let push = uneven.points[1].estimate("pushes_failed");
     assert!((push.low - 1.0 / 3.0).abs() < 1e-6 && (push.high - 1.0).abs() < 1e-6, "{push:?}");

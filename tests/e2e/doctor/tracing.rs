@@ -109,8 +109,8 @@ impl TraceTexts {
             }
         });
         let outcome_texts = |title: &str,
-                             outcome_texts: &Result<Replicas, RingError>,
-                             arithmetic: &String| match outcome_texts {
+                             outcome: &Result<Replicas, RingError>,
+                             arithmetic: &String| match outcome {
             Ok(Replicas { instances, max_errors, .. }) => {
                 let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
                 let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());

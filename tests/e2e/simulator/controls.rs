@@ -153,16 +153,16 @@ fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
     // The ring shifts slightly once the traced stream arrives.
     simulator.seek(Instant::START + Duration::from_secs(60));
     while simulator.is_busy() {
-        simulator.frame(Duration::ZERO, || true);
+        simulator.advance_frame(Duration::ZERO, || true);
     }
     let traced = StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
     let mut picture = ClusterDiagram::new(traced);
-    picture.observe(simulator.simulation(), None, Duration::ZERO);
+    picture.update(simulator.simulation(), None, Duration::ZERO);
     picture.paint(&Interaction::default(), size, &mut Scene::default());
     let points = (0..size.height as u32).flat_map(|y| (0..size.width as u32).map(move |x| (x, y)));
     let points: Vec<_> = points
         .map(|(x, y)| Point::new(f64::from(x), f64::from(y)))
-        .filter(|point| picture.hit(*point, 0.0) == Some(Hover::Node(pod)))
+        .filter(|point| picture.hit_test(*point, 0.0) == Some(Hover::Node(pod)))
         .collect();
     // Take the middle of all points that hit the node.
     points[points.len() / 2]

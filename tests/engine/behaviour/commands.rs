@@ -3,7 +3,7 @@ use std::collections::BTreeSet;
 use ringside::base::time::Instant;
 use ringside::dskit::memberlist::MemberState;
 use ringside::sim::{
-    Command, CommandError, JournalEvent, MessageKind, Scenario, Simulation, Span, Timeline, WorkloadChange,
+    Command, CommandError, JournalEvent, MessageKind, Scenario, Simulation, GoDuration, Timeline, WorkloadChange,
 };
 
 use crate::cluster::{Cluster, ms, secs};
@@ -46,8 +46,8 @@ fn invalid_command_lists_the_valid_choices() {
     assert_eq!(error(address_in_use), "address \"10.244.0.10\" is not a free IPv4 address");
     assert_eq!(error(Command::Drop { message: u64::MAX }), format!("message {} is not in flight", u64::MAX));
     let network = Command::Network {
-        latency_min: Some(Span::millis(5)),
-        latency_max: Some(Span::millis(1)),
+        latency_min: Some(GoDuration::millis(5)),
+        latency_max: Some(GoDuration::millis(1)),
         latency_between_zones: None,
         duplication: None,
     };
@@ -120,23 +120,23 @@ fn live_setting_changes_replay_identically_from_an_export() {
     live.apply(workload(5)).unwrap();
     live.seek(at(30));
     let slower = Command::Network {
-        latency_min: Some(Span::millis(40)),
+        latency_min: Some(GoDuration::millis(40)),
         latency_max: None,
         latency_between_zones: None,
         duplication: Some(10_000),
     };
     live.apply(slower).unwrap();
     live.seek(at(50));
-    let network = &live.present().world.options.network;
-    assert_eq!((network.latency_min, network.latency_max), (Span::millis(40), Span::millis(40)));
-    let fingerprint = live.present().fingerprint();
-    let mut replayed = Timeline::new(live.export()).unwrap();
+    let network = &live.simulation().world.options.network;
+    assert_eq!((network.latency_min, network.latency_max), (GoDuration::millis(40), GoDuration::millis(40)));
+    let fingerprint = live.simulation().fingerprint();
+    let mut replayed = Timeline::new(live.to_scenario()).unwrap();
     replayed.seek(at(50));
-    assert_eq!(replayed.present().fingerprint(), fingerprint);
+    assert_eq!(replayed.simulation().fingerprint(), fingerprint);
     live.seek(at(10));
-    assert_eq!(live.present().world.options.workload.pushes_per_second, 0);
+    assert_eq!(live.simulation().world.options.workload.pushes_per_second, 0);
     live.seek(at(50));
-    assert_eq!(live.present().fingerprint(), fingerprint);
+    assert_eq!(live.simulation().fingerprint(), fingerprint);
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn every_message_is_counted_and_watched_ones_record_their_arrival() {
         refused += u32::from(arrives.is_none());
         bytes += u64::from(size);
     }
-    assert!(seen.into_iter().eq(before.messages()..after.messages()));
+    assert!(seen.into_iter().eq(before.message_count()..after.message_count()));
     assert_eq!(bytes, after.total().bytes - before.total().bytes);
     assert!(refused > 10 && answers > 1, "{refused} {answers}");
 }
@@ -194,8 +194,8 @@ fn push_pull_that_loses_its_request_or_its_reply_times_out() {
         let mut cluster = Cluster::new(2)
             .with(|options| {
                 options.journal_packets = true;
-                options.network.latency_min = Span::millis(50);
-                options.network.latency_max = Span::millis(50);
+                options.network.latency_min = GoDuration::millis(50);
+                options.network.latency_max = GoDuration::millis(50);
             })
             .settled();
         let journal_offset = cluster.sim.world.journal.total_written();
@@ -259,15 +259,15 @@ fn memberlist_name_maps_to_its_pod_and_process() {
 
 #[test]
 fn delayed_message_stays_in_flight_until_it_arrives() {
-    let mut cluster = Cluster::new(2).with(|options| options.network.latency_min = Span::millis(1)).settled();
+    let mut cluster = Cluster::new(2).with(|options| options.network.latency_min = GoDuration::millis(1)).settled();
     let last = loop {
         cluster.sim.step();
-        let last = cluster.sim.world.traffic.messages() - 1;
+        let last = cluster.sim.world.traffic.message_count() - 1;
         if cluster.sim.check_now(&Command::Drop { message: last }).is_ok() {
             break last;
         }
     };
-    cluster.apply(Command::Delay { message: last, by: Span::secs(30) }).run(secs(29));
+    cluster.apply(Command::Delay { message: last, by: GoDuration::secs(30) }).run(secs(29));
     cluster.sim.check_now(&Command::Drop { message: last }).unwrap();
     cluster.run(secs(2));
     assert_eq!(

@@ -1,5 +1,5 @@
 use ringside::dskit::memberlist::MemberState;
-use ringside::sim::{Command, ExitReason, JournalEvent, PodGroup, PodManagement, Span, Target};
+use ringside::sim::{Command, ExitReason, JournalEvent, PodGroup, PodManagement, GoDuration, Target};
 
 use crate::cluster::{Cluster, each_seed, ms, secs};
 
@@ -115,7 +115,7 @@ fn cached_dns_answer_leads_to_stale_addresses() {
     let failed_joins = |cache_secs: u64| {
         let mut cluster = Cluster::new(3)
             .with(|options| {
-                options.dns.cache = Span::secs(cache_secs);
+                options.dns.cache = GoDuration::secs(cache_secs);
                 options.groups[0].started = Some(2);
             })
             .settled();
@@ -188,7 +188,7 @@ fn three_zone_cluster() -> Cluster {
         options.groups = ["zone-a", "zone-b", "zone-c"].map(zone).into();
         options.zone_awareness_enabled = true;
         options.lifecycler.unregister_on_shutdown = false;
-        options.deployment.replacement = Span::secs(5);
+        options.deployment.replacement = GoDuration::secs(5);
     });
     cluster.run(secs(60));
     cluster
@@ -197,7 +197,7 @@ fn three_zone_cluster() -> Cluster {
 #[test]
 fn stateful_sets_that_restart_side_by_side_move_in_step_with_the_slowest() {
     let mut cluster = three_zone_cluster();
-    cluster.apply(Command::WalReplay { pod: "zone-b-1".into(), takes: Span::secs(50) });
+    cluster.apply(Command::WalReplay { pod: "zone-b-1".into(), takes: GoDuration::secs(50) });
     for group in ["zone-a", "zone-b", "zone-c"] {
         cluster.apply(Command::Rollout { group: group.into() });
     }
@@ -296,7 +296,7 @@ fn a_full_disk_keeps_the_old_tokens_file_and_loses_the_log() {
     for stream in 0..30 {
         cluster.push("loki-0", &format!("{{app=\"a{stream}\"}}"));
     }
-    let held = cluster.process("loki-2").requests.in_memory() as u64;
+    let held = cluster.process("loki-2").requests.in_memory_count() as u64;
     assert!(held > 0);
     cluster.kill("loki-2").run(secs(1));
     assert_eq!(cluster.tally().lines_lost, held);
@@ -318,7 +318,7 @@ fn scaling_up_adds_pods_and_scaling_down_removes_the_last_ones() {
 #[test]
 fn a_pod_that_is_scaled_away_while_it_crashes_does_not_come_back() {
     let mut cluster =
-        Cluster::new(3).with(|options| options.deployment.restart_backoff = Span::secs(10)).settled();
+        Cluster::new(3).with(|options| options.deployment.restart_backoff = GoDuration::secs(10)).settled();
     cluster
         .kill("loki-2")
         .run(secs(2))
@@ -330,7 +330,7 @@ fn a_pod_that_is_scaled_away_while_it_crashes_does_not_come_back() {
 #[test]
 fn crash_loop_backoff_doubles_each_time() {
     let mut cluster = Cluster::new(1).with(|options| {
-        options.deployment.restart_backoff = Span::secs(10);
+        options.deployment.restart_backoff = GoDuration::secs(10);
         options.memberlist.join_members = vec!["10.244.9.9:7946".into()];
         options.memberlist.abort_if_cluster_fast_join_fails = true;
     });
@@ -346,7 +346,7 @@ fn crash_loop_backoff_doubles_each_time() {
 #[test]
 fn backoff_resets_after_a_container_was_ready() {
     let mut cluster =
-        Cluster::new(3).with(|options| options.deployment.restart_backoff = Span::secs(10)).settled();
+        Cluster::new(3).with(|options| options.deployment.restart_backoff = GoDuration::secs(10)).settled();
     for _ in 0..3 {
         cluster.kill("loki-2").run(secs(120));
     }
@@ -360,9 +360,9 @@ fn backoff_resets_after_a_container_was_ready() {
 fn a_pod_that_does_not_stop_in_time_is_killed_and_stays_in_the_ring() {
     let mut cluster = Cluster::new(3)
         .with(|options| {
-            options.deployment.termination_grace_period = Span::secs(10);
-            options.lifecycler.final_sleep = Span::secs(60);
-            options.deployment.restart_backoff = Span::secs(5);
+            options.deployment.termination_grace_period = GoDuration::secs(10);
+            options.lifecycler.final_sleep = GoDuration::secs(60);
+            options.deployment.restart_backoff = GoDuration::secs(5);
         })
         .settled();
     cluster.terminate("loki-2").run(secs(9));
@@ -380,7 +380,7 @@ fn a_flush_or_a_final_sleep_makes_leaving_visible() {
             .with(|options| {
                 options.ingester.flush_on_shutdown = flush;
                 options.ingester.wal = wal;
-                options.lifecycler.final_sleep = Span::secs(sleep);
+                options.lifecycler.final_sleep = GoDuration::secs(sleep);
             })
             .settled();
         cluster.terminate("loki-2").run(secs(3));
@@ -395,7 +395,7 @@ fn ingester_is_absent_from_the_ring_during_a_long_wal_replay() {
     let mut cluster = Cluster::new(3).settled();
     cluster.terminate("loki-2").run(secs(5));
     cluster
-        .apply(Command::WalReplay { pod: "loki-2".into(), takes: Span::secs(40) })
+        .apply(Command::WalReplay { pod: "loki-2".into(), takes: GoDuration::secs(40) })
         .start("loki-2")
         .run(secs(38));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "absent");
@@ -440,7 +440,7 @@ fn without_the_ring_health_check_a_dead_ingester_does_not_block_readiness() {
 fn min_ready_duration_counts_from_the_first_request() {
     let first_ready = |minimum: u64| {
         let mut cluster =
-            Cluster::new(1).with(|options| options.lifecycler.min_ready_duration = Span::secs(minimum));
+            Cluster::new(1).with(|options| options.lifecycler.min_ready_duration = GoDuration::secs(minimum));
         cluster.run(secs(120));
         readiness_changes(&cluster, "loki-0")[0].0 - start_times(&cluster, "loki-0")[0]
     };

@@ -2,7 +2,7 @@
 
 use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::InstanceState::{Active, Joining, Pending};
-use ringside::sim::{JournalEvent, MessageKind, Span};
+use ringside::sim::{JournalEvent, MessageKind, GoDuration};
 use serde_json::Value;
 
 use crate::cluster::{Cluster, each_seed, ms, secs};
@@ -18,7 +18,7 @@ fn death_in_memberlist_does_not_touch_the_ring_nor_the_reverse() {
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().tokens.len(), 128, "it still owns its ranges");
     // Conversely, a live process can have a heartbeat that is too old.
     let mut cluster =
-        Cluster::new(3).with(|options| options.lifecycler.heartbeat_timeout = Span::secs(20)).settled();
+        Cluster::new(3).with(|options| options.lifecycler.heartbeat_timeout = GoDuration::secs(20)).settled();
     cluster.step_clock("loki-2", -18_000).run(secs(8));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
     cluster.step_clock("loki-2", -18_000).run(secs(15));
@@ -44,7 +44,7 @@ fn readers_never_see_a_tombstone_but_the_raw_view_does() {
 fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
     let states = |observe_secs: u64| {
         let mut cluster =
-            Cluster::new(1).with(|options| options.lifecycler.observe_period = Span::secs(observe_secs));
+            Cluster::new(1).with(|options| options.lifecycler.observe_period = GoDuration::secs(observe_secs));
         cluster.run(secs(20));
         cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state).collect::<Vec<_>>()
     };
@@ -91,7 +91,7 @@ fn refused_probe_takes_as_long_as_an_unanswered_one() {
 fn gossip_tick_reaches_at_most_three_nodes_and_sometimes_fewer() {
     let mut cluster = Cluster::new(4).with(|options| {
         options.journal_packets = true;
-        options.network.latency_min = Span::millis(1);
+        options.network.latency_min = GoDuration::millis(1);
     });
     cluster.run(secs(600));
     let ticks = cluster.events("loki-0", |event| match event {

@@ -1,5 +1,5 @@
 use ringside::dskit::memberlist::MemberState;
-use ringside::sim::{Command, JournalEvent, MessageKind, PodGroup, Span};
+use ringside::sim::{Command, JournalEvent, MessageKind, PodGroup, GoDuration};
 
 use crate::cluster::{Cluster, ms, secs};
 
@@ -7,7 +7,7 @@ const LEFT: &[&str] = &["loki-0", "loki-1"];
 const RIGHT: &[&str] = &["loki-2", "loki-3"];
 
 /// Four pods whose network is cut in half for `cut_secs`, and then healed.
-fn split_for(cut_secs: u64, rejoin: Span) -> Cluster {
+fn split_for(cut_secs: u64, rejoin: GoDuration) -> Cluster {
     let mut cluster = Cluster::new(4).with(|options| options.memberlist.rejoin_interval = rejoin).settled();
     cluster.partition(&[LEFT, RIGHT]).run(secs(cut_secs)).heal().run(secs(200));
     cluster
@@ -19,14 +19,14 @@ fn is_fully_connected(cluster: &Cluster) -> bool {
 
 #[test]
 fn a_split_of_seconds_heals_by_itself() {
-    let cluster = split_for(15, Span::ZERO);
+    let cluster = split_for(15, GoDuration::ZERO);
     assert!(is_fully_connected(&cluster));
     assert!(cluster.pod_names().iter().all(|id| cluster.displayed_state("loki-0", id) == "ACTIVE"));
 }
 
 #[test]
 fn split_is_permanent_once_the_dead_members_are_forgotten() {
-    let mut cluster = split_for(150, Span::ZERO);
+    let mut cluster = split_for(150, GoDuration::ZERO);
     for round in 0..2 {
         for via in LEFT {
             assert_eq!(cluster.member_count(via), 2, "{via} {round}");
@@ -43,7 +43,7 @@ fn split_is_permanent_once_the_dead_members_are_forgotten() {
 
 #[test]
 fn long_split_heals_with_a_rejoin_interval() {
-    let cluster = split_for(150, Span::secs(60));
+    let cluster = split_for(150, GoDuration::secs(60));
     assert!(is_fully_connected(&cluster));
     assert!(cluster.pod_names().iter().all(|id| cluster.displayed_state("loki-1", id) == "ACTIVE"));
     assert!(
@@ -57,7 +57,7 @@ fn long_split_heals_with_a_rejoin_interval() {
 #[test]
 fn both_sides_of_a_split_are_merged_by_heartbeat_time() {
     let mut cluster =
-        Cluster::new(4).with(|options| options.memberlist.rejoin_interval = Span::secs(20)).settled();
+        Cluster::new(4).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(20)).settled();
     cluster.partition(&[LEFT, RIGHT]).run(secs(10)).forget("loki-0", "loki-3");
     // Writers that are blocked on the other side make packets to this side drop, and the next full state
     // exchange repairs that.
@@ -98,7 +98,7 @@ fn of_two_that_cannot_reach_each_other_each_thinks_the_other_dead() {
 fn pod_with_a_blocked_port_can_send_but_not_receive() {
     let members_after_block = |rejoin: u64| {
         let mut cluster =
-            Cluster::new(3).with(|options| options.memberlist.rejoin_interval = Span::secs(rejoin)).settled();
+            Cluster::new(3).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(rejoin)).settled();
         cluster.apply(Command::BlockPort { pod: "loki-2".into(), blocked: true }).run(secs(20));
         assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE", "its own writes still go out");
         cluster.run(secs(130));
@@ -163,7 +163,7 @@ fn only_heavy_packet_loss_causes_suspicion() {
 #[test]
 fn slow_link_delays_updates_without_losing_them() {
     let mut cluster = Cluster::new(2).settled();
-    let delay = Span::millis(900);
+    let delay = GoDuration::millis(900);
     cluster.apply(Command::Clog { from: "loki-0".into(), to: "loki-1".into(), delay }).run(secs(2));
     cluster.forget("loki-0", "loki-1").run(ms(850));
     assert_eq!(cluster.displayed_state("loki-1", "loki-1"), "ACTIVE");
@@ -218,7 +218,7 @@ fn joining_a_cluster_with_another_label_ends_in_eof() {
             count: 1,
             cluster_label: Some("mimir".into()),
             join_members: Some(vec!["10.244.0.10:7946".into()]),
-            start_at: Span::secs(30),
+            start_at: GoDuration::secs(30),
             ..PodGroup::default()
         };
         options.groups = vec![ours, theirs];

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use ringside::sim::{Command, JournalEvent, Options, PodGroup, Span, Target};
+use ringside::sim::{Command, JournalEvent, Options, PodGroup, GoDuration, Target};
 
 use crate::cluster::{Cluster, ms, secs};
 
@@ -138,7 +138,7 @@ fn a_blackholed_or_paused_ingester_makes_a_push_time_out() {
 #[test]
 fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
     let mut cluster =
-        microservices(3, 3).with(|options| options.lifecycler.final_sleep = Span::secs(30)).settled();
+        microservices(3, 3).with(|options| options.lifecycler.final_sleep = GoDuration::secs(30)).settled();
     cluster.terminate("ingester-1").run(secs(2));
     assert_eq!(cluster.displayed_state("distributor-0", "ingester-1"), "LEAVING");
     let (error, written) = push(&mut cluster);
@@ -159,7 +159,7 @@ fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
 fn a_dead_or_leaving_replica_is_dropped_from_its_set_and_not_replaced() {
     for leaves in [false, true] {
         let mut cluster =
-            microservices(6, 3).with(|options| options.lifecycler.final_sleep = Span::secs(3600)).settled();
+            microservices(6, 3).with(|options| options.lifecycler.final_sleep = GoDuration::secs(3600)).settled();
         let streams: Vec<_> = (0..10).map(|stream| format!("{{app=\"a{stream}\"}}")).collect();
         // A push returns before the third replica responds, so it takes several pushes to see a stream's
         // whole replica set.
@@ -231,7 +231,7 @@ fn lines_after_crash(wal: bool, dead: usize, flush: bool) -> (u64, u64) {
             options.ingester.wal = wal;
             options.workload.pushes_per_second = 10;
             if flush {
-                options.ingester.flush_after = Span::secs(10);
+                options.ingester.flush_after = GoDuration::secs(10);
             }
         })
         .settled();
@@ -281,9 +281,9 @@ fn wal_replay_restores_lines_to_memory() {
     for _ in 0..5 {
         push(&mut cluster);
     }
-    assert_eq!(cluster.process("ingester-0").requests.in_memory(), 5);
+    assert_eq!(cluster.process("ingester-0").requests.in_memory_count(), 5);
     cluster.kill("ingester-0").start("ingester-0").run(secs(10));
-    assert_eq!(cluster.process("ingester-0").requests.in_memory(), 5);
+    assert_eq!(cluster.process("ingester-0").requests.in_memory_count(), 5);
     assert_eq!(cluster.tally().lines_lost, 0);
 }
 
@@ -293,7 +293,7 @@ fn a_large_push_of_one_stream_is_spread_over_its_shards() {
         let mut cluster = microservices(6, 1).with(|options| options.workload.shards = shards).settled();
         let push = Command::Push { via: "distributor-0".into(), labels: "{app=\"big\"}".into(), lines: 64 };
         cluster.apply(push).run(secs(1));
-        (0..6).filter(|pod| cluster.process(&format!("ingester-{pod}")).requests.in_memory() > 0).count()
+        (0..6).filter(|pod| cluster.process(&format!("ingester-{pod}")).requests.in_memory_count() > 0).count()
     };
     assert_eq!(ingesters_with_lines(1), 1);
     assert!(ingesters_with_lines(16) >= 4);

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use ringside::dskit::lifecycle::RingKind;
-use ringside::sim::{Command, Span, StoreKind};
+use ringside::sim::{Command, GoDuration, StoreKind};
 
 use crate::cluster::{Cluster, ms, secs};
 
@@ -40,8 +40,8 @@ fn a_ring_in_consul_or_etcd_is_shared_without_gossip() {
 fn all_processes_join_despite_a_simultaneous_start() {
     for store in [StoreKind::Consul, StoreKind::Etcd] {
         let mut cluster = cluster_with_store(store, 8).with(|options| {
-            options.deployment.start_spread = Span::ZERO;
-            options.central.latency_max = Span::millis(5);
+            options.deployment.start_spread = GoDuration::ZERO;
+            options.central.latency_max = GoDuration::millis(5);
         });
         cluster.run(secs(30));
         assert_eq!(cluster.ring_size("loki-0"), 8);
@@ -89,7 +89,7 @@ fn a_pod_that_starts_while_the_store_is_down_gives_up_and_joins_after_a_restart(
     let mut cluster = cluster_with_store(StoreKind::Consul, 3)
         .with(|options| {
             options.groups[0].started = Some(2);
-            options.deployment.restart_backoff = Span::secs(10);
+            options.deployment.restart_backoff = GoDuration::secs(10);
         })
         .settled();
     set_store_down(&mut cluster, true).start("loki-2").run(secs(30));
@@ -125,7 +125,7 @@ fn a_dead_instance_stays_in_a_central_store_until_it_is_forgotten() {
 
 #[test]
 fn cas_never_conflicts_with_memberlist() {
-    let cluster = Cluster::new(8).with(|options| options.deployment.start_spread = Span::ZERO).settled();
+    let cluster = Cluster::new(8).with(|options| options.deployment.start_spread = GoDuration::ZERO).settled();
     for via in cluster.pod_names() {
         let counters = &cluster.process(&via).kv.counters;
         assert_eq!(counters.cas_failures, 0);
@@ -160,7 +160,7 @@ fn all_rings_share_one_store() {
 #[test]
 fn a_watcher_of_a_central_store_sees_a_change_after_its_delay() {
     let mut cluster = cluster_with_store(StoreKind::Consul, 3)
-        .with(|options| options.central.watch_delay = Span::millis(400))
+        .with(|options| options.central.watch_delay = GoDuration::millis(400))
         .settled();
     cluster.kill("loki-2").forget("loki-0", "loki-2").run(ms(200));
     assert_eq!(cluster.displayed_state("loki-1", "loki-2"), "ACTIVE");

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use ringside::base::time::Instant;
 use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceState};
-use ringside::sim::{JournalEvent, Process, Simulation, Span};
+use ringside::sim::{JournalEvent, Process, Simulation, GoDuration};
 use serde::Deserialize;
 
 /// What one process showed at one time.
 #[derive(Debug, Deserialize)]
 pub(super) struct Observation {
-    at: Span,
+    at: GoDuration,
     via: String,
     #[serde(flatten)]
     seen: ObservedValue,
@@ -27,7 +27,7 @@ enum ObservedValue {
     /// How many members `/memberlist` lists.
     Members(usize),
     /// `/memberlist` reaches `count` members between these times.
-    MembersBecome { count: usize, not_before: Span, not_after: Span },
+    MembersBecome { count: usize, not_before: GoDuration, not_after: GoDuration },
     /// A push's status and text; `None` if the client gave up.
     Push(Option<(u16, String)>),
 }
@@ -36,10 +36,10 @@ enum ObservedValue {
 pub(super) fn mismatches(
     observations: &[Observation],
     simulation: &mut Simulation,
-    until: Span,
+    until: GoDuration,
 ) -> Vec<String> {
     let mut out = Vec::new();
-    let mut checks: Vec<(Span, &str, Check<'_>)> = Vec::new();
+    let mut checks: Vec<(GoDuration, &str, Check<'_>)> = Vec::new();
     for Observation { at, via, seen } in observations {
         match seen {
             ObservedValue::Ready(status, text) => checks.push((*at, via, Check::Ready(*status, text))),

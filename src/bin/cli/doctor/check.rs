@@ -1,3 +1,5 @@
+//! `ringside check`: diagnoses a cluster from files, folders and live addresses.
+
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
@@ -39,9 +41,9 @@ pub(crate) struct CheckCommand {
 /// Everything that was read from the command's inputs.
 #[derive(Default)]
 struct CheckInputs {
-    case: ClusterInputs<'static>,
+    cluster_inputs: ClusterInputs<'static>,
     /// Files in folders and archives that are not pages, logs or configurations.
-    skipped: Vec<String>,
+    skipped_files: Vec<String>,
     unusable: Vec<InputError>,
     /// Pages that couldn't be fetched from a process that served others, with the reason.
     failed_pages: Vec<String>,
@@ -49,10 +51,10 @@ struct CheckInputs {
 
 /// The timeout for fetching one page.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
-/// The pages that are fetched from each process.
-const PAGES: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics", "/partition-ring"];
+/// The endpoints that are fetched from each process.
+const ENDPOINT_PATHS: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics", "/partition-ring"];
 
-/// The status and body of each page, or the error.
+/// For each endpoint path, the status and body of the response, or the error.
 type PageResults = Vec<(&'static str, Result<(u16, String), String>)>;
 
 impl CheckCommand {
@@ -72,27 +74,27 @@ impl CheckCommand {
                 inputs.add_file(Path::new(input), true)?;
             }
         }
-        let CheckInputs { case, skipped, mut unusable, failed_pages } = inputs;
-        if case.is_empty() && !unusable.is_empty() {
+        let CheckInputs { cluster_inputs, skipped_files, mut unusable, failed_pages } = inputs;
+        if cluster_inputs.is_empty() && !unusable.is_empty() {
             return Err(unusable.swap_remove(0));
         }
-        let notes_text = format_config_notes(case.configs());
-        let diagnosis = case.diagnose(input::system_now());
-        let situation = &diagnosis.situation;
+        let notes_text = format_config_notes(cluster_inputs.configs());
+        let result = cluster_inputs.diagnose(input::system_now());
+        let diagnosis = &result.situation;
         if self.json {
-            let mut output = situation_json(situation);
-            output["compared"] = diagnosis.together.iter().map(contradiction_json).collect();
-            return Ok((format!("{output}\n"), to_outcome(situation)));
+            let mut output = diagnosis_json(diagnosis);
+            output["compared"] = result.together.iter().map(contradiction_json).collect();
+            return Ok((format!("{output}\n"), to_outcome(diagnosis)));
         }
-        let mut output = format_situation(situation) + &format_contradictions(&diagnosis);
-        if situation.verdict == Verdict::CantTell {
+        let mut output = format_diagnosis(diagnosis) + &format_contradictions(&result);
+        if diagnosis.verdict == Verdict::CantTell {
             output.push_str(&notes_text);
         }
-        if !skipped.is_empty() {
+        if !skipped_files.is_empty() {
             let _ = writeln!(
                 output,
                 "Skipped, as they are not pages, logs or configurations of Loki: {}",
-                format_short_list(&skipped, 5)
+                format_short_list(&skipped_files, 5)
             );
         }
         if !failed_pages.is_empty() {
@@ -101,30 +103,30 @@ impl CheckCommand {
         for error in unusable {
             let _ = writeln!(output, "Not used: {error}");
         }
-        Ok((output, to_outcome(situation)))
+        Ok((output, to_outcome(diagnosis)))
     }
 }
 
-/// Formats the contradictions between the inputs that are worth a look, unless they are already among the
-/// findings.
-fn format_contradictions(CheckResult { situation, together: contradictions }: &CheckResult) -> String {
+/// Formats the contradictions between the inputs that are more severe than a note, unless they are already
+/// among the findings.
+fn format_contradictions(CheckResult { situation: diagnosis, together: contradictions }: &CheckResult) -> String {
     let is_unreported = |contradiction: &&config::ConfigFinding| {
         contradiction.severity > Severity::Note
-            && situation.findings.iter().all(|finding| finding.key != contradiction.rule)
+            && diagnosis.findings.iter().all(|finding| finding.key != contradiction.rule)
     };
     let unreported = contradictions.iter().filter(is_unreported);
     unreported
-        .map(|config::ConfigFinding { what, why, advice, .. }| format!("\n{what}\n  {why} {advice}\n"))
+        .map(|config::ConfigFinding { what: summary, why: reason, advice, .. }| format!("\n{summary}\n  {reason} {advice}\n"))
         .collect()
 }
 
 fn contradiction_json(
-    config::ConfigFinding { rule, severity, what, why, advice, .. }: &config::ConfigFinding,
+    config::ConfigFinding { rule, severity, what: summary, why: reason, advice, .. }: &config::ConfigFinding,
 ) -> Value {
-    json!({ "rule": rule, "severity": severity.name(), "what": what, "why": why, "do_first": advice })
+    json!({ "rule": rule, "severity": severity.name(), "what": summary, "why": reason, "do_first": advice })
 }
 
-/// Formats the configuration findings that may matter, although nothing has to be done at once.
+/// Formats the configuration findings of severity `Look`: they may matter, but need no immediate action.
 fn format_config_notes(configs: &[NamedConfigReport]) -> String {
     let mut notes = String::new();
     for NamedConfigReport { name, examined: report } in configs {
@@ -139,15 +141,15 @@ fn format_config_notes(configs: &[NamedConfigReport]) -> String {
 impl CheckInputs {
     /// Adds a file. A file that was named on the command line must be usable; a folder may hold anything.
     fn add_file(&mut self, path: &Path, is_explicit: bool) -> Result<(), InputError> {
-        let name = input::name(path);
-        match self.case.add_input(&name, input::open(path)?) {
+        let name = input::display_name(path);
+        match self.cluster_inputs.add_input(&name, input::open(path)?) {
             Ok(DetectedInput::One(_)) => {}
-            Ok(DetectedInput::Archive { passed_over: skipped }) => self.skipped.extend(skipped),
+            Ok(DetectedInput::Archive { passed_over: skipped_files }) => self.skipped_files.extend(skipped_files),
             Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
             Err(error) if is_explicit || matches!(error, UnusableInput::Archive(_)) => {
                 self.add_unusable(name, error)
             }
-            Err(_) => self.skipped.push(name),
+            Err(_) => self.skipped_files.push(name),
         }
         Ok(())
     }
@@ -160,7 +162,7 @@ impl CheckInputs {
             _ => None,
         };
         match rejection {
-            Some(report) => self.case.add_config(name, report),
+            Some(report) => self.cluster_inputs.add_config(name, report),
             None => self.unusable.push(InputError::unusable(name, error)),
         }
     }
@@ -176,19 +178,19 @@ impl CheckInputs {
             let address = redact(&split_user_info(address).1).into_owned();
             let host = without_scheme(&address);
             let is_reachable = pages.iter().any(|(_, result)| result.is_ok());
-            let sources = &mut self.case.witnesses;
-            for (page, result) in pages {
+            let processes = &mut self.cluster_inputs.witnesses;
+            for (path, result) in pages {
                 match result {
                     Ok((status, body)) => {
-                        let page = format!(
-                            "### request\nGET {page} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
+                        let saved_response = format!(
+                            "### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
                         );
-                        gather::add_pages(sources, host, &page);
+                        gather::add_pages(processes, host, &saved_response);
                     }
-                    Err(reason) if is_reachable => self.failed_pages.push(format!("{host}{page} ({reason})")),
+                    Err(reason) if is_reachable => self.failed_pages.push(format!("{host}{path} ({reason})")),
                     // One reason is enough for a process that serves no page.
-                    Err(_) if sources.iter().any(|source| source.host.as_deref() == Some(host)) => {}
-                    Err(reason) => sources.push(ProcessEvidence {
+                    Err(_) if processes.iter().any(|process| process.host.as_deref() == Some(host)) => {}
+                    Err(reason) => processes.push(ProcessEvidence {
                         name: host.to_owned(),
                         host: Some(host.to_owned()),
                         answer: Err(reason),
@@ -205,10 +207,11 @@ impl CheckInputs {
 fn fetch_pages(address: &str) -> PageResults {
     let config = ureq::Agent::config_builder().max_redirects(0).max_redirects_will_error(false);
     let agent = config.http_status_as_error(false).timeout_global(Some(FETCH_TIMEOUT)).build().new_agent();
-    // The client would take a password with a slash for a host and a path, and quote it in errors.
+    // Split off the credentials first: the HTTP client would misparse a password that contains a slash as a
+    // host and a path, and quote it in errors.
     let (user_info, address) = split_user_info(address);
-    let get = |page: &str| {
-        let mut request = agent.get(format!("{address}{page}")).header("Accept", "application/json");
+    let get = |path: &str| {
+        let mut request = agent.get(format!("{address}{path}")).header("Accept", "application/json");
         if let Some(user_info) = user_info {
             let colon = if user_info.contains(':') { "" } else { ":" };
             let credentials = BASE64_STANDARD.encode(format!("{user_info}{colon}"));
@@ -219,8 +222,8 @@ fn fetch_pages(address: &str) -> PageResults {
         body.map(|body| (response.status().as_u16(), body)).map_err(|error| error.to_string())
     };
     let mut results = PageResults::new();
-    for page in PAGES {
-        results.push((page, get(page)));
+    for path in ENDPOINT_PATHS {
+        results.push((path, get(path)));
         // A single page may fail. After two failures, the process is assumed to be unreachable.
         if results.len() == 2 && results.iter().all(|(_, result)| result.is_err()) {
             break;
@@ -232,31 +235,31 @@ fn fetch_pages(address: &str) -> PageResults {
 /// The report for a saved page, for other commands that were given one by mistake.
 pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(String, CommandOutcome), InputError> {
     if let Ok(ProcessPages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
-        && let Some(report) = metrics::report(&metrics)
+        && let Some(report) = metrics::report_for_metrics(&metrics)
     {
         return Ok(report);
     }
-    let mut case = ClusterInputs::default();
-    case.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
-    let CheckResult { situation, .. } = case.diagnose(input::system_now());
-    Ok((format_situation(&situation), to_outcome(&situation)))
+    let mut inputs = ClusterInputs::default();
+    inputs.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
+    let CheckResult { situation: diagnosis, .. } = inputs.diagnose(input::system_now());
+    Ok((format_diagnosis(&diagnosis), to_outcome(&diagnosis)))
 }
 
-pub(crate) fn to_outcome(situation: &ClusterDiagnosis) -> CommandOutcome {
-    match situation.verdict {
+pub(crate) fn to_outcome(diagnosis: &ClusterDiagnosis) -> CommandOutcome {
+    match diagnosis.verdict {
         Verdict::Healthy | Verdict::Harmless => CommandOutcome::Healthy,
         _ => CommandOutcome::Unhealthy,
     }
 }
 
-fn format_next_step(NextStep { what, command }: &NextStep) -> String {
+fn format_next_step(NextStep { what: description, command }: &NextStep) -> String {
     match command {
-        Some(command) => format!("{what}: {command}"),
-        None => what.clone(),
+        Some(command) => format!("{description}: {command}"),
+        None => description.clone(),
     }
 }
 
-pub(crate) fn situation_json(situation: &ClusterDiagnosis) -> Value {
+pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
     let since = |since: Option<WallTime>| since.map(|since| since.to_rfc3339());
     let finding = |finding: &Finding| -> Value {
         json!({
@@ -270,37 +273,37 @@ pub(crate) fn situation_json(situation: &ClusterDiagnosis) -> Value {
         })
     };
     json!({
-        "verdict": situation.verdict.key(),
-        "headline": situation.headline,
-        "since": since(situation.since),
-        "do_first": format_next_step(&situation.first),
-        "avoid": situation.avoid,
-        "findings": situation.findings.iter().map(finding).collect::<Vec<_>>(),
-        "rests_on": situation.rests_on,
+        "verdict": diagnosis.verdict.key(),
+        "headline": diagnosis.headline,
+        "since": since(diagnosis.since),
+        "do_first": format_next_step(&diagnosis.first),
+        "avoid": diagnosis.avoid,
+        "findings": diagnosis.findings.iter().map(finding).collect::<Vec<_>>(),
+        "rests_on": diagnosis.rests_on,
     })
 }
 
-pub(crate) fn format_situation(situation: &ClusterDiagnosis) -> String {
-    let mut out = format!("{}\n{}\n", situation.verdict.title().to_uppercase(), situation.headline);
-    if let Some(since) = situation.since {
+pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
+    let mut out = format!("{}\n{}\n", diagnosis.verdict.title().to_uppercase(), diagnosis.headline);
+    if let Some(since) = diagnosis.since {
         // Writing to a String cannot fail.
         let _ = writeln!(out, "Since about {}.", since.to_rfc3339());
     }
-    if !situation.first.what.is_empty() {
-        let _ = writeln!(out, "\nFirst: {}", situation.first.what);
-        if let Some(command) = &situation.first.command {
+    if !diagnosis.first.what.is_empty() {
+        let _ = writeln!(out, "\nFirst: {}", diagnosis.first.what);
+        if let Some(command) = &diagnosis.first.command {
             let _ = writeln!(out, "  {command}");
         }
     }
-    if let Some((label, fix)) = situation.follow_up() {
+    if let Some((label, fix)) = diagnosis.follow_up() {
         let _ = writeln!(out, "{label}: {fix}");
     }
-    if let Some(avoid) = &situation.avoid {
+    if let Some(avoid) = &diagnosis.avoid {
         let _ = writeln!(out, "{avoid}");
     }
-    for (index, finding) in situation.findings.iter().enumerate() {
+    for (index, finding) in diagnosis.findings.iter().enumerate() {
         let heading = if index == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(out, "\n{heading}\n  {}", situation.reason(finding));
+        let _ = writeln!(out, "\n{heading}\n  {}", diagnosis.reason(finding));
         for (label, text) in finding.steps().filter(|_| index > 0) {
             let _ = writeln!(out, "  {label}: {text}");
         }
@@ -308,6 +311,6 @@ pub(crate) fn format_situation(situation: &ClusterDiagnosis) -> String {
             let _ = writeln!(out, "  See it happen: ringside run {scenario}");
         }
     }
-    let _ = writeln!(out, "\n{}", situation.rests_on);
+    let _ = writeln!(out, "\n{}", diagnosis.rests_on);
     out
 }

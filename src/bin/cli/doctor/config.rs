@@ -1,3 +1,5 @@
+//! `ringside config`: checks Loki configuration files and prints the findings and effective values.
+
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
@@ -30,7 +32,8 @@ pub(crate) struct ConfigCommand {
     all: bool,
 }
 
-/// As many rows of the value table as fit on a screen together with the findings.
+/// The maximum number of rows in the table of values, chosen so that it fits on a screen together with the
+/// findings.
 const MAX_ROWS: usize = 20;
 
 #[derive(Serialize)]
@@ -68,33 +71,33 @@ struct ValueJson<'a> {
 impl ConfigCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let mut files = Vec::new();
-        let mut failed = Vec::new();
+        let mut errors = Vec::new();
         for path in &self.paths {
             let text = input::read(path, MAX_BYTES)?;
             match config::examine(&text) {
-                Ok(report) => files.push((input::name(path), report)),
+                Ok(report) => files.push((input::display_name(path), report)),
                 Err(error) => {
-                    let name = input::name(path);
+                    let name = input::display_name(path);
                     let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
                     // With a single file, the user rarely cares which command reads it.
                     if is_page && self.paths.len() == 1 && !self.json {
                         return super::check::report_for_page(&name, &text);
                     }
                     let error = InputError::unusable(name, error);
-                    failed.push(input::wrong_command_or(path, &text, Ok(InputKind::Config), error));
+                    errors.push(input::wrong_command_or(path, &text, Ok(InputKind::Config), error));
                 }
             }
         }
         // With several files, one that isn't a configuration doesn't stop the command.
         if files.is_empty() || self.json {
-            failed.drain(..).next().map_or(Ok(()), Err)?;
+            errors.drain(..).next().map_or(Ok(()), Err)?;
         }
         let prefix_len = common_dir_len(files.iter().map(|(name, _)| name.as_str()));
         let reports: Vec<_> = files.iter().map(|(name, report)| (&name[prefix_len..], report)).collect();
         let cross_file = config::compare(&reports);
         let needs_action = |finding: &ConfigFinding| finding.severity == Severity::Act;
         let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file);
-        let outcome = if all_findings.into_iter().any(needs_action) || !failed.is_empty() {
+        let outcome = if all_findings.into_iter().any(needs_action) || !errors.is_empty() {
             CommandOutcome::Unhealthy
         } else {
             CommandOutcome::Healthy
@@ -102,7 +105,7 @@ impl ConfigCommand {
         let text = if self.json {
             format_json(&files, &cross_file)
         } else {
-            self.format_report(&files, &cross_file, &failed)
+            self.format_report(&files, &cross_file, &errors)
         };
         Ok((text, outcome))
     }
@@ -111,10 +114,10 @@ impl ConfigCommand {
         &self,
         files: &[(String, ConfigReport)],
         cross_file: &[ConfigFinding],
-        failed: &[InputError],
+        errors: &[InputError],
     ) -> String {
         let mut text = String::new();
-        for error in failed {
+        for error in errors {
             let _ = writeln!(text, "{error}\n");
         }
         if !cross_file.is_empty() {
@@ -151,7 +154,7 @@ impl ConfigCommand {
                 existing[1..] == cells[1..] && field(&existing[0]) == field(&cells[0]) && !value.is_explicit()
             };
             match rows.iter_mut().find(is_same).filter(|_| !self.all) {
-                Some((_, more)) => *more += 1,
+                Some((_, duplicate_count)) => *duplicate_count += 1,
                 None => rows.push((cells, 0)),
             }
         }
@@ -159,16 +162,16 @@ impl ConfigCommand {
             return String::new();
         }
         let max_rows = if self.all { usize::MAX } else { MAX_ROWS };
-        let hidden = rows.len().saturating_sub(max_rows);
-        let visible_rows = rows.into_iter().take(max_rows).map(|([key, value, from], more)| match more {
+        let hidden_count = rows.len().saturating_sub(max_rows);
+        let visible_rows = rows.into_iter().take(max_rows).map(|([key, value, from], duplicate_count)| match duplicate_count {
             0 => [key, value, from],
-            more => [format!("{key} (and {more} more)"), value, from],
+            duplicate_count => [format!("{key} (and {duplicate_count} more)"), value, from],
         });
         let header = ["KEY", "VALUE", "FROM"].map(str::to_owned);
         let mut text =
             format!("\n{}", format_table(&std::iter::once(header).chain(visible_rows).collect::<Vec<_>>()));
-        if hidden > 0 {
-            let _ = writeln!(text, "{hidden} more with --all");
+        if hidden_count > 0 {
+            let _ = writeln!(text, "{hidden_count} more with --all");
         }
         text
     }
@@ -194,7 +197,7 @@ fn common_dir_len<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
 }
 
 fn write_finding(text: &mut String, name: &str, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = finding;
+    let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix } = finding;
     let location = match line {
         Some(line) => format!(" {name}:{line}"),
         None if name.is_empty() => String::new(),
@@ -202,13 +205,13 @@ fn write_finding(text: &mut String, name: &str, finding: &ConfigFinding) {
     };
     let _ = writeln!(
         text,
-        "\n[{}]{location} {what}\n  why   {why}\n  do    {advice}\n  see   {rule}; {source}",
+        "\n[{}]{location} {summary}\n  why   {reason}\n  do    {advice}\n  see   {rule}; {source}",
         severity.name()
     );
     if let Some(scenario) = finding.scenario() {
         let _ = writeln!(text, "  try   ringside run {scenario}");
     }
-    // Users pipe the whole output into `patch`, and a mere note needs no change.
+    // Users pipe the whole output into `patch`, so notes, which need no change, get no diff.
     if let Some(fix) = fix.as_ref().filter(|_| *severity > Severity::Note) {
         let _ = write!(text, "\n{}", fix.diff(name));
     }

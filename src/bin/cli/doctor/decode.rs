@@ -1,3 +1,5 @@
+//! `ringside decode`: analyzes logs and prints the incidents as text, Markdown or JSON.
+
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{Read, Seek as _, Write};
@@ -13,7 +15,7 @@ use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
 use ringside::doctor::logs::{
-    Incident, LineVerdicts, LogDecoder, LogReport, ObservedLine, Omissions, RelatedLines,
+    Incident, LineVerdicts, LogAnalyzer, LogReport, ObservedLine, Omissions, RelatedLines,
 };
 use serde::Serialize;
 
@@ -23,14 +25,15 @@ use crate::terminal::{self, BufferedStdout};
 
 const READ_BUFFER_BYTES: usize = 256 << 10;
 
-/// The size of the record that is kept for a line until its verdict is known: file, line, entry, group.
+/// The size of the record that is kept for a line until its verdict is known: the file index, the line
+/// number, the catalogue entry index and the group index.
 const RECORD_BYTES: usize = 20;
 
-/// Encodes a missing entry or group in a record.
+/// Encodes a missing catalogue entry or group in a record.
 const NO_INDEX: u32 = u32::MAX;
 
-/// Maximum number of events and unknown lines in the text output.
-const MAX_SHOWN: usize = 10;
+/// The maximum number of unknown lines in the text output.
+const MAX_UNKNOWN_LINES: usize = 10;
 
 /// Read logs and say whether to ignore, check, wait or act.
 #[derive(Args)]
@@ -84,19 +87,19 @@ impl DecodeCommand {
         let mut outcome = CommandOutcome::Healthy;
         let mut has_log = false;
         let (log_report, verdicts) = {
-            let mut decoder = LogDecoder::with_observer(|line_match| {
+            let mut analyzer = LogAnalyzer::with_observer(|observed| {
                 if let Some(records) = &mut records {
-                    records.push(line_match);
+                    records.push(observed);
                 }
             });
             let standard_input = [PathBuf::from("-")];
             let files = if self.files.is_empty() { &standard_input[..] } else { &self.files };
             let mut unusable = Vec::new();
             for path in files {
-                let name = input::name(path);
+                let name = input::display_name(path);
                 let opened = file::open(&name, input::open(path)?);
                 for file in opened.map_err(|error| InputError::unusable(name, error))? {
-                    match decode_file(&mut decoder, file, is_plain) {
+                    match analyze_file(&mut analyzer, file, is_plain) {
                         Ok(None) => has_log = true,
                         Ok(Some((text, other_outcome))) => {
                             other_reports.push_str(&text);
@@ -111,7 +114,7 @@ impl DecodeCommand {
                 return Err(unusable.swap_remove(0));
             }
             unusable.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
-            decoder.finish_with_verdicts()
+            analyzer.finish_with_verdicts()
         };
         if !has_log && !other_reports.is_empty() {
             return Ok((other_reports.trim_end().to_owned() + "\n", outcome));
@@ -124,31 +127,31 @@ impl DecodeCommand {
                 records.print(&log_report, &verdicts)?;
                 format_summary_line(&log_report)
             }
-            None if self.markdown => markdown::markdown(&log_report),
+            None if self.markdown => markdown::render_markdown(&log_report),
             None => other_reports + &format_report(&log_report),
         };
         Ok((text, outcome))
     }
 }
 
-/// Feeds a file to the decoder. If the file is a configuration or a page instead of a log, and
+/// Feeds a file to the analyzer. If the file is a configuration or a page instead of a log, and
 /// `allow_other_kinds` is set, returns the report for it.
-fn decode_file(
-    decoder: &mut LogDecoder<'_>,
+fn analyze_file(
+    analyzer: &mut LogAnalyzer<'_>,
     mut file: OpenedFile<'_>,
     allow_other_kinds: bool,
 ) -> Result<Option<(String, CommandOutcome)>, InputError> {
     let path = file.name.clone();
     let read_error = |error: std::io::Error| InputError::unusable(&path, error);
     match file.kind() {
-        // The log of a quiet hour has no lines, and that must not stop a script.
-        Err(foreign @ UnsupportedInput::Nothing) => {
-            terminal::print_error(&InputError::unusable(&path, foreign).to_string());
+        // A log from a quiet period may be empty, which must not make a script fail.
+        Err(unsupported @ UnsupportedInput::Nothing) => {
+            terminal::print_error(&InputError::unusable(&path, unsupported).to_string());
         }
-        Err(foreign) => return Err(InputError::unusable(path, foreign)),
+        Err(unsupported) => return Err(InputError::unusable(path, unsupported)),
         Ok(InputKind::Log) => {}
         Ok(other) => {
-            let text = file.text().map_err(read_error)?;
+            let text = file.read_text().map_err(read_error)?;
             match other {
                 InputKind::Page if allow_other_kinds => {
                     return super::check::report_for_page(&path, &text).map(Some);
@@ -158,15 +161,16 @@ fn decode_file(
                 }
                 _ => {}
             }
-            if let Some(what) = kind::wrong_input_hint(&text, Ok(InputKind::Log)) {
-                return Err(InputError::Elsewhere { path, what });
+            if let Some(hint) = kind::wrong_input_hint(&text, Ok(InputKind::Log)) {
+                return Err(InputError::WrongCommand { path, hint });
             }
         }
     }
-    file.feed(decoder).map_err(read_error).map(|()| None)
+    file.feed(analyzer).map_err(read_error).map(|()| None)
 }
 
-/// Records of the lines, kept on disk until their verdicts are known, so that memory use does not grow with the log.
+/// One record for each log line, kept in a temporary file until the verdicts are known, so that memory use
+/// does not grow with the log.
 struct RecordSpool {
     file: File,
     buffer: Vec<u8>,
@@ -184,11 +188,11 @@ impl RecordSpool {
         Ok(Self { file, buffer: Vec::new(), write_error: None })
     }
 
-    fn push(&mut self, line_match: ObservedLine) {
-        self.buffer.extend_from_slice(&line_match.file.to_le_bytes());
-        self.buffer.extend_from_slice(&line_match.line.to_le_bytes());
-        self.buffer.extend_from_slice(&line_match.entry.unwrap_or(NO_INDEX).to_le_bytes());
-        self.buffer.extend_from_slice(&line_match.group.unwrap_or(NO_INDEX).to_le_bytes());
+    fn push(&mut self, observed: ObservedLine) {
+        self.buffer.extend_from_slice(&observed.file.to_le_bytes());
+        self.buffer.extend_from_slice(&observed.line.to_le_bytes());
+        self.buffer.extend_from_slice(&observed.entry.unwrap_or(NO_INDEX).to_le_bytes());
+        self.buffer.extend_from_slice(&observed.group.unwrap_or(NO_INDEX).to_le_bytes());
         if self.buffer.len() >= 4096 * RECORD_BYTES {
             self.flush();
         }
@@ -225,18 +229,18 @@ impl RecordSpool {
             };
             let to_option = |number: u32| (number != NO_INDEX).then_some(number);
             let line = u64::from(u32_at(4)) | u64::from(u32_at(8)) << 32;
-            let line_match = ObservedLine {
+            let observed = ObservedLine {
                 file: u32_at(0),
                 line,
                 entry: to_option(u32_at(12)),
                 group: to_option(u32_at(16)),
             };
-            let entry = line_match.entry.and_then(|entry| catalogue.entries.get(entry as usize));
+            let entry = observed.entry.and_then(|entry| catalogue.entries.get(entry as usize));
             let line = LineJson {
-                file: log_report.totals.files.get(line_match.file as usize).map_or("", String::as_str),
+                file: log_report.totals.files.get(observed.file as usize).map_or("", String::as_str),
                 line,
                 id: entry.map(|entry| entry.id.as_str()),
-                verdict: verdicts.for_line(line_match),
+                verdict: verdicts.for_line(observed),
             };
             let mut text = serde_json::to_string(&line).unwrap_or_default();
             text.push('\n');
@@ -250,7 +254,8 @@ impl RecordSpool {
     }
 }
 
-/// An incident in the form that scripts rely on: `fix` also includes what to avoid.
+/// Converts an incident to the stable JSON form that scripts rely on: `fix` also includes what to avoid, and
+/// the internal flags are cleared.
 fn for_json_output(incident: &Incident) -> Incident {
     Incident {
         fix: incident.advice(),
@@ -286,10 +291,10 @@ fn format_report(log_report: &LogReport) -> String {
     let mut out = String::new();
     let _ = writeln!(out, "{}: {}", log_report.verdict.name().to_uppercase(), log_report.headline);
     let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
-    if let Some(first) =
-        log_report.incidents.first().filter(|first| needs_attention && !first.check.is_empty())
+    if let Some(incident) =
+        log_report.incidents.first().filter(|incident| needs_attention && !incident.check.is_empty())
     {
-        let _ = writeln!(out, "First: {}", first.check);
+        let _ = writeln!(out, "First: {}", incident.check);
     }
     if !log_report.fix().is_empty() {
         let _ = writeln!(out, "Then: {}", log_report.fix());
@@ -308,13 +313,13 @@ fn format_report(log_report: &LogReport) -> String {
     }
     if !log_report.unknown.is_empty() {
         let _ = writeln!(out, "\nNot in the catalogue:");
-        for line in log_report.unknown.iter().take(MAX_SHOWN) {
+        for line in log_report.unknown.iter().take(MAX_UNKNOWN_LINES) {
             let _ = writeln!(out, "  {}× {} {}", line.count, line.level, line.text);
         }
-        let hidden = log_report.unknown.iter().skip(MAX_SHOWN).map(|line| line.count).sum::<u64>()
+        let hidden_count = log_report.unknown.iter().skip(MAX_UNKNOWN_LINES).map(|line| line.count).sum::<u64>()
             + log_report.unknown_others;
-        if hidden > 0 {
-            let _ = writeln!(out, "  and {hidden} more lines");
+        if hidden_count > 0 {
+            let _ = writeln!(out, "  and {hidden_count} more lines");
         }
     }
     let totals = &log_report.totals;
@@ -331,31 +336,31 @@ fn format_report(log_report: &LogReport) -> String {
 }
 
 fn write_incident(out: &mut String, incident: &Incident) {
-    let Incident { id, title, happened, why, until, check, .. } = incident;
-    let _ = writeln!(out, "\n[{}] {title}\n  {happened}", incident.verdict.name());
-    let mut row = |name: &str, text: &str| {
+    let Incident { id, title, happened: description, why: reason, until: wait_until, check, .. } = incident;
+    let _ = writeln!(out, "\n[{}] {title}\n  {description}", incident.verdict.name());
+    let mut write_row = |name: &str, text: &str| {
         if !text.is_empty() {
             let _ = writeln!(out, "  {name:5} {text}");
         }
     };
-    row("why", why);
-    row("until", until.as_deref().unwrap_or_default());
+    write_row("why", reason);
+    write_row("until", wait_until.as_deref().unwrap_or_default());
     if incident.verdict > Urgency::Harmless {
-        row("check", check);
-        row("do", &incident.advice());
+        write_row("check", check);
+        write_row("do", &incident.advice());
     }
-    row("says", &format_related(&incident.reasons));
-    row("so", &format_related(&incident.symptoms));
+    write_row("says", &format_related(&incident.reasons));
+    write_row("so", &format_related(&incident.symptoms));
     // `--json` and docs/extending.md refer to the incident by this ID.
     match incident.links.first().filter(|_| incident.verdict > Urgency::Harmless) {
-        Some(link) => row("see", &format!("{id}; {link}")),
-        None => row("see", id),
+        Some(link) => write_row("see", &format!("{id}; {link}")),
+        None => write_row("see", id),
     }
     if let Some(scenario) = &incident.scenario {
-        row("try", &format!("ringside run {scenario}"));
+        write_row("try", &format!("ringside run {scenario}"));
     }
     for evidence in incident.evidence.iter().take(2) {
-        row("line", &format!("{}:{} {}", evidence.file, evidence.line, evidence.text));
+        write_row("line", &format!("{}:{} {}", evidence.file, evidence.line, evidence.text));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Reports on rings when the only input is a `/metrics` page.
+//! Reports on rings when the only input is a `/metrics` response.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -13,11 +13,11 @@ use crate::terminal::format_table;
 /// The states of a ring's members, in lifecycle order.
 const STATES: [&str; 5] = ["PENDING", "JOINING", "ACTIVE", "LEAVING", "Unhealthy"];
 
-/// Loki's default.
+/// Loki's default replication factor.
 const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
 /// Reports on the rings as one process counts them; `None` if the page has no ring metrics.
-pub(crate) fn report(page: &MetricsPage) -> Option<(String, CommandOutcome)> {
+pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(String, CommandOutcome)> {
     let mut rings: BTreeMap<&str, [u64; STATES.len()]> = BTreeMap::new();
     for ((ring, state), count) in &page.ring_members {
         if let Some(index) = STATES.iter().position(|state_name| state_name.eq_ignore_ascii_case(state)) {
@@ -48,7 +48,7 @@ fn summarize(
     let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count as usize);
     let readable = pending + active + leaving;
     let total = readable + joining + unhealthy;
-    let members = plain_plural(total, "instance");
+    let instances_text = plain_plural(total, "instance");
     if total == 0 {
         return Some((format!("The {name} ring is empty for this process."), CommandOutcome::Unhealthy));
     }
@@ -64,7 +64,7 @@ fn summarize(
                 CommandOutcome::Unhealthy,
             ),
             None => (
-                format!("The {name} ring has {members}, all ACTIVE as this process counts them."),
+                format!("The {name} ring has {instances_text}, all ACTIVE as this process counts them."),
                 CommandOutcome::Healthy,
             ),
         });
@@ -72,7 +72,7 @@ fn summarize(
     // The number of replicas that still accept pushes, for the worst-affected stream. A PENDING instance has
     // no tokens, so it has no replicas.
     let replicas = factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
-    let (pushes, fail, unless) = if active < quorum {
+    let (push_subject, fail_verb, zone_caveat) = if active < quorum {
         ("every push", "fails", "")
     } else {
         ("pushes of some streams", "fail", ", unless zone awareness is on")
@@ -82,12 +82,12 @@ fn summarize(
     } else if replicas >= quorum {
         " Pushes and queries still work, but one more loss may break them.".to_owned()
     } else if readable < query_quorum(total, factor) {
-        format!(" With replication factor {factor}, every query fails, and {pushes} {fail}{unless}.")
+        format!(" With replication factor {factor}, every query fails, and {push_subject} {fail_verb}{zone_caveat}.")
     } else {
-        format!(" With replication factor {factor}, {pushes} {fail}{unless}.")
+        format!(" With replication factor {factor}, {push_subject} {fail_verb}{zone_caveat}.")
     };
     let line = format!(
-        "The {name} ring has {members}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{impact}"
+        "The {name} ring has {instances_text}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{impact}"
     );
     Some((line, CommandOutcome::Unhealthy))
 }
@@ -104,7 +104,7 @@ mod tests {
              loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {others}\n\
              loki_distributor_replication_factor {factor}\n"
         );
-        report(&parse(&page).unwrap()).unwrap().0
+        report_for_metrics(&parse(&page).unwrap()).unwrap().0
     }
 
     fn report_for(active: u64, unhealthy: u64) -> String {
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn the_report_says_what_still_works() {
+    fn the_report_states_which_requests_work() {
         assert!(report_for(3, 0).starts_with("The ingester ring has 3 instances, all ACTIVE"));
         assert!(report_for(2, 1).contains("Pushes and queries still work"));
         assert!(report_for(1, 2).contains("every query fails"));

@@ -1,3 +1,5 @@
+//! `ringside owner`: finds the replicas of a stream, or its partition and that partition's readers.
+
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
@@ -68,7 +70,7 @@ impl OwnerCommand {
         }
         let pages = self.input.read_text()?;
         if let Some(partitions) = find_partitions(&pages) {
-            let partitions = partitions.map_err(|error| InputError::unusable(self.input.name(), error))?;
+            let partitions = partitions.map_err(|error| InputError::unusable(self.input.display_name(), error))?;
             return self.trace_partition(partitions, &pages, &labels);
         }
         let (ring, now) = self.input.parse(&pages)?;
@@ -116,7 +118,7 @@ fn find_partitions(text: &str) -> Option<Result<Vec<Partition>, ring::PageError>
 }
 
 fn partition_json(trace: &PartitionTrace) -> String {
-    let answer = match trace.partition {
+    let output = match trace.partition {
         Ok(partition) => json!({
             "key": trace.key,
             "labels": trace.canonical,
@@ -125,13 +127,13 @@ fn partition_json(trace: &PartitionTrace) -> String {
         }),
         Err(error) => json!({ "key": trace.key, "error": error.to_string() }),
     };
-    format!("{answer}\n")
+    format!("{output}\n")
 }
 
 fn partition_text(trace: &PartitionTrace) -> String {
-    let PartitionTrace { canonical, key, passed, partition, readers } = trace;
+    let PartitionTrace { canonical, key, passed: skipped_partitions, partition, readers } = trace;
     let mut text = format!("labels    {canonical}\nkey       {key} (0x{key:08x})\n");
-    for id in passed {
+    for id in skipped_partitions {
         let _ = writeln!(text, "passed    partition {id}, which gets no logs");
     }
     let _ = match partition {
@@ -142,7 +144,7 @@ fn partition_text(trace: &PartitionTrace) -> String {
         let _ = writeln!(text, "reader    {reader}");
     }
     let is_health_known = readers.iter().all(|reader| reader.health.is_some());
-    let answer = if readers.iter().any(PartitionReader::may_respond) {
+    let conclusion = if readers.iter().any(PartitionReader::may_respond) {
         if is_health_known {
             "queries find the stream: one healthy reader is enough"
         } else {
@@ -152,13 +154,13 @@ fn partition_text(trace: &PartitionTrace) -> String {
         "queries fail: a partition has no healthy reader"
     };
     if partition.is_ok() {
-        let _ = writeln!(text, "answer    {answer}");
+        let _ = writeln!(text, "answer    {conclusion}");
     }
     text
 }
 
 fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
-    let answer = match &trace.outcome {
+    let output = match &trace.outcome {
         Ok(replicas) => OwnerJson::Replicas {
             key,
             labels,
@@ -167,7 +169,7 @@ fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> Strin
         },
         Err(error) => OwnerJson::Error { key, error: error.to_string() },
     };
-    let mut text = serde_json::to_string(&answer).unwrap_or_default();
+    let mut text = serde_json::to_string(&output).unwrap_or_default();
     text.push('\n');
     text
 }
@@ -175,14 +177,14 @@ fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> Strin
 fn replicas_text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
     let mut text = String::new();
     let _ = writeln!(text, "labels    {labels}\nkey       {key} (0x{key:08x})");
-    let skipped = |reason| trace.walk.steps.iter().filter(|step| step.outcome == Err(reason)).count();
+    let skipped_count = |reason| trace.walk.steps.iter().filter(|step| step.outcome == Err(reason)).count();
     let _ = writeln!(
         text,
         "walk      {} tokens checked; skipped {} of an instance already chosen and {} of a zone that already has a \
          replica",
         trace.walk.steps.len(),
-        skipped(SkipReason::SameInstance),
-        skipped(SkipReason::ZoneHasReplica),
+        skipped_count(SkipReason::SameInstance),
+        skipped_count(SkipReason::ZoneHasReplica),
     );
     for (index, candidate) in trace.candidates.iter().enumerate() {
         let instance = ring.instance(candidate.instance);

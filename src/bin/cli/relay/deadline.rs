@@ -12,10 +12,10 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::Sleep;
 
-/// A listener whose clients have `limit` to read each response.
+/// A listener that disconnects clients that take longer than `timeout` to read a response.
 pub(crate) struct DeadlineListener {
     pub(crate) listener: TcpListener,
-    pub(crate) limit: Duration,
+    pub(crate) timeout: Duration,
 }
 
 impl Listener for DeadlineListener {
@@ -24,7 +24,7 @@ impl Listener for DeadlineListener {
 
     async fn accept(&mut self) -> (Self::Io, SocketAddr) {
         let (stream, address) = Listener::accept(&mut self.listener).await;
-        (DeadlineStream { stream, limit: self.limit, deadline: None }, address)
+        (DeadlineStream { stream, timeout: self.timeout, deadline: None }, address)
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
@@ -32,10 +32,10 @@ impl Listener for DeadlineListener {
     }
 }
 
-/// A connection on which writes fail if the client has been behind for `limit`.
+/// A connection whose writes fail once a response has been blocked on the client for `timeout`.
 pub(crate) struct DeadlineStream<S> {
     stream: S,
-    limit: Duration,
+    timeout: Duration,
     /// Starts with the first write that had to wait, and is cleared when everything is written. Reading an
     /// occasional byte does not extend it.
     deadline: Option<Pin<Box<Sleep>>>,
@@ -47,13 +47,13 @@ impl<S: AsyncWrite + Unpin> DeadlineStream<S> {
         context: &mut Context<'_>,
         write: impl FnOnce(Pin<&mut S>, &mut Context<'_>) -> Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
-        let written = write(Pin::new(&mut self.stream), context);
-        if written.is_pending() && self.deadline.is_none() {
-            self.deadline = Some(Box::pin(tokio::time::sleep(self.limit)));
+        let result = write(Pin::new(&mut self.stream), context);
+        if result.is_pending() && self.deadline.is_none() {
+            self.deadline = Some(Box::pin(tokio::time::sleep(self.timeout)));
         }
         let is_expired =
             self.deadline.as_mut().is_some_and(|deadline| deadline.as_mut().poll(context).is_ready());
-        if is_expired { Poll::Ready(Err(io::ErrorKind::TimedOut.into())) } else { written }
+        if is_expired { Poll::Ready(Err(io::ErrorKind::TimedOut.into())) } else { result }
     }
 }
 
@@ -129,7 +129,7 @@ mod tests {
     #[tokio::test]
     async fn a_client_that_stops_reading_is_disconnected() {
         let mut connection =
-            DeadlineStream { stream: StalledWriter(false), limit: Duration::from_millis(5), deadline: None };
+            DeadlineStream { stream: StalledWriter(false), timeout: Duration::from_millis(5), deadline: None };
         let mut write =
             async || poll_fn(|context| Pin::new(&mut connection).poll_write(context, b"ab")).await;
         assert_eq!(write().await.unwrap(), 1);

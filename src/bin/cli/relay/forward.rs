@@ -14,7 +14,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::rules::{RelayAction, RelayRules, RequestHead};
 use super::upstream::{self, BaseUrl, Upstream};
 
-/// The number of responses in memory at a time, each up to `MAX_PAGE_BYTES`. Other requests wait.
+/// The maximum number of responses in memory at a time, each up to `MAX_PAGE_BYTES`. Further requests wait.
 const MAX_CONCURRENT: usize = 4;
 
 struct RelayState {
@@ -37,9 +37,10 @@ impl AsRef<[u8]> for BodyWithPermit {
     }
 }
 
-/// Proxies the pages of the process at `base`, which may take `timeout` to respond.
-pub(crate) fn router(base: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
-    let (upstream, permits) = (Upstream::new(base, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
+/// Builds a router that proxies requests to the Loki process at `base_url`. `timeout` limits both the wait in
+/// the queue and Loki's response time.
+pub(crate) fn router(base_url: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
+    let (upstream, permits) = (Upstream::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
     Router::new().fallback(handle).with_state(Arc::new(RelayState {
         rules,
         upstream,
@@ -53,8 +54,8 @@ async fn handle(State(state): State<Arc<RelayState>>, request: Request) -> Respo
         RequestHead { method: request.method(), uri: request.uri(), headers: request.headers() };
     let decision = state.rules.decide(&request_head);
     let mut response = match decision.action {
-        RelayAction::Refuse(status, reason) => error_response(status, reason),
-        RelayAction::Preflight => preflight(&request_head),
+        RelayAction::Reject(status, reason) => error_response(status, reason),
+        RelayAction::Preflight => preflight_response(&request_head),
         RelayAction::Forward => proxy(&state, &request_head).await,
     };
     let status = response.status();
@@ -71,8 +72,9 @@ async fn handle(State(state): State<Arc<RelayState>>, request: Request) -> Respo
     response
 }
 
-/// Answers preflight requests, which browsers send before a password, a tenant, or any request to the local network.
-fn preflight(request: &RequestHead<'_>) -> Response {
+/// Answers a CORS preflight request. Browsers send one before a request with credentials or a tenant header,
+/// and before any request to the local network.
+fn preflight_response(request: &RequestHead<'_>) -> Response {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::NO_CONTENT;
     let headers = response.headers_mut();
@@ -111,11 +113,11 @@ async fn proxy(state: &RelayState, request: &RequestHead<'_>) -> Response {
     }
 }
 
-/// The relay's own messages have a prefix that distinguishes them from Loki's.
+/// Builds a plain-text error response, with a prefix that distinguishes the relay's errors from Loki's.
 fn error_response(status: StatusCode, reason: String) -> Response {
     let mut response = Response::new(Body::from(format!("ringside relay: {reason}\n")));
     *response.status_mut() = status;
-    let plain = HeaderValue::from_static("text/plain; charset=utf-8");
-    response.headers_mut().insert(header::CONTENT_TYPE, plain);
+    let content_type = HeaderValue::from_static("text/plain; charset=utf-8");
+    response.headers_mut().insert(header::CONTENT_TYPE, content_type);
     response
 }

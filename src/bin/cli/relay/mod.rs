@@ -52,7 +52,7 @@ pub(crate) struct RelayCommand {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RelayError {
     #[error("--to: {0}")]
-    To(#[from] BaseUrlError),
+    UpstreamUrl(#[from] BaseUrlError),
     #[error("--allow-origin: {0}")]
     AllowOrigin(OriginError),
     #[error(transparent)]
@@ -82,7 +82,7 @@ impl RelayCommand {
              it).{warning}\n",
             listen::local_address(address)
         ))?;
-        let listener = DeadlineListener { listener, limit: CLIENT_READ_TIMEOUT };
+        let listener = DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT };
         Ok(axum::serve(listener, router(&upstream_url, Arc::new(rules), self.timeout)).await?)
     }
 }

@@ -17,10 +17,10 @@ pub(crate) struct RelayRules {
     listen_ip: IpAddr,
     hosts: Vec<String>,
     origins: Vec<String>,
-    any_origin: bool,
+    allows_any_origin: bool,
 }
 
-/// The decision on a request, and the origin that may read the response, even if it is a refusal.
+/// What to do with a request, and the origin that may read the response, even if the request is rejected.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct RelayDecision {
     pub(super) action: RelayAction,
@@ -29,21 +29,21 @@ pub(super) struct RelayDecision {
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RelayAction {
-    Refuse(StatusCode, String),
+    Reject(StatusCode, String),
     Preflight,
     Forward,
 }
 
 impl RelayRules {
-    /// `allowed` lists origins, or `*` for all.
-    pub(crate) fn new(listen: IpAddr, allowed: &[String]) -> Result<Self, OriginError> {
-        let explicit = allowed.iter().filter(|origin| *origin != "*");
-        let origins = explicit.map(|origin| Ok(Origin::parse(origin)?.to_string()));
+    /// `allowed_origins` may contain `*`, which allows all origins.
+    pub(crate) fn new(listen_ip: IpAddr, allowed_origins: &[String]) -> Result<Self, OriginError> {
+        let explicit_origins = allowed_origins.iter().filter(|origin| *origin != "*");
+        let origins = explicit_origins.map(|origin| Ok(Origin::parse(origin)?.to_string()));
         Ok(Self {
-            listen_ip: listen,
+            listen_ip: listen_ip,
             hosts: Vec::new(),
             origins: origins.collect::<Result<_, _>>()?,
-            any_origin: allowed.iter().any(|origin| origin == "*"),
+            allows_any_origin: allowed_origins.iter().any(|origin| origin == "*"),
         })
     }
 
@@ -57,19 +57,19 @@ impl RelayRules {
     pub(super) fn decide(&self, request: &RequestHead<'_>) -> RelayDecision {
         if let Err(reason) = self.check_host(request) {
             return RelayDecision {
-                action: RelayAction::Refuse(StatusCode::FORBIDDEN, reason),
+                action: RelayAction::Reject(StatusCode::FORBIDDEN, reason),
                 allow_origin: None,
             };
         }
         match self.allowed_origin(request.headers) {
             Err(reason) => RelayDecision {
-                action: RelayAction::Refuse(StatusCode::FORBIDDEN, reason),
+                action: RelayAction::Reject(StatusCode::FORBIDDEN, reason),
                 allow_origin: None,
             },
             Ok(allow_origin) => {
                 let action = choose_action(request, allow_origin.is_some());
                 RelayDecision {
-                    action: action.unwrap_or_else(|(status, reason)| RelayAction::Refuse(status, reason)),
+                    action: action.unwrap_or_else(|(status, reason)| RelayAction::Reject(status, reason)),
                     allow_origin,
                 }
             }
@@ -112,16 +112,16 @@ impl RelayRules {
     /// The origin that may read the response; `None` if the request does not come from a web page.
     fn allowed_origin(&self, headers: &HeaderMap) -> Result<Option<HeaderValue>, String> {
         if !headers.contains_key(header::ORIGIN) {
-            let site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
-            return match site {
+            let fetch_site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
+            return match fetch_site {
                 // A web page that only embeds the response sends no origin.
-                Some(b"cross-site" | b"same-site") if !self.any_origin => {
+                Some(b"cross-site" | b"same-site") if !self.allows_any_origin => {
                     Err("other sites may not embed or link to this".to_owned())
                 }
                 _ => Ok(None),
             };
         }
-        if self.any_origin {
+        if self.allows_any_origin {
             return Ok(Some(HeaderValue::from_static("*")));
         }
         let origin = single_header(headers, &header::ORIGIN);
@@ -172,9 +172,9 @@ mod tests {
 
     const PAGE_ORIGIN: &str = "https://docs.example";
 
-    fn rules(listen: &str, allowed: &[&str]) -> RelayRules {
-        let allowed: Vec<_> = allowed.iter().map(|origin| (*origin).to_owned()).collect();
-        RelayRules::new(listen.parse().unwrap(), &allowed).unwrap()
+    fn rules(listen: &str, allowed_origins: &[&str]) -> RelayRules {
+        let allowed_origins: Vec<_> = allowed_origins.iter().map(|origin| (*origin).to_owned()).collect();
+        RelayRules::new(listen.parse().unwrap(), &allowed_origins).unwrap()
     }
 
     fn decide(
@@ -192,7 +192,7 @@ mod tests {
 
     fn status(decision: &RelayDecision) -> u16 {
         match &decision.action {
-            RelayAction::Refuse(status, _) => status.as_u16(),
+            RelayAction::Reject(status, _) => status.as_u16(),
             RelayAction::Preflight => 204,
             RelayAction::Forward => 200,
         }
@@ -215,9 +215,9 @@ mod tests {
 
     #[test]
     fn unknown_host_names_are_rejected() {
-        let local = rules("127.0.0.1", &[PAGE_ORIGIN]);
+        let loopback_rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
         for host in ["127.0.0.1:3101", "127.0.0.1", "localhost:9", "LOCALHOST", "[::1]:3101"] {
-            assert_eq!(status(&decide(&local, Method::GET, "/ring", &[("host", host)])), 200, "{host}");
+            assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])), 200, "{host}");
         }
         for host in [
             "evil.example",
@@ -227,28 +227,28 @@ mod tests {
             "",
             "a@localhost",
         ] {
-            assert_eq!(status(&decide(&local, Method::GET, "/ring", &[("host", host)])), 403, "{host}");
+            assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])), 403, "{host}");
         }
-        let twice = [("host", "localhost"), ("host", "evil.example")];
-        assert_eq!(status(&decide(&local, Method::GET, "/ring", &twice)), 403);
-        assert_eq!(status(&decide(&local, Method::GET, "/ring", &[])), 403);
+        let duplicate_host = [("host", "localhost"), ("host", "evil.example")];
+        assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &duplicate_host)), 403);
+        assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &[])), 403);
         assert_eq!(
-            status(&decide(&local, Method::GET, "http://localhost/ring", &[("host", "localhost")])),
+            status(&decide(&loopback_rules, Method::GET, "http://localhost/ring", &[("host", "localhost")])),
             403
         );
-        let with_host = rules("127.0.0.1", &[]).with_hosts(&["Ringside.Example".to_owned()]).unwrap();
+        let named_host_rules = rules("127.0.0.1", &[]).with_hosts(&["Ringside.Example".to_owned()]).unwrap();
         for (host, expected) in
             [("ringside.example", 200), ("ringside.example:80", 200), ("evil.example", 403)]
         {
             assert_eq!(
-                status(&decide(&with_host, Method::GET, "/ring", &[("host", host)])),
+                status(&decide(&named_host_rules, Method::GET, "/ring", &[("host", host)])),
                 expected,
                 "{host}"
             );
         }
-        let exposed = rules("0.0.0.0", &[PAGE_ORIGIN]);
-        assert_eq!(status(&decide(&exposed, Method::GET, "/ring", &[("host", "10.0.0.1:3101")])), 200);
-        assert_eq!(status(&decide(&exposed, Method::GET, "/ring", &[("host", "evil.example")])), 403);
+        let exposed_rules = rules("0.0.0.0", &[PAGE_ORIGIN]);
+        assert_eq!(status(&decide(&exposed_rules, Method::GET, "/ring", &[("host", "10.0.0.1:3101")])), 200);
+        assert_eq!(status(&decide(&exposed_rules, Method::GET, "/ring", &[("host", "evil.example")])), 403);
     }
 
     #[test]
@@ -265,12 +265,12 @@ mod tests {
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &embedded)), 403);
         let address_bar = [host, ("sec-fetch-site", "none")];
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &address_bar)), 200);
-        let twice = [host, ("origin", PAGE_ORIGIN), ("origin", "https://evil.example")];
-        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &twice)), 403);
+        let duplicate_origin = [host, ("origin", PAGE_ORIGIN), ("origin", "https://evil.example")];
+        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &duplicate_origin)), 403);
     }
 
     #[test]
-    fn all_origins_may_read_only_if_the_user_says_so() {
+    fn a_wildcard_allows_all_origins_and_a_bare_host_is_invalid() {
         let rules = rules("127.0.0.1", &["*"]);
         let decision = decide(
             &rules,
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn no_other_method_path_or_query_passes() {
+    fn other_methods_paths_and_queries_are_rejected() {
         let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
         let headers = [("host", "localhost"), ("origin", PAGE_ORIGIN)];
         for method in

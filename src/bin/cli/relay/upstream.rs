@@ -1,4 +1,5 @@
-//! The relay's HTTP client: sends one GET to Loki, limited in time and size, without following redirects.
+//! The relay's HTTP client: sends GET requests to Loki, with a timeout and a size limit, and follows no
+//! redirects.
 
 use std::fmt;
 use std::time::Duration;
@@ -25,9 +26,9 @@ pub(crate) enum BaseUrlError {
     )]
     Https,
     #[error("remove {0}: the page adds the path itself")]
-    Page(&'static str),
+    EndsWithEndpoint(&'static str),
     #[error("a path may only have letters, digits and -_.: between slashes, not {0:?}")]
-    Path(String),
+    InvalidPath(String),
 }
 
 impl BaseUrl {
@@ -48,11 +49,11 @@ impl BaseUrl {
         let is_segment =
             |segment: &str| !matches!(segment, "" | "." | "..") && segment.bytes().all(is_segment_byte);
         if !path.split('/').skip(1).all(is_segment) {
-            return Err(BaseUrlError::Path(path.chars().take(80).collect()));
+            return Err(BaseUrlError::InvalidPath(path.chars().take(80).collect()));
         }
         let pages = paths::all().filter(|page| path.ends_with(page.path));
         match pages.max_by_key(|page| page.path.len()) {
-            Some(page) => Err(BaseUrlError::Page(page.path)),
+            Some(page) => Err(BaseUrlError::EndsWithEndpoint(page.path)),
             None => Ok(Self { origin, path: path.to_owned() }),
         }
     }
@@ -68,7 +69,7 @@ impl fmt::Display for BaseUrl {
 #[derive(Clone)]
 pub(super) struct Upstream {
     agent: Agent,
-    base: String,
+    base_url: String,
     timeout: Duration,
 }
 
@@ -112,18 +113,18 @@ pub(super) fn forwarded_headers(headers: &HeaderMap) -> Vec<(HeaderName, HeaderV
 }
 
 impl Upstream {
-    pub(super) fn new(base: &BaseUrl, timeout: Duration) -> Self {
+    pub(super) fn new(base_url: &BaseUrl, timeout: Duration) -> Self {
         let config = Agent::config_builder()
             .http_status_as_error(false)
             .max_redirects(0)
             // A proxy from the environment would see the password.
             .proxy(None)
-            // The tunnel may have lost a connection that was kept open.
+            // Connections are not reused, because the tunnel may have dropped an idle one.
             .max_idle_connections(0)
             .timeout_global(Some(timeout))
             .accept("*/*")
             .build();
-        Self { agent: config.new_agent(), base: base.to_string(), timeout }
+        Self { agent: config.new_agent(), base_url: base_url.to_string(), timeout }
     }
 
     /// `target` must start with a slash.
@@ -132,25 +133,25 @@ impl Upstream {
         target: &str,
         headers: &[(HeaderName, HeaderValue)],
     ) -> Result<UpstreamResponse, UpstreamError> {
-        let mut request = self.agent.get(format!("{}{target}", self.base));
+        let mut request = self.agent.get(format!("{}{target}", self.base_url));
         for (name, value) in headers {
             request = request.header(name, value);
         }
         let response = request.call().map_err(|error| self.classify_error(error))?;
-        let (head, mut body) = response.into_parts();
-        if head.status.is_redirection() {
-            return Err(UpstreamError::Redirect { base: self.base.clone(), status: head.status });
+        let (parts, mut body) = response.into_parts();
+        if parts.status.is_redirection() {
+            return Err(UpstreamError::Redirect { base: self.base_url.clone(), status: parts.status });
         }
         let body = body.with_config().limit(MAX_PAGE_BYTES as u64).read_to_vec();
         Ok(UpstreamResponse {
-            status: head.status,
-            content_type: head.headers.get(header::CONTENT_TYPE).cloned(),
+            status: parts.status,
+            content_type: parts.headers.get(header::CONTENT_TYPE).cloned(),
             body: body.map_err(|error| self.classify_error(error))?,
         })
     }
 
     fn classify_error(&self, error: Error) -> UpstreamError {
-        let base = self.base.clone();
+        let base = self.base_url.clone();
         match error {
             Error::Timeout(_) => UpstreamError::Timeout { base, timeout: self.timeout },
             Error::BodyExceedsLimit(_) => UpstreamError::TooLarge { base },
@@ -164,10 +165,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_prefix_is_kept_and_pages_and_traversals_are_rejected() {
-        let pod = "http://127.0.0.1:3100/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy";
+    fn a_path_prefix_is_kept_and_endpoints_and_traversals_are_rejected() {
+        let pod_url = "http://127.0.0.1:3100/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy";
         for (input, base) in
-            [(pod, pod), ("http://loki:80/", "http://loki"), ("http://loki/a/", "http://loki/a")]
+            [(pod_url, pod_url), ("http://loki:80/", "http://loki"), ("http://loki/a/", "http://loki/a")]
         {
             assert_eq!(BaseUrl::parse(input).unwrap().to_string(), base);
         }

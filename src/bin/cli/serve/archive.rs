@@ -15,7 +15,7 @@ use flate2::read::GzDecoder;
 use tokio::io::{AsyncRead, AsyncSeek, ReadBuf};
 use tower_http::services::fs::{Backend, File, Metadata};
 
-/// Larger than any site, so a larger archive was not written by `make release`.
+/// The maximum uncompressed size of an archive. Any site that `make release` builds is smaller.
 const MAX_BYTES: u64 = 256 << 20;
 
 /// The files by absolute path, with `/` as the root of the site.
@@ -31,7 +31,7 @@ pub(super) struct ArchiveFile {
 
 pub(super) struct ArchiveMetadata {
     is_dir: bool,
-    bytes: u64,
+    len: u64,
     modified: SystemTime,
 }
 
@@ -81,7 +81,7 @@ impl Backend for SiteArchive {
 
 impl ArchiveFile {
     fn file_metadata(&self) -> ArchiveMetadata {
-        ArchiveMetadata { is_dir: false, bytes: self.content.get_ref().len() as u64, modified: self.modified }
+        ArchiveMetadata { is_dir: false, len: self.content.get_ref().len() as u64, modified: self.modified }
     }
 }
 
@@ -124,6 +124,6 @@ impl Metadata for ArchiveMetadata {
     }
 
     fn len(&self) -> u64 {
-        self.bytes
+        self.len
     }
 }

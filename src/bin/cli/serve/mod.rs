@@ -55,11 +55,11 @@ pub(crate) struct ServeCommand {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ServeError {
     #[error("ADDRESS: {0}")]
-    Loki(#[from] BaseUrlError),
+    LokiUrl(#[from] BaseUrlError),
     #[error(
         "ADDRESS: {0} are too many: the page shows {MAX_ADDRESSES_IN_LINK} at most, and each knows the whole ring"
     )]
-    TooMany(usize),
+    TooManyAddresses(usize),
     #[error("--host: {0}")]
     Host(#[from] OriginError),
     #[error(transparent)]
@@ -92,32 +92,32 @@ impl ServeCommand {
             text.push_str(&format!("Your cluster is at http://{url}/cluster{warning}\n"));
         }
         terminal::print_stdout(&text)?;
-        Ok(axum::serve(DeadlineListener { listener, limit: CLIENT_READ_TIMEOUT }, router).await?)
+        Ok(axum::serve(DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT }, router).await?)
     }
 
-    /// Routes that proxy each process's ring pages under its own path, and `/cluster`, which redirects to the
-    /// view of them all.
+    /// Builds the routes that proxy each process's ring pages under a path of its own, and `/cluster`, which
+    /// redirects to the cluster view of all those processes.
     fn proxy_router(&self) -> Result<Router, ServeError> {
         let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
         // A path prefix may have a segment that begins with a colon.
         let mut router = Router::new().without_v07_checks();
-        let mut pages = Vec::new();
+        let mut ring_paths = Vec::new();
         for address in &self.loki {
-            let base = BaseUrl::parse(address)?;
-            let path = format!("{RELAY_PREFIX}{}", without_scheme(&base.to_string()));
-            let page = format!("{path}/ring");
-            if !pages.contains(&page) {
-                router = router.nest_service(&path, relay::router(&base, Arc::clone(&rules), self.timeout));
-                pages.push(page);
+            let base_url = BaseUrl::parse(address)?;
+            let path = format!("{RELAY_PREFIX}{}", without_scheme(&base_url.to_string()));
+            let ring_path = format!("{path}/ring");
+            if !ring_paths.contains(&ring_path) {
+                router = router.nest_service(&path, relay::router(&base_url, Arc::clone(&rules), self.timeout));
+                ring_paths.push(ring_path);
             }
         }
-        if pages.len() > MAX_ADDRESSES_IN_LINK {
-            return Err(ServeError::TooMany(pages.len()));
+        if ring_paths.len() > MAX_ADDRESSES_IN_LINK {
+            return Err(ServeError::TooManyAddresses(ring_paths.len()));
         }
-        if pages.is_empty() {
+        if ring_paths.is_empty() {
             return Ok(router);
         }
-        let link = format!("./#/cluster?{}", query::encode(pages.iter().map(|page| ("url", &**page))));
+        let link = format!("./#/cluster?{}", query::encode(ring_paths.iter().map(|ring_path| ("url", &**ring_path))));
         Ok(router.route("/cluster", routing::get(Redirect::temporary(&link))))
     }
 }

@@ -39,7 +39,7 @@ pub(crate) enum SiteError {
     NoIndex(PathBuf),
 }
 
-/// Serves a folder or an archive or, without one, the bundled site.
+/// Builds a router that serves the folder or archive at `site`, or the bundled site if `site` is `None`.
 pub(super) fn router(site: Option<&Path>) -> Result<Router, SiteError> {
     let Some(path) = site else {
         let bundled =
@@ -74,8 +74,8 @@ fn with_headers<B: Backend>(files: ServeDir<DefaultServeDirFallback, B>) -> Rout
         .layer(middleware::map_response(add_policy_headers))
 }
 
-/// Adds the policy to every response, because a worker uses the policy of its own script. CORS is open, so
-/// that other sites can load a figure.
+/// Adds the Content Security Policy to every response, because a web worker uses the policy of its own
+/// script. CORS is open, so that other sites can load a figure.
 async fn add_policy_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP));
@@ -88,11 +88,11 @@ async fn add_policy_headers(mut response: Response) -> Response {
 async fn add_cache_control(request: Request, next: Next) -> Response {
     let is_immutable = is_hashed(request.uri().path());
     let mut response = next.run(request).await;
-    let control = if is_immutable && !response.status().is_client_error() {
+    let cache_control = if is_immutable && !response.status().is_client_error() {
         "public, max-age=31536000, immutable"
     } else {
         "no-cache"
     };
-    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static(control));
+    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static(cache_control));
     response
 }

@@ -1,3 +1,6 @@
+//! The `convergence` command: compares the convergence times of simulated clusters with samples from real
+//! ones.
+
 use std::fmt::Write as _;
 use std::num::NonZero;
 use std::path::PathBuf;
@@ -34,7 +37,7 @@ impl ConvergenceCommand {
         let text =
             std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
         let reference =
-            Reference::parse(&text).map_err(|error| InputError::Samples { path: path(), error })?;
+            Reference::parse(&text).map_err(|error| InputError::InvalidSamples { path: path(), error })?;
 
         let mut text = format!(
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",
@@ -49,12 +52,12 @@ impl ConvergenceCommand {
                 write_row(&mut text, case.nodes, metric, &comparison);
             }
         }
-        let compared = reference.cases.len() * Metric::ALL.len();
+        let comparison_count = reference.cases.len() * Metric::ALL.len();
         let _ = match mismatches {
-            0 => writeln!(text, "all {compared} distributions agree ({} trials each)", self.trials),
+            0 => writeln!(text, "all {comparison_count} distributions agree ({} trials each)", self.trials),
             _ => writeln!(
                 text,
-                "{mismatches} of {compared} distributions differ ({} trials each)",
+                "{mismatches} of {comparison_count} distributions differ ({} trials each)",
                 self.trials
             ),
         };
@@ -65,24 +68,25 @@ impl ConvergenceCommand {
     /// number of threads.
     fn run_trials(&self, nodes: usize) -> Samples {
         let config = Config::dskit();
-        let next = AtomicU32::new(0);
-        let chunks = self.trials.div_ceil(TRIALS_PER_CHUNK);
-        let work = || {
+        let next_chunk = AtomicU32::new(0);
+        let chunk_count = self.trials.div_ceil(TRIALS_PER_CHUNK);
+        let worker = || {
             let mut results = Vec::new();
             loop {
-                let chunk = next.fetch_add(1, Ordering::Relaxed);
-                if chunk >= chunks {
+                let chunk = next_chunk.fetch_add(1, Ordering::Relaxed);
+                if chunk >= chunk_count {
                     return results;
                 }
                 let trials = chunk * TRIALS_PER_CHUNK..self.trials.min((chunk + 1) * TRIALS_PER_CHUNK);
                 results.push((chunk, convergence::run(&config, nodes, self.seed, trials)));
             }
         };
-        let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
+        let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
         let mut results = std::thread::scope(|scope| {
-            let handles: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
-            let mut results = work();
-            // A panic has already been reported. Its trials are simply missing from `samples`.
+            let handles: Vec<_> = (1..thread_count).map(|_| scope.spawn(worker)).collect();
+            let mut results = worker();
+            // The panic hook has already reported a worker's panic. That worker's trials are left out of
+            // `samples`.
             results.extend(handles.into_iter().filter_map(|thread| thread.join().ok()).flatten());
             results
         });
@@ -95,16 +99,16 @@ impl ConvergenceCommand {
 
 fn write_row(text: &mut String, nodes: usize, metric: Metric, comparison: &Comparison) {
     let Comparison { ours, theirs, distance, limit } = comparison;
-    let times = |summary: &convergence::Percentiles| {
-        [summary.p50, summary.p95, summary.max].map(|time| format!("{:>14}", format_seconds(time))).concat()
+    let format_percentiles = |percentiles: &convergence::Percentiles| {
+        [percentiles.p50, percentiles.p95, percentiles.max].map(|time| format!("{:>14}", format_seconds(time))).concat()
     };
     let verdict = if comparison.agrees() { "ok" } else { "MISS" };
     let _ = writeln!(
         text,
         "{nodes:>5}  {:<24}{}   {}   {distance:>6.4}  {limit:>6.4}  {verdict}",
         metric.name(),
-        times(ours),
-        times(theirs),
+        format_percentiles(ours),
+        format_percentiles(theirs),
     );
 }
 

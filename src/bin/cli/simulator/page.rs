@@ -1,3 +1,5 @@
+//! The `page` command: prints the response of a simulated process's HTTP endpoint at a given time.
+
 use std::time::Duration;
 
 use clap::Args;
@@ -42,7 +44,7 @@ impl PageCommand {
                 self.node, response.body
             )));
         }
-        let head = if self.headers {
+        let header_text = if self.headers {
             let (status, reason) = (response.status, response.reason());
             format!("HTTP/1.1 {status} {reason}\nContent-Type: {}\n\n", response.content_type)
         } else {
@@ -50,6 +52,6 @@ impl PageCommand {
         };
         let outcome =
             if response.status == 200 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
-        Ok((head + &response.body, outcome))
+        Ok((header_text + &response.body, outcome))
     }
 }

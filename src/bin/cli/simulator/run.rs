@@ -1,3 +1,5 @@
+//! The `run` and `scenarios` commands, and the scenario loading that other commands share.
+
 use std::path::Path;
 use std::time::Duration;
 
@@ -56,7 +58,7 @@ pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
     Ok(load_permalink(name)?.scenario)
 }
 
-/// Loads a scenario like `load_scenario`, together with the instant at which a saved file opens.
+/// Loads a built-in scenario or a file, together with the start time that a shared file specifies.
 pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     if let Some(scenario) = catalog::find(name) {
         return Ok(Permalink::new(scenario));
@@ -70,7 +72,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     }
     let text = input::read(path, MAX_FILE_BYTES)?;
     Permalink::from_file(&text).map_err(|error| {
-        let error = InputError::scenario(format!("{}: {error}", input::name(path)));
+        let error = InputError::scenario(format!("{}: {error}", input::display_name(path)));
         input::wrong_command_or(path, &text, Err(UnsupportedInput::Simulation), error)
     })
 }
@@ -89,7 +91,7 @@ impl RunCommand {
             scenario.expect.retain(|expectation| expectation.at.is_some_and(|at| at.0 <= until));
         }
         if !matches!(self.format, OutputFormat::Summary) {
-            // Everything printed must be kept in the journal.
+            // The output is rendered from the journal, so the journal must keep every entry.
             scenario.options.journal = usize::MAX;
         }
         let report = ScenarioReport::run(&scenario).map_err(InputError::scenario)?;
@@ -143,7 +145,7 @@ fn format_jsonl(report: &ScenarioReport, pod: Option<u32>) -> String {
 }
 
 fn event_details(event: &JournalEvent, report: &ScenarioReport) -> Value {
-    let name = |pod: u32| report.simulation.pods[pod as usize].name.to_string();
+    let pod_name = |pod: u32| report.simulation.pods[pod as usize].name.to_string();
     match event {
         JournalEvent::Log { line, clock } => json!({
             "level": line.level.name(),
@@ -155,7 +157,7 @@ fn event_details(event: &JournalEvent, report: &ScenarioReport) -> Value {
         JournalEvent::Started { run } => json!({ "run": run }),
         JournalEvent::Exited { reason } => json!({ "reason": format!("{reason:?}").to_lowercase() }),
         JournalEvent::Member { name, state } => {
-            json!({ "member": name, "state": ringside::sim::state_name(*state) })
+            json!({ "member": name, "state": ringside::sim::member_state_label(*state) })
         }
         JournalEvent::Instance { ring, id, state } => {
             json!({ "ring": ring, "id": id, "state": state.name() })
@@ -168,11 +170,11 @@ fn event_details(event: &JournalEvent, report: &ScenarioReport) -> Value {
             json!({ "ok": error.is_none(), "error": error, "asked": asked })
         }
         JournalEvent::Packet { id, to, arrives, kind, messages, bytes, .. } => json!({
-            "id": id, "to": name(*to), "arrives": arrives.map(to_seconds), "head": kind.name(), "messages": messages,
+            "id": id, "to": pod_name(*to), "arrives": arrives.map(to_seconds), "head": kind.name(), "messages": messages,
             "bytes": bytes,
         }),
         JournalEvent::PushPull { id, to, arrives, answer, join, bytes, .. } => json!({
-            "id": id, "to": name(*to), "arrives": arrives.map(to_seconds), "answer": answer, "join": join,
+            "id": id, "to": pod_name(*to), "arrives": arrives.map(to_seconds), "answer": answer, "join": join,
             "bytes": bytes,
         }),
     }

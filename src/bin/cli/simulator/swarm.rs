@@ -1,3 +1,5 @@
+//! The `swarm` command: runs randomly generated scenarios in parallel and reports invariant violations.
+
 use std::fmt::Write as _;
 use std::num::NonZero;
 use std::sync::Mutex;
@@ -28,34 +30,34 @@ impl SwarmCommand {
         if self.print {
             return Ok((format!("{}\n", swarm::scenario(self.from).to_json()), CommandOutcome::Healthy));
         }
-        let (failed, events, fingerprint) = self.run_all();
+        let (failures, event_count, fingerprint) = self.run_all();
         let mut out = String::new();
-        for outcome in &failed {
+        for outcome in &failures {
             let failure = outcome.failure.as_deref().unwrap_or_default();
             let _ = writeln!(out, "seed {}: {failure}", outcome.seed);
             let _ = writeln!(out, "  replay: ringside swarm --seeds 1 --from {}", outcome.seed);
         }
-        let last = self.from.saturating_add(self.seeds).saturating_sub(1);
+        let last_seed = self.from.saturating_add(self.seeds).saturating_sub(1);
         let _ = writeln!(
             out,
-            "seeds {} to {last}: {} failed, {events} events, fingerprint {fingerprint:016x}",
+            "seeds {} to {last_seed}: {} failed, {event_count} events, fingerprint {fingerprint:016x}",
             self.from,
-            failed.len()
+            failures.len()
         );
-        Ok((out, if failed.is_empty() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
+        Ok((out, if failures.is_empty() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 
     /// Returns the failures sorted by seed, the number of events, and a fingerprint that does not depend on
     /// the number of threads.
     fn run_all(&self) -> (Vec<swarm::SwarmOutcome>, u64, u64) {
-        let next = AtomicU64::new(0);
+        let next_index = AtomicU64::new(0);
         let results = Mutex::new((Vec::new(), 0, 0));
-        let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
+        let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
         std::thread::scope(|scope| {
-            for _ in 0..threads {
+            for _ in 0..thread_count {
                 scope.spawn(|| {
                     loop {
-                        let index = next.fetch_add(1, Ordering::Relaxed);
+                        let index = next_index.fetch_add(1, Ordering::Relaxed);
                         if index >= self.seeds {
                             break;
                         }
@@ -70,9 +72,9 @@ impl SwarmCommand {
                 });
             }
         });
-        let (mut failed, events, fingerprint): (Vec<swarm::SwarmOutcome>, u64, u64) =
+        let (mut failures, event_count, fingerprint): (Vec<swarm::SwarmOutcome>, u64, u64) =
             results.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
-        failed.sort_by_key(|outcome| outcome.seed);
-        (failed, events, fingerprint)
+        failures.sort_by_key(|outcome| outcome.seed);
+        (failures, event_count, fingerprint)
     }
 }

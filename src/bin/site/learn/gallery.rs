@@ -1,5 +1,4 @@
-//! The gallery page: all built-in scenarios, listed by the question that each one answers, with an image of
-//! its decisive moment.
+//! The gallery page: all built-in scenarios, each listed with the question that it answers and a thumbnail.
 
 use maud::{Markup, html};
 use ringside::sim::experiment::catalog;
@@ -8,18 +7,18 @@ use ringside::simulator::narration::ending;
 use super::html::{anchor_id, render_plain};
 use super::page_layout::{PageHead, PageLayout};
 use super::source::{LessonSource, texts};
-use crate::pictures::{self, ScenarioMoment};
+use crate::pictures::{self, ScenarioPreview};
 
-/// The file's name in `learn/`.
+/// The file name of the gallery page in `learn/`.
 pub(super) const GALLERY_FILE: &str = "scenarios.html";
 
-/// The questions, as listed in `content/scenarios.md`.
+/// The content of the gallery page, parsed from `content/scenarios.md`.
 #[derive(Debug)]
 pub(super) struct Gallery {
     title: String,
     heading: String,
     description: String,
-    lead: Markup,
+    intro_html: Markup,
     groups: Vec<QuestionGroup>,
 }
 
@@ -32,7 +31,7 @@ struct QuestionGroup {
 /// The question that a scenario answers.
 #[derive(Debug)]
 pub(super) struct ScenarioQuestion {
-    pub(super) moment: ScenarioMoment,
+    pub(super) preview: ScenarioPreview,
     pub(super) text: String,
     pub(super) answer: &'static str,
     /// A longer description of what happens.
@@ -41,8 +40,8 @@ pub(super) struct ScenarioQuestion {
 
 impl Gallery {
     /// Parses the groups, which have lines such as `- second-ghost at 4m30s`. The scenario's title is the
-    /// question. After the time, `as NAME` shows that pod's ring, and `: WORDS` quotes the message that
-    /// contains these words.
+    /// question. After the time, `as NAME` selects the pod whose ring is drawn, and `: TEXT` quotes the
+    /// message that contains that text.
     pub(super) fn from_source(source: &LessonSource) -> Result<Self, String> {
         let metadata = |key| source.required_field(key).map(str::to_owned);
         let groups = source.steps.iter().map(|step| {
@@ -57,7 +56,7 @@ impl Gallery {
             title: metadata("title")?,
             heading: metadata("heading")?,
             description: metadata("description")?,
-            lead: html! { @for text in texts(&source.lead) { (render_plain(text)) } },
+            intro_html: html! { @for text in texts(&source.intro) { (render_plain(text)) } },
             groups: groups.collect::<Result<_, String>>()?,
         })
     }
@@ -68,10 +67,10 @@ impl Gallery {
     }
 
     pub(super) fn render_page(&self, layout: &PageLayout) -> String {
-        let main = html! {
+        let main_html = html! {
             main class="gallery" id="main" tabindex="-1" {
                 h1 { (self.heading) }
-                (self.lead)
+                (self.intro_html)
                 nav aria-label="On this page" {
                     ul {
                         @for group in &self.groups { li { a href={ "#" (anchor_id(&group.heading)) } { (group.heading) } } }
@@ -87,7 +86,7 @@ impl Gallery {
         };
         let head =
             PageHead { file: GALLERY_FILE, title: &self.title, description: &self.description, scripts: &[] };
-        layout.render_page(&head, &main)
+        layout.render_page(&head, &main_html)
     }
 }
 
@@ -97,19 +96,19 @@ impl ScenarioQuestion {
         let (name, at) = parts.ok_or_else(|| format!("`{line}` is not a `- scenario at 1m` line"))?;
         let found = catalog::find(name).zip(ending::for_scenario(name));
         let (scenario, ending) = found.ok_or_else(|| format!("there is no scenario `{name}`"))?;
-        let (at, quote) = at.split_once(": ").map_or((at, None), |(at, words)| (at, Some(words.to_owned())));
+        let (at, quote) = at.split_once(": ").map_or((at, None), |(at, search_text)| (at, Some(search_text.to_owned())));
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
-        let moment =
-            ScenarioMoment { scenario: name.to_owned(), at: at.to_owned(), observer, quote_words: quote };
-        Ok(Self { moment, text: scenario.title, answer: ending.shown, description: scenario.about })
+        let preview =
+            ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search: quote };
+        Ok(Self { preview, text: scenario.title, answer: ending.shown, description: scenario.about })
     }
 
     fn to_html(&self) -> Markup {
-        let scenario = &self.moment.scenario;
+        let scenario = &self.preview.scenario;
         html! {
             li {
                 a href={ "../#/simulate?scenario=" (scenario) } {
-                    (pictures::thumbnail_html(&format!("../{}", pictures::card_path(scenario))))
+                    (pictures::thumbnail_html(&format!("../{}", pictures::thumbnail_path(scenario))))
                     strong { (self.text) } " " span { (self.answer) }
                 }
             }
@@ -133,17 +132,17 @@ mod tests {
     fn every_scenario_answers_one_question() {
         let gallery = gallery();
         let mut listed: Vec<_> =
-            gallery.questions().map(|question| &*question.moment.scenario).into_iter().collect();
-        let mut all: Vec<_> = catalog::names().into_iter().collect();
+            gallery.questions().map(|question| &*question.preview.scenario).into_iter().collect();
+        let mut all_names: Vec<_> = catalog::names().into_iter().collect();
         listed.sort_unstable();
-        all.sort_unstable();
-        assert_eq!(listed, all);
+        all_names.sort_unstable();
+        assert_eq!(listed, all_names);
         assert!(gallery.questions().all(|question| question.text.ends_with('?')));
-        assert!(gallery.description.contains(&format!("{} questions", all.len())), "{}", gallery.description);
+        assert!(gallery.description.contains(&format!("{} questions", all_names.len())), "{}", gallery.description);
     }
 
     #[test]
-    fn a_line_that_names_no_scenario_is_refused() {
+    fn a_line_without_a_known_scenario_is_rejected() {
         assert!(ScenarioQuestion::parse("- nope at 1m").unwrap_err().contains("no scenario `nope`"));
         assert!(ScenarioQuestion::parse("Why?").unwrap_err().contains("Why?"));
     }

@@ -1,4 +1,4 @@
-//! Renders Markdown as HTML in which a tap on one of Loki's terms shows its definition.
+//! Renders Markdown as HTML, turning glossary terms into buttons that show their definitions.
 
 use std::collections::BTreeMap;
 
@@ -40,8 +40,8 @@ pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut Explai
 impl ExplainedTerms {
     fn link_terms<'t>(&mut self, text: &str, glossary: &Glossary) -> Vec<Event<'t>> {
         let unexplained = glossary.keys().filter(|term| !self.0.contains(term));
-        let found = unexplained.filter_map(|term| Some((find_whole_word(text, term)?, term))).min();
-        let Some((offset, term)) = found else { return vec![Event::Text(CowStr::from(text.to_owned()))] };
+        let first_match = unexplained.filter_map(|term| Some((find_whole_word(text, term)?, term))).min();
+        let Some((offset, term)) = first_match else { return vec![Event::Text(CowStr::from(text.to_owned()))] };
         self.0.push(term.clone());
         // A line may break next to a button, so a plural's "s" goes inside the button.
         let rest = text[offset + term.len()..].trim_start_matches('s');
@@ -98,12 +98,12 @@ mod tests {
 
     #[test]
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
-        let glossary = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
+        let render_glossary_page = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
         let mut explained = ExplainedTerms::default();
-        let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
+        let html = render("`ring` [ring](a) strings, rings and ring", &render_glossary_page, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
-        assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));
+        assert!(explained.render_popovers(&render_glossary_page).0.contains("id=\"word-ring\""));
         assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
         let reworded = "The states {#who-is-asked}";
         assert_eq!((heading_text(reworded), &*anchor_id(reworded)), ("The states", "who-is-asked"));

@@ -1,4 +1,4 @@
-//! Builds one lesson: a text in steps, and the figure that follows along.
+//! Builds one lesson: a text divided into steps, and a figure that changes with each step.
 
 use maud::{Markup, PreEscaped, html};
 use ringside::draw::geometry::Size;
@@ -13,12 +13,12 @@ use super::lesson_scene::{FigureAttributes, LessonScene, Prediction};
 use super::page_layout::{PageHead, PageLayout};
 use super::source::{ContentPart, LessonSource, LessonStep, texts};
 use super::{lesson_scene, losses};
-use crate::pictures::{self, CARD_SIZE};
+use crate::pictures::{self, THUMBNAIL_SIZE};
 
 /// The word limit for one step. People don't read longer texts beside a figure.
 const MAX_STEP_WORDS: usize = 80;
-/// In CSS pixels.
-const STILL_SIZE: Size = Size { width: 560.0, height: 520.0 };
+/// The size of a step's static image, in CSS pixels.
+const STATIC_IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
 
 /// A lesson whose simulations have been run.
 #[derive(Debug)]
@@ -29,27 +29,27 @@ pub(super) struct Lesson {
     pub(super) title: String,
     pub(super) heading: String,
     pub(super) description: String,
-    pub(super) minutes: String,
+    pub(super) reading_minutes: String,
     /// Whether the lesson is for on-call engineers during an incident.
     pub(super) is_urgent: bool,
     loki_versions: String,
     takeaway: String,
-    lead: Markup,
+    intro_html: Markup,
     pub(super) step_headings: Vec<String>,
-    content: Markup,
+    steps_html: Markup,
     /// The initial state of the figure.
     initial_state: FigureAttributes,
-    /// The file name and SVG of each still image, for print and for readers without JavaScript.
-    pub(super) stills: Vec<(String, String)>,
+    /// The file name and SVG of each step's static image, for print and for browsers without JavaScript.
+    pub(super) static_images: Vec<(String, String)>,
     /// The figure that represents the lesson in the list, as SVG in the light and the dark theme.
-    pub(super) cover: [String; 2],
+    pub(super) thumbnail: [String; 2],
 }
 
 impl Lesson {
-    /// Builds a lesson, running every simulation in it. `file` is the file stem, such as
+    /// Builds a lesson, running every simulation in it. `file_stem` is a name such as
     /// `1-failed-to-fast-join`.
-    pub(super) fn build(file: &str, source: &LessonSource, glossary: &Glossary) -> Result<Self, String> {
-        let name = file.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
+    pub(super) fn build(file_stem: &str, source: &LessonSource, glossary: &Glossary) -> Result<Self, String> {
+        let name = file_stem.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
         let metadata = |key| source.required_field(key).map(str::to_owned);
         let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
         let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
@@ -57,7 +57,7 @@ impl Lesson {
             return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
         }
         let mut renderer = LessonRenderer::new(name, glossary, cover_step);
-        let lead = html! { @for text in texts(&source.lead) { (renderer.render_text(text)) } };
+        let lead = html! { @for text in texts(&source.intro) { (renderer.render_text(text)) } };
         let content = html! {
             @for (index, step) in source.steps.iter().enumerate() {
                 (renderer.render_step(index + 1, step).map_err(|why| format!("step \"{}\": {why}", step.heading))?)
@@ -72,16 +72,16 @@ impl Lesson {
             title: metadata("title")?,
             heading: metadata("heading")?,
             description: metadata("description")?,
-            minutes: metadata("minutes")?,
+            reading_minutes: metadata("minutes")?,
             is_urgent: source.front_matter.contains_key("urgent"),
             loki_versions: metadata("loki")?,
             takeaway: metadata("take home")?,
-            lead,
+            intro_html: lead,
             step_headings: source.steps.iter().map(|step| step.heading.clone()).collect(),
-            content,
+            steps_html: content,
             initial_state: renderer.initial_state.unwrap_or_default(),
-            stills: renderer.stills,
-            cover: renderer.cover.ok_or("the step that `picture` names has no figure of its own")?,
+            static_images: renderer.stills,
+            thumbnail: renderer.cover.ok_or("the step that `picture` names has no figure of its own")?,
         })
     }
 
@@ -90,15 +90,15 @@ impl Lesson {
         let main = html! {
             main class="lesson" id="main" tabindex="-1" data-lesson=(self.name) {
                 header {
-                    p class="note" { "Lesson " (index + 1) " of " (lessons.len()) " · " (self.minutes) " minutes" }
+                    p class="note" { "Lesson " (index + 1) " of " (lessons.len()) " · " (self.reading_minutes) " minutes" }
                     h1 { (self.heading) }
-                    (self.lead)
+                    (self.intro_html)
                 }
                 div class="beside" {
                     (figure_element(&self.initial_state))
                     p class="note" { a href="words.html#the-picture" { "What the picture shows" } }
                 }
-                (self.content)
+                (self.steps_html)
                 footer {
                     p class="take-home" { (self.takeaway) }
                     p class="note" { "Applies to " (self.loki_versions) ". " a href="words.html" { "Glossary" } }
@@ -124,7 +124,7 @@ impl Lesson {
 /// Renders the parts of a lesson in order, and keeps what carries over from one step to the next.
 struct LessonRenderer<'l> {
     name: &'l str,
-    glossary: &'l Glossary,
+    render_glossary_page: &'l Glossary,
     explained: ExplainedTerms,
     /// The lines of the latest figure block: a step without one continues with it.
     figure: &'l [String],
@@ -132,7 +132,7 @@ struct LessonRenderer<'l> {
     initial_state: Option<FigureAttributes>,
     stills: Vec<(String, String)>,
     /// The step that the cover shows; without it, the last one that has a figure.
-    cover_step: Option<usize>,
+    thumbnail_step: Option<usize>,
     cover: Option<[String; 2]>,
 }
 
@@ -140,19 +140,19 @@ impl<'l> LessonRenderer<'l> {
     fn new(name: &'l str, glossary: &'l Glossary, cover_step: Option<usize>) -> Self {
         Self {
             name,
-            glossary,
+            render_glossary_page: glossary,
             explained: ExplainedTerms::default(),
             figure: &[],
             prediction_count: 0,
             initial_state: None,
             stills: Vec::new(),
-            cover_step,
+            thumbnail_step: cover_step,
             cover: None,
         }
     }
 
     fn render_text(&mut self, markdown: &str) -> Markup {
-        render(markdown, self.glossary, &mut self.explained)
+        render(markdown, self.render_glossary_page, &mut self.explained)
     }
 
     /// `number` starts at 1.
@@ -203,7 +203,7 @@ impl<'l> LessonRenderer<'l> {
             }
             "log" => lesson_scene::render_log(lines),
             "losses" => Ok(losses::render()),
-            "stream" => Ok(stream_form(lines.first().map_or("", String::as_str))),
+            "stream" => Ok(render_stream_form(lines.first().map_or("", String::as_str))),
             _ => Ok(html! {}),
         }
     }
@@ -212,15 +212,15 @@ impl<'l> LessonRenderer<'l> {
     fn draw_still(&mut self, number: usize, figure: &mut Figure) -> Markup {
         let (file, narration) = (format!("{}-{number}.svg", self.name), figure.narration());
         let mut shapes = Shapes::default();
-        figure.paint(STILL_SIZE, &mut shapes);
+        figure.paint(STATIC_IMAGE_SIZE, &mut shapes);
         let colours = palette::theme_colours(false);
-        let still = svg::render_svg(&shapes, STILL_SIZE, &narration, SvgColours::Table(&colours));
+        let still = svg::render_svg(&shapes, STATIC_IMAGE_SIZE, &narration, SvgColours::Table(&colours));
         self.stills.push((file.clone(), still));
-        if self.cover_step.is_none_or(|step| step == number) {
-            self.cover = Some(pictures::draw_themed(figure, CARD_SIZE));
+        if self.thumbnail_step.is_none_or(|step| step == number) {
+            self.cover = Some(pictures::draw_themed(figure, THUMBNAIL_SIZE));
         }
         html! {
-            img class="still" src=(file) width=(STILL_SIZE.width) height=(STILL_SIZE.height) loading="lazy" alt=(narration);
+            img class="still" src=(file) width=(STATIC_IMAGE_SIZE.width) height=(STATIC_IMAGE_SIZE.height) loading="lazy" alt=(narration);
         }
     }
 }
@@ -234,8 +234,8 @@ fn figure_element(attributes: &FigureAttributes) -> Markup {
     }
 }
 
-/// A form in which readers can enter their own stream labels.
-fn stream_form(labels: &str) -> Markup {
+/// Renders a form in which users can enter their own stream labels.
+fn render_stream_form(labels: &str) -> Markup {
     html! {
         form class="stream" {
             label for="stream-labels" { "Your own labels" }

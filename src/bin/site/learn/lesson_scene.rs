@@ -1,12 +1,12 @@
-//! The simulated clusters of a lesson. Every state that a text shows is simulated here first, so its numbers,
-//! log lines and correct answers come from the run.
+//! Simulates the clusters of a lesson at build time, so that the lesson's numbers, log lines and correct
+//! answers come from a simulation run.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use maud::{Markup, html};
 use ringside::base::go::duration;
-use ringside::doctor::logs::LogDecoder;
+use ringside::doctor::logs::LogAnalyzer;
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::figure::{Figure, FigureOptions, FigureProbe};
 use ringside::sim::Command;
@@ -14,9 +14,10 @@ use serde_json::json;
 
 use super::html::render_plain;
 
-/// The element's attributes that a link doesn't encode, and that are set in addition to it.
+/// The attributes of `<ringside-figure>` that a permalink doesn't encode, which must be set alongside
+/// `state`.
 const NON_LINK_ATTRIBUTES: [&str; 3] = ["stream", "follow", "speed"];
-/// Tokens per ingester: few enough that readers see their owners.
+/// The default number of tokens per ingester, low enough that individual tokens are visible.
 const DEFAULT_TOKENS: (&str, &str) = ("tokens", "8");
 
 /// The attributes of a `<ringside-figure>` element, by name.
@@ -26,10 +27,10 @@ pub(super) type FigureAttributes = BTreeMap<String, String>;
 #[derive(Debug)]
 pub(super) struct LessonScene {
     figure: Figure,
-    /// The block's lines that are attributes of the `<ringside-figure>` element.
+    /// The attributes of the `<ringside-figure>` element, from the lines of the Markdown block.
     attributes: Vec<(String, String)>,
-    /// Whether a command has changed the run.
-    has_changed: bool,
+    /// Whether the block has `do` or `wait` actions, which change the simulation after it starts.
+    has_actions: bool,
 }
 
 /// Splits `key: value`.
@@ -49,10 +50,10 @@ impl LessonScene {
             attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
         let attribute =
             |name: &str| attributes.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
-        let opening = FigureOptions::from_attributes(attribute).map_err(|error| error.to_string())?;
-        let figure = Figure::new(opening).map_err(|error| error.to_string())?;
-        let mut scene = Self { figure, attributes, has_changed: pairs.iter().any(|pair| is_action(&pair)) };
-        scene.figure.finish();
+        let options = FigureOptions::from_attributes(attribute).map_err(|error| error.to_string())?;
+        let figure = Figure::new(options).map_err(|error| error.to_string())?;
+        let mut scene = Self { figure, attributes, has_actions: pairs.iter().any(|pair| is_action(&pair)) };
+        scene.figure.finish_pending_work();
         pairs.iter().filter(is_action).try_for_each(|(key, value)| scene.apply_action(key, value))?;
         Ok(scene)
     }
@@ -62,21 +63,21 @@ impl LessonScene {
             let command = Command::parse(value).map_err(|error| error.to_string())?;
             return self.figure.apply(command).map_err(|error| error.to_string());
         }
-        let time = duration::parse(value).map_err(|error| error.to_string())?;
-        self.figure.seek(self.figure.now() + time);
-        self.figure.finish();
+        let wait = duration::parse(value).map_err(|error| error.to_string())?;
+        self.figure.seek(self.figure.now() + wait);
+        self.figure.finish_pending_work();
         Ok(())
     }
 
-    /// The state as attributes of the element. Commands can only be encoded in a link, in the `state`
-    /// attribute.
+    /// Returns the attributes that reproduce this scene in a `<ringside-figure>` element. If the scene has
+    /// actions, it is encoded as a permalink in the `state` attribute.
     pub(super) fn to_attributes(&self) -> Result<FigureAttributes, String> {
         let mut state = FigureAttributes::new();
-        if self.has_changed {
+        if self.has_actions {
             let link = self.figure.link().ok_or("this state has too many commands for a link")?;
             state.insert("state".into(), link);
         }
-        let is_needed = |name: &str| !self.has_changed || NON_LINK_ATTRIBUTES.contains(&name);
+        let is_needed = |name: &str| !self.has_actions || NON_LINK_ATTRIBUTES.contains(&name);
         state.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
         Ok(state)
     }
@@ -90,26 +91,27 @@ impl LessonScene {
         let mut filled = String::with_capacity(text.len());
         let mut rest = text;
         while let Some((before, after)) = rest.split_once("{=") {
-            let (question, after) = after.split_once('}').ok_or("`{=` has no `}`")?;
+            let (probe, after) = after.split_once('}').ok_or("`{=` has no `}`")?;
             filled.push_str(before);
-            filled.push_str(&self.ask(question)?);
+            filled.push_str(&self.evaluate_probe(probe)?);
             rest = after;
         }
         Ok(filled + rest)
     }
 
-    fn ask(&self, question: &str) -> Result<String, String> {
-        let parsed: FigureProbe = question.parse().map_err(|error| format!("{error}"))?;
-        self.figure.evaluate(&parsed).ok_or_else(|| format!("the cluster has no answer to `{question}`"))
+    fn evaluate_probe(&self, probe: &str) -> Result<String, String> {
+        let parsed: FigureProbe = probe.parse().map_err(|error| format!("{error}"))?;
+        self.figure.evaluate(&parsed).ok_or_else(|| format!("the cluster has no answer to `{probe}`"))
     }
 }
 
-/// A question that readers answer before the run does.
+/// A multiple-choice question that the user answers before the simulation shows the result.
 #[derive(Debug)]
 pub(super) struct Prediction {
     question: String,
-    button: String,
-    query: String,
+    button_label: String,
+    /// The probe whose result decides the correct choice, from the `ask` line.
+    probe: String,
     /// The commands and waits between the question and its answer.
     actions: Vec<(String, String)>,
     choices: Vec<Choice>,
@@ -117,55 +119,56 @@ pub(super) struct Prediction {
 
 #[derive(Debug)]
 struct Choice {
-    /// The run's answer that makes this choice correct: a word, or a range of numbers such as `5..25`.
-    claim: String,
+    /// The probe result that makes this choice correct: a word, or a range of numbers such as `5..25`.
+    expected: String,
     /// The lines of this choice's own scene, if each choice refers to a different one.
     scene: Option<Vec<String>>,
     text: String,
-    reason: String,
+    explanation: String,
 }
 
-fn claim_matches(claim: &str, answer: &str) -> bool {
-    let range = claim.split_once("..").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
+fn answer_matches(expected: &str, answer: &str) -> bool {
+    let range = expected.split_once("..").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
     match (range, answer.parse::<f64>()) {
         (Some((from, to)), Ok(answer)) => (from..=to).contains(&answer),
-        _ => claim == answer,
+        _ => expected == answer,
     }
 }
 
 impl Prediction {
     /// Parses a block: the question, then `button`, `ask`, `do` and `wait` lines, then the choices. A choice
-    /// is `- claim: text` or `- claim in scenario at time: text`, with its reason in the lines below.
+    /// is `- expected: text` or `- expected in scenario at time: text`, with its explanation in the lines
+    /// below.
     pub(super) fn parse(lines: &[String]) -> Result<Self, String> {
         let mut lines = lines.iter().filter(|line| !line.trim().is_empty());
         let question = lines.next().ok_or("a prediction begins with its question")?.clone();
         let mut prediction = Self {
             question,
-            button: "See".into(),
-            query: String::new(),
+            button_label: "See".into(),
+            probe: String::new(),
             actions: Vec::new(),
             choices: Vec::new(),
         };
         for line in lines {
             if let Some(choice) = line.strip_prefix("- ") {
-                let (claim, text) = split_key_value(choice)?;
-                let (claim, scene) = match claim.split_once(" in ") {
-                    Some((claim, location)) => {
+                let (expected, text) = split_key_value(choice)?;
+                let (expected, scene) = match expected.split_once(" in ") {
+                    Some((expected, location)) => {
                         let (scenario, at) =
                             location.split_once(" at ").ok_or("`in SCENARIO at TIME` has no time")?;
-                        (claim, Some(vec![format!("scenario: {scenario}"), format!("t: {at}")]))
+                        (expected, Some(vec![format!("scenario: {scenario}"), format!("t: {at}")]))
                     }
-                    None => (claim, None),
+                    None => (expected, None),
                 };
-                let (claim, text) = (claim.to_owned(), text.to_owned());
-                prediction.choices.push(Choice { claim, scene, text, reason: String::new() });
+                let (expected, text) = (expected.to_owned(), text.to_owned());
+                prediction.choices.push(Choice { expected, scene, text, explanation: String::new() });
             } else if let Some(choice) = prediction.choices.last_mut() {
-                let _ = write!(choice.reason, "{} ", line.trim());
+                let _ = write!(choice.explanation, "{} ", line.trim());
             } else {
                 let (key, value) = split_key_value(line)?;
                 match key {
-                    "button" => value.clone_into(&mut prediction.button),
-                    "ask" => value.clone_into(&mut prediction.query),
+                    "button" => value.clone_into(&mut prediction.button_label),
+                    "ask" => value.clone_into(&mut prediction.probe),
                     "do" | "wait" => prediction.actions.push((key.to_owned(), value.to_owned())),
                     _ => return Err(format!("a prediction can't have a line `{key}`")),
                 }
@@ -179,17 +182,17 @@ impl Prediction {
         let run = |scene: &[String]| {
             let mut scene = LessonScene::from_lines(scene)?;
             self.actions.iter().try_for_each(|(key, value)| scene.apply_action(key, value))?;
-            scene.ask(&self.query)
+            scene.evaluate_probe(&self.probe)
         };
         // Most choices refer to the same run.
-        let shared =
+        let shared_answer =
             if self.choices.iter().all(|choice| choice.scene.is_some()) { None } else { Some(run(scene)?) };
-        let answer = |choice: &Choice| match (&choice.scene, &shared) {
+        let answer_for = |choice: &Choice| match (&choice.scene, &shared_answer) {
             (None, Some(answer)) => Ok(answer.clone()),
-            (own, _) => run(own.as_deref().unwrap_or(scene)),
+            (own_scene, _) => run(own_scene.as_deref().unwrap_or(scene)),
         };
-        let answers = self.choices.iter().map(answer).collect::<Result<Vec<_>, String>>()?;
-        let is_correct = |index: &usize| claim_matches(&self.choices[*index].claim, &answers[*index]);
+        let answers = self.choices.iter().map(answer_for).collect::<Result<Vec<_>, String>>()?;
+        let is_correct = |index: &usize| answer_matches(&self.choices[*index].expected, &answers[*index]);
         let correct: Vec<_> = (0..answers.len()).filter(is_correct).collect();
         match correct[..] {
             [index] => Ok(index),
@@ -201,8 +204,8 @@ impl Prediction {
         }
     }
 
-    /// Renders the question as a form, with the answer for readers without JavaScript. `scene` is the state
-    /// that it starts from.
+    /// Renders the question as a form, followed by the answer for browsers without JavaScript. `scene` has
+    /// the lines of the figure that the question starts from.
     pub(super) fn to_html(&self, scene: &[String], number: usize) -> Result<Markup, String> {
         let correct = &self.choices[self.correct_choice(scene)?];
         Ok(html! {
@@ -211,16 +214,16 @@ impl Prediction {
                     legend { (self.question) }
                     @for choice in &self.choices {
                         label { input type="radio" name={ "predict-" (number) }; " " span { (choice.text) } }
-                        div class="reason" hidden { (render_plain(&choice.reason)) }
+                        div class="reason" hidden { (render_plain(&choice.explanation)) }
                     }
                 }
-                button type="submit" class="primary" disabled { (self.button) }
+                button type="submit" class="primary" disabled { (self.button_label) }
                 p role="status" {}
             }
             details class="answer" {
                 summary { "What the run says" }
                 p { strong { (correct.text) "." } }
-                (render_plain(&correct.reason))
+                (render_plain(&correct.explanation))
             }
         })
     }
@@ -234,16 +237,16 @@ impl Prediction {
                 .as_deref()
                 .map(|lines| LessonScene::from_lines(lines)?.to_attributes())
                 .transpose()?;
-            claims.push(json!({ "is": choice.claim, "scene": state }));
+            claims.push(json!({ "is": choice.expected, "scene": state }));
         }
         let actions = |kind: &str| {
             let actions = self.actions.iter().filter(|(key, _)| key == kind);
             actions.map(|(_, value)| value.clone()).collect::<Vec<_>>()
         };
-        let waits =
-            actions("wait").iter().filter_map(|time| duration::parse(time).ok()).sum::<std::time::Duration>();
+        let total_wait =
+            actions("wait").iter().filter_map(|wait| duration::parse(wait).ok()).sum::<std::time::Duration>();
         let plan =
-            json!({ "ask": self.query, "do": actions("do"), "wait": waits.as_secs_f64(), "claims": claims });
+            json!({ "ask": self.probe, "do": actions("do"), "wait": total_wait.as_secs_f64(), "claims": claims });
         Ok(plan.to_string())
     }
 }
@@ -255,29 +258,29 @@ pub(super) fn render_log(lines: &[String]) -> Result<Markup, String> {
     for line in lines {
         match split_key_value(line)? {
             ("pod", name) => pod = name,
-            ("only", words) => filters = words.split(", ").collect(),
+            ("only", list) => filters = list.split(", ").collect(),
             _ => scenario.push(line.clone()),
         }
     }
     let scene = LessonScene::from_lines(&scenario)?;
-    let logged = scene.figure.log_lines(pod).ok_or_else(|| format!("there is no pod `{pod}`"))?;
+    let log_lines = scene.figure.log_lines(pod).ok_or_else(|| format!("there is no pod `{pod}`"))?;
     let matching: Vec<_> =
-        logged.filter(|(_, text)| filters.iter().any(|word| text.contains(word))).collect();
+        log_lines.filter(|(_, text)| filters.iter().any(|word| text.contains(word))).collect();
     if matching.is_empty() {
         return Err(format!("{pod} logs nothing with {filters:?}"));
     }
-    let mut entries = vec![None; matching.len()];
-    let mut decoder =
-        LogDecoder::with_observer(|line_match| entries[line_match.line as usize - 1] = line_match.entry);
-    matching.iter().for_each(|(_, text)| decoder.feed(format!("{text}\n").as_bytes()));
-    decoder.finish();
+    let mut catalogue_indices = vec![None; matching.len()];
+    let mut analyzer =
+        LogAnalyzer::with_observer(|line_match| catalogue_indices[line_match.line as usize - 1] = line_match.entry);
+    matching.iter().for_each(|(_, text)| analyzer.feed(format!("{text}\n").as_bytes()));
+    analyzer.finish();
     Ok(html! {
         ol class="log" {
-            @for ((at, text), entry) in matching.iter().zip(entries) {
+            @for ((at, text), index) in matching.iter().zip(catalogue_indices) {
                 li {
                     time { (format!("{:.1} s", at.as_secs_f64())) }
                     code { (strip_time_and_caller(text)) }
-                    @if let Some(entry) = entry { p { (Catalogue::embedded().entries[entry as usize].title) } }
+                    @if let Some(index) = index { p { (Catalogue::embedded().entries[index as usize].title) } }
                 }
             }
         }
@@ -315,12 +318,12 @@ mod tests {
         let scene = lines("scenario: six-ingesters\nt: 61s");
         let prediction = Prediction::parse(&lines(text)).unwrap();
         assert_eq!(prediction.correct_choice(&scene), Ok(1));
-        let both = Prediction::parse(&lines(&text.replace("works:", "works, no spare:"))).unwrap();
-        assert!(both.correct_choice(&scene).unwrap_err().contains("2 choices"));
+        let ambiguous = Prediction::parse(&lines(&text.replace("works:", "works, no spare:"))).unwrap();
+        assert!(ambiguous.correct_choice(&scene).unwrap_err().contains("2 choices"));
         assert!(
-            claim_matches("5..25", "14.2")
-                && !claim_matches("5..10", "14.2")
-                && claim_matches("fails", "fails")
+            answer_matches("5..25", "14.2")
+                && !answer_matches("5..10", "14.2")
+                && answer_matches("fails", "fails")
         );
     }
 

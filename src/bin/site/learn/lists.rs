@@ -11,8 +11,8 @@ use super::lesson::Lesson;
 use super::page_layout::{PageHead, PageLayout};
 use crate::{pictures, questions};
 
-/// The page at `learn/`.
-pub(super) fn index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
+/// Renders the list of lessons, which is served at `learn/`.
+pub(super) fn render_index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
     let list = |is_urgent: bool| {
         let lessons = lessons.iter().filter(|lesson| lesson.is_urgent == is_urgent);
         html! { ol { @for lesson in lessons { (lesson_item(lesson)) } } }
@@ -57,18 +57,18 @@ fn lesson_item(lesson: &Lesson) -> Markup {
         li {
             (pictures::thumbnail_html(&lesson.name))
             a href={ (lesson.name) ".html" } data-lesson=(lesson.name) {
-                span { (lesson.heading) } " " span class="note" { (lesson.minutes) " min" }
+                span { (lesson.heading) } " " span class="note" { (lesson.reading_minutes) " min" }
             }
             p class="note" { (lesson.description) }
         }
     }
 }
 
-pub(super) fn glossary(layout: &PageLayout, glossary: &Glossary) -> String {
+pub(super) fn render_glossary_page(layout: &PageLayout, terms: &Glossary) -> String {
     let main = html! {
         main class="list" id="main" tabindex="-1" {
             h1 { "Glossary" }
-            @for (term, definition) in glossary { section id=(anchor_id(term)) { h2 { (term) } (definition) } }
+            @for (term, definition) in terms { section id=(anchor_id(term)) { h2 { (term) } (definition) } }
         }
     };
     let head = PageHead {
@@ -96,8 +96,8 @@ fn message_text(entry: &CatalogueEntry) -> &str {
     entry.patterns[0].trim_start_matches('^').trim_end_matches('$')
 }
 
-/// A page with every message of the catalogue. What a message means in a log also depends on the lines around it.
-pub(super) fn messages_page(layout: &PageLayout) -> String {
+/// Renders the page that lists every message of the catalogue.
+pub(super) fn render_messages_page(layout: &PageLayout) -> String {
     let main = html! {
         main class="list" id="main" tabindex="-1" {
             h1 { "What Loki logs about its ring, and what it means" }
@@ -146,8 +146,8 @@ pub(super) fn messages_json() -> String {
 pub(super) fn search_index(lessons: &[Lesson], glossary: &Glossary, gallery: &Gallery) -> String {
     let mut items = Vec::new();
     for lesson in lessons {
-        let address = format!("{}.html", lesson.name);
-        items.push(json!([lesson.heading, address, lesson.title, lesson.description]));
+        let url = format!("{}.html", lesson.name);
+        items.push(json!([lesson.heading, url, lesson.title, lesson.description]));
         let steps = lesson.step_headings.iter();
         items.extend(steps.map(|step| {
             json!([heading_text(step), format!("{}.html#{}", lesson.name, anchor_id(step)), lesson.heading])
@@ -160,18 +160,18 @@ pub(super) fn search_index(lessons: &[Lesson], glossary: &Glossary, gallery: &Ga
         json!([format!("What if {}", questions::title(name)), format!("../whatif/{name}.html"), "in numbers"])
     }));
     items.extend(gallery.questions().map(|question| {
-        let address = format!("../#/simulate?scenario={}", question.moment.scenario);
-        json!([question.text, address, question.answer, question.description])
+        let url = format!("../#/simulate?scenario={}", question.preview.scenario);
+        json!([question.text, url, question.answer, question.description])
     }));
     for entry in &Catalogue::embedded().entries {
-        let address = format!("messages.html#{}", entry.id.to_lowercase());
-        items.push(json!([message_text(entry), address, entry.title]));
+        let url = format!("messages.html#{}", entry.id.to_lowercase());
+        items.push(json!([message_text(entry), url, entry.title]));
     }
     json!(items).to_string()
 }
 
 /// The site map for search engines.
-pub(super) fn sitemap(base_url: &str, files: impl Iterator<Item = String>) -> String {
+pub(super) fn render_sitemap(base_url: &str, files: impl Iterator<Item = String>) -> String {
     let base_url = base_url.trim_end_matches('/');
     let pages = [String::new()].into_iter().chain(files.filter(|file| file.ends_with(".html")));
     let urls = html! {
@@ -189,8 +189,8 @@ mod tests {
 
     #[test]
     fn the_sitemap_lists_only_pages() {
-        let map =
-            sitemap("https://x.example/", ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter());
-        assert!(map.contains("<loc>https://x.example/learn/a.html</loc>") && !map.contains("svg"), "{map}");
+        let xml =
+            render_sitemap("https://x.example/", ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter());
+        assert!(xml.contains("<loc>https://x.example/learn/a.html</loc>") && !xml.contains("svg"), "{xml}");
     }
 }

@@ -5,15 +5,16 @@ use std::ops::RangeInclusive;
 
 use maud::{Markup, html};
 use ringside::base::text::format_percent;
-use ringside::loki::odds::refused_share;
+use ringside::loki::odds::failed_push_fraction;
 
 const REPLICATION_FACTOR: usize = 3;
 const RING_SIZES: RangeInclusive<usize> = 3..=30;
 const LOSSES: RangeInclusive<usize> = 1..=6;
 
-/// The sliders, a placeholder for their result, and the table that the script reads it from.
+/// Renders the sliders, a placeholder for their result, and the table in which `lesson.js` looks the result
+/// up.
 pub(super) fn render() -> Markup {
-    let share = |ingesters, lost| format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
+    let share = |ingesters, lost| format_percent(failed_push_fraction(ingesters, lost, REPLICATION_FACTOR) * 100.0);
     html! {
         form class="losses" {
             (slider("ingesters", "Ingesters", RING_SIZES, 6))

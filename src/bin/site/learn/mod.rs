@@ -21,7 +21,7 @@ use page_layout::{PageLayout, Section};
 use source::LessonSource;
 
 use crate::pack::{self, PackError};
-use crate::pictures::{self, ScenarioMoment};
+use crate::pictures::{self, ScenarioPreview};
 use crate::questions;
 
 /// Why the lessons could not be built.
@@ -30,13 +30,13 @@ pub(crate) enum LearnError {
     #[error(transparent)]
     File(#[from] PackError),
     #[error("{}: {what}", path.display())]
-    Text { path: PathBuf, what: String },
+    InvalidContent { path: PathBuf, message: String },
 }
 
 /// A file to write to `learn/`.
 struct OutputFile {
     /// The file's name, such as `ring.html`.
-    file: String,
+    name: String,
     content: String,
 }
 
@@ -44,53 +44,53 @@ struct OutputFile {
 /// for link previews. Returns the scenarios of which the pages show an image.
 pub(crate) fn write(
     dist: &Path,
-    content: &Path,
+    content_dir: &Path,
     base_url: Option<&str>,
-) -> Result<Vec<ScenarioMoment>, LearnError> {
-    let index = dist.join("index.html");
-    let home = pack::read(&index)?;
-    let layout = PageLayout::from_index(&home, base_url, Section::Learn);
-    let gallery = parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source))?;
-    let pages = build_pages(content, &layout, &gallery)?;
+) -> Result<Vec<ScenarioPreview>, LearnError> {
+    let index_path = dist.join("index.html");
+    let index_html = pack::read(&index_path)?;
+    let layout = PageLayout::from_index(&index_html, base_url, Section::Learn);
+    let gallery = parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source))?;
+    let pages = build_pages(content_dir, &layout, &gallery)?;
     if let Some(base_url) = base_url {
-        let questions = ["index"].into_iter().chain(questions::names());
-        let questions = questions.map(|name| format!("whatif/{name}.html"));
-        let lessons = pages.iter().map(|page| format!("learn/{}", page.file));
-        let map = lists::sitemap(base_url, lessons.chain(questions));
-        pack::write(&dist.join("sitemap.xml"), map)?;
+        let question_pages = ["index"].into_iter().chain(questions::names());
+        let question_pages = question_pages.map(|name| format!("whatif/{name}.html"));
+        let learn_pages = pages.iter().map(|page| format!("learn/{}", page.name));
+        let sitemap_xml = lists::render_sitemap(base_url, learn_pages.chain(question_pages));
+        pack::write(&dist.join("sitemap.xml"), sitemap_xml)?;
     }
-    pack::write(&index, layout.complete_home_page(&home))?;
+    pack::write(&index_path, layout.complete_home_page(&index_html))?;
     pack::write(&dist.join("messages.json"), lists::messages_json())?;
-    for OutputFile { file, content } in pages {
+    for OutputFile { name: file, content } in pages {
         pack::write(&dist.join("learn").join(file), content)?;
     }
-    Ok(gallery.questions().map(|question| question.moment.clone()).collect())
+    Ok(gallery.questions().map(|question| question.preview.clone()).collect())
 }
 
 /// Reads and parses a file of `content/`. Every error names the file.
-fn parse<T>(
+fn parse_file<T>(
     path: &Path,
-    parse: impl FnOnce(&str, LessonSource) -> Result<T, String>,
+    convert: impl FnOnce(&str, LessonSource) -> Result<T, String>,
 ) -> Result<T, LearnError> {
     let text = pack::read(path)?;
     let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
-    let parsed = LessonSource::parse(&text).and_then(|source| parse(name, source));
-    parsed.map_err(|what| LearnError::Text { path: path.to_owned(), what })
+    let parsed = LessonSource::parse(&text).and_then(|source| convert(name, source));
+    parsed.map_err(|message| LearnError::InvalidContent { path: path.to_owned(), message })
 }
 
 fn build_pages(
-    content: &Path,
+    content_dir: &Path,
     layout: &PageLayout,
     gallery: &Gallery,
 ) -> Result<Vec<OutputFile>, LearnError> {
-    let glossary = parse(&content.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
-    let mut lessons = pack::list_files(&content.join("lessons"))?;
+    let render_glossary_page = parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
+    let mut lessons = pack::list_files(&content_dir.join("lessons"))?;
     lessons.sort_by_key(|path| lesson_number(path));
     // Each lesson runs about a dozen simulations, so they are built in parallel.
     let lessons = thread::scope(|scope| {
-        let glossary = &glossary;
+        let render_glossary_page = &render_glossary_page;
         let handles = lessons.iter().map(|path| {
-            scope.spawn(move || parse(path, |name, source| Lesson::build(name, &source, glossary)))
+            scope.spawn(move || parse_file(path, |name, source| Lesson::build(name, &source, render_glossary_page)))
         });
         let handles: Vec<_> = handles.into_iter().collect();
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
@@ -101,19 +101,19 @@ fn build_pages(
     let mut pages = Vec::new();
     for (index, lesson) in lessons.iter().enumerate() {
         pages.push(OutputFile {
-            file: format!("{}.html", lesson.name),
+            name: format!("{}.html", lesson.name),
             content: lesson.render_page(layout, index, &lessons),
         });
-        let covers = pictures::themed_file_names(&lesson.name).into_iter().zip(lesson.cover.clone());
-        let pictures = lesson.stills.iter().cloned().chain(covers);
-        pages.extend(pictures.map(|(file, content)| OutputFile { file, content }));
+        let thumbnails = pictures::themed_file_names(&lesson.name).into_iter().zip(lesson.thumbnail.clone());
+        let images = lesson.static_images.iter().cloned().chain(thumbnails);
+        pages.extend(images.map(|(file, content)| OutputFile { name: file, content }));
     }
-    let page = |file: &str, content| OutputFile { file: file.to_owned(), content };
-    pages.push(page("index.html", lists::index_page(layout, &lessons)));
-    pages.push(page("words.html", lists::glossary(layout, &glossary)));
-    pages.push(page("messages.html", lists::messages_page(layout)));
-    pages.push(page(gallery::GALLERY_FILE, gallery.render_page(layout)));
-    pages.push(page("search.json", lists::search_index(&lessons, &glossary, gallery)));
+    let output_file = |file: &str, content| OutputFile { name: file.to_owned(), content };
+    pages.push(output_file("index.html", lists::render_index_page(layout, &lessons)));
+    pages.push(output_file("words.html", lists::render_glossary_page(layout, &render_glossary_page)));
+    pages.push(output_file("messages.html", lists::render_messages_page(layout)));
+    pages.push(output_file(gallery::GALLERY_FILE, gallery.render_page(layout)));
+    pages.push(output_file("search.json", lists::search_index(&lessons, &render_glossary_page, gallery)));
     Ok(pages)
 }
 
@@ -126,7 +126,7 @@ fn lesson_number(path: &Path) -> Option<u32> {
 /// The terms of `content/words.md`, each with its definition.
 fn parse_glossary(source: &LessonSource) -> Glossary {
     let definition = |parts| {
-        let html: String = source::texts(parts).map(|text| html::render_plain(text).into_string()).collect();
+        let html: String = source::texts(parts).map(|render_definition| html::render_plain(render_definition).into_string()).collect();
         PreEscaped(html.trim().to_owned())
     };
     source.steps.iter().map(|step| (step.heading.clone(), definition(&step.parts))).collect()
@@ -140,7 +140,7 @@ mod tests {
 
     const INDEX: &str = "<head><link rel=\"stylesheet\" href=\"./tokens-1.css\"></head>";
 
-    /// All texts between `from` and `to`.
+    /// Returns every substring of `text` that lies between `from` and `to`.
     fn between<'t>(text: &'t str, from: &str, to: &str) -> Vec<&'t str> {
         text.split(from).skip(1).filter_map(|rest| rest.split_once(to)).map(|(found, _)| found).collect()
     }
@@ -153,21 +153,21 @@ mod tests {
     }
 
     #[test]
-    fn every_lesson_runs_and_every_link_leads_somewhere() {
-        let content = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
+    fn every_lesson_builds_and_every_link_resolves() {
+        let content_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
         let gallery =
-            parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
+            parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
         let pages =
-            build_pages(&content, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery).unwrap();
+            build_pages(&content_dir, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery).unwrap();
         let mut targets = BTreeSet::new();
-        for page in pages.iter().filter(|page| page.file.ends_with(".html")) {
-            targets.insert(page.file.clone());
+        for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
+            targets.insert(page.name.clone());
             targets.extend(
-                between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.file)),
+                between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.name)),
             );
         }
-        targets.extend(pages.iter().map(|page| page.file.clone()));
-        for page in pages.iter().filter(|page| page.file.ends_with(".html")) {
+        targets.extend(pages.iter().map(|page| page.name.clone()));
+        for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
             let links = between(&page.content, " href=\"", "\"").into_iter().chain(between(
                 &page.content,
                 " src=\"",
@@ -175,14 +175,14 @@ mod tests {
             ));
             for link in links.filter(|link| !link.starts_with("https://") && !link.starts_with("../")) {
                 let link =
-                    if link.starts_with('#') { format!("{}{link}", page.file) } else { link.to_owned() };
-                assert!(targets.contains(&link), "{}: there is no {link}", page.file);
+                    if link.starts_with('#') { format!("{}{link}", page.name) } else { link.to_owned() };
+                assert!(targets.contains(&link), "{}: there is no {link}", page.name);
             }
             for scenario in between(&page.content, "simulate?scenario=", "\"") {
                 assert!(
                     ringside::sim::experiment::catalog::find(scenario).is_some(),
                     "{}: {scenario}",
-                    page.file
+                    page.name
                 );
             }
         }

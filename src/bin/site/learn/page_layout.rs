@@ -39,7 +39,7 @@ pub(crate) struct PageHead<'p> {
     pub(crate) scripts: &'p [&'p str],
 }
 
-/// The style sheets that these pages share with the web UI.
+/// The style sheets that the static pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 2] = ["tokens", "main"];
 /// Stands in `index.html` where the header belongs.
 const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
@@ -47,8 +47,8 @@ const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
 impl PageLayout {
     /// Trunk puts hashes into the names of the icon and the style sheets, and tells them only in the
     /// `index.html` that it built.
-    pub(crate) fn from_index(index: &str, base_url: Option<&str>, section: Section) -> Self {
-        let hrefs = index.split("<link").skip(1).filter_map(|link| {
+    pub(crate) fn from_index(index_html: &str, base_url: Option<&str>, section: Section) -> Self {
+        let hrefs = index_html.split("<link").skip(1).filter_map(|link| {
             let (_, href) = link.split('>').next()?.split_once("href=\"")?;
             Some(href.split_once('"')?.0.trim_start_matches("./"))
         });
@@ -112,16 +112,16 @@ impl PageLayout {
 
     /// Adds the header to the home page, and the link preview tags if the site’s URL is known. A second call
     /// changes nothing.
-    pub(crate) fn complete_home_page(&self, index: &str) -> String {
-        let index = index.replacen(HEADER_PLACEHOLDER, &header(None).0, 1);
-        if self.base_url.is_none() || index.contains("og:title") {
-            return index;
+    pub(crate) fn complete_home_page(&self, index_html: &str) -> String {
+        let index_html = index_html.replacen(HEADER_PLACEHOLDER, &header(None).0, 1);
+        if self.base_url.is_none() || index_html.contains("og:title") {
+            return index_html;
         }
         let title = "Is my Loki ring broken?";
         let description =
             "See, break and understand the hash ring of Grafana Loki, and the gossip that keeps it in sync.";
         let tags = self.preview_tags("", title, description).into_string();
-        index.replacen("</head>", &format!("{tags}</head>"), 1)
+        index_html.replacen("</head>", &format!("{tags}</head>"), 1)
     }
 }
 

@@ -11,7 +11,7 @@ pub(super) struct LessonSource {
     /// The lines between the first two `---`.
     pub(super) front_matter: BTreeMap<String, String>,
     /// The text before the first step.
-    pub(super) lead: Vec<ContentPart>,
+    pub(super) intro: Vec<ContentPart>,
     /// The steps, which begin with `##`.
     pub(super) steps: Vec<LessonStep>,
 }
@@ -45,32 +45,32 @@ pub(super) fn texts(parts: &[ContentPart]) -> impl Iterator<Item = &str> {
 }
 
 impl LessonSource {
-    /// Errors name the line.
+    /// Parses a Markdown file. Error messages include the line number.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let mut source = Self::default();
         let mut lines = (1..).zip(text.lines()).peekable();
         if lines.next_if(|(_, line)| *line == "---").is_some() {
             loop {
-                let (number, line) = lines.next().ok_or("the head has no end: a second line with ---")?;
+                let (line_number, line) = lines.next().ok_or("the head has no end: a second line with ---")?;
                 if line == "---" {
                     break;
                 }
                 let (key, value) = line
                     .split_once(':')
-                    .ok_or_else(|| format!("line {number}: `{line}` is not a `key: value` line"))?;
+                    .ok_or_else(|| format!("line {line_number}: `{line}` is not a `key: value` line"))?;
                 source.front_matter.insert(key.trim().to_owned(), value.trim().to_owned());
             }
         }
-        let mut is_code = false;
-        while let Some((number, line)) = lines.next() {
+        let mut in_code_block = false;
+        while let Some((line_number, line)) = lines.next() {
             let fence = line.strip_prefix("```");
             if let Some(kind) =
-                fence.filter(|_| !is_code).and_then(|word| BLOCK_KINDS.iter().find(|kind| **kind == word))
+                fence.filter(|_| !in_code_block).and_then(|info| BLOCK_KINDS.iter().find(|kind| **kind == info))
             {
                 let mut block = Vec::new();
                 loop {
                     let (_, line) =
-                        lines.next().ok_or_else(|| format!("line {number}: the block has no end"))?;
+                        lines.next().ok_or_else(|| format!("line {line_number}: the block has no end"))?;
                     if line == "```" {
                         break;
                     }
@@ -79,8 +79,8 @@ impl LessonSource {
                 source.current_parts().push(ContentPart::Block { kind, lines: block });
                 continue;
             }
-            is_code ^= fence.is_some();
-            if let Some(heading) = line.strip_prefix("## ").filter(|_| !is_code) {
+            in_code_block ^= fence.is_some();
+            if let Some(heading) = line.strip_prefix("## ").filter(|_| !in_code_block) {
                 source.steps.push(LessonStep { heading: heading.to_owned(), parts: Vec::new() });
                 continue;
             }
@@ -99,7 +99,7 @@ impl LessonSource {
     fn current_parts(&mut self) -> &mut Vec<ContentPart> {
         match self.steps.last_mut() {
             Some(step) => &mut step.parts,
-            None => &mut self.lead,
+            None => &mut self.intro,
         }
     }
 

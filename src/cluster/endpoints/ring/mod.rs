@@ -24,23 +24,23 @@ use crate::base::time::WallTime;
 use crate::cluster::platform::unmark_commands;
 use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
-/// Size limit, enough for about 3,000 instances with 512 tokens.
+/// The size limit for a response, enough for about 3,000 instances with 512 tokens each.
 pub const MAX_PAGE_BYTES: usize = 32 << 20;
 
-/// A parsed ring page.
+/// A parsed response of a ring endpoint such as `/ring`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RingPage {
     /// The instances, without tombstones.
     pub desc: Desc,
     /// The server's clock, if the page has it.
     pub now: Option<WallTime>,
-    /// The state on the page for each instance, including `UNHEALTHY`.
+    /// The state that the response reports for each instance, including `UNHEALTHY`.
     pub reported: BTreeMap<Arc<str>, DisplayedState>,
-    /// IDs of tombstones, which only the raw value of a key contains.
+    /// The IDs of tombstones, which only the raw value in the KV store contains.
     pub tombstones: Vec<Arc<str>>,
 }
 
-/// Why a text is not a ring.
+/// Why a text can't be parsed as a ring.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PageError {
     /// Empty, or only white space.
@@ -111,7 +111,8 @@ pub enum PageError {
 }
 
 impl PageError {
-    /// What to do, if the message alone is not enough.
+    /// A hint or a command that helps the user to get a valid response, if the error message alone is not
+    /// enough.
     pub fn help(&self) -> Option<&'static str> {
         match self {
             Self::Empty | Self::Html | Self::NotJson { .. } => {
@@ -167,7 +168,7 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
     }
 }
 
-/// The reason why the process has no such ring, if the page says so.
+/// The reason why the process has no such ring, if the HTML response says so.
 fn unused_ring_reason(body: &str) -> Option<&'static str> {
     const REASONS: [(&str, &str); 2] = [
         (
@@ -283,10 +284,10 @@ impl RingPage {
     /// Whether `later` could be a later page of the same process. In one process's copy, neither the clock
     /// nor a heartbeat goes backwards.
     pub fn could_precede(&self, later: &Self) -> bool {
-        let goes_back = |(id, desc): (&Arc<str>, &InstanceDesc)| {
+        let heartbeat_went_back = |(id, desc): (&Arc<str>, &InstanceDesc)| {
             later.desc.ingesters.get(id).is_some_and(|later_desc| later_desc.timestamp < desc.timestamp)
         };
-        self.now <= later.now && !self.desc.ingesters.iter().any(goes_back)
+        self.now <= later.now && !self.desc.ingesters.iter().any(heartbeat_went_back)
     }
 
     /// Re-evaluates the page as it would look at `now`.
@@ -323,6 +324,7 @@ struct RingPageJson<'a> {
     now: OptionalTime,
 }
 
+/// An instance in the JSON of `/ring`. dskit calls the list of instances `shards`.
 #[derive(Deserialize)]
 struct Shard<'a> {
     #[serde(borrow)]
@@ -344,7 +346,7 @@ struct Shard<'a> {
     tokens: OrNull<Vec<u32>>,
 }
 
-/// An entry in the raw value of a key. Go omits zero values.
+/// An entry in the ring's raw value in the KV store. Go omits zero values.
 #[derive(Deserialize)]
 struct StoredEntry<'a> {
     #[serde(borrow, default)]
@@ -375,12 +377,12 @@ impl<'de, T: Deserialize<'de> + Default> Deserialize<'de> for OrNull<T> {
     }
 }
 
-/// Distinguishes a field that is `null` from a missing one.
+/// Deserializes a field that is present as `Some`, which distinguishes a `null` field from a missing one.
 fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
 }
 
-/// A state by its protobuf number, as in the raw value of a key.
+/// An instance state encoded as its protobuf number, as in the ring's raw value in the KV store.
 #[derive(Default)]
 struct StateNumber(InstanceState);
 
@@ -392,7 +394,7 @@ impl<'de> Deserialize<'de> for StateNumber {
     }
 }
 
-/// RFC 3339 as Unix seconds. Go's zero time, an empty text and `null` are 0.
+/// An RFC 3339 time, parsed into Unix seconds. Go's zero time, an empty string and `null` give 0.
 #[derive(Default)]
 pub(crate) struct UnixSeconds(pub(crate) i64);
 
@@ -406,7 +408,7 @@ impl<'de> Deserialize<'de> for UnixSeconds {
     }
 }
 
-/// RFC 3339, Unix seconds, or nothing.
+/// An optional time, given in RFC 3339, in Go's default format, or as Unix seconds.
 #[derive(Default)]
 struct OptionalTime(Option<WallTime>);
 

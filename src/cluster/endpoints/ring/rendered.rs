@@ -48,17 +48,17 @@ pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
 /// Converts `1m46s ago (16:17:06)` to Unix seconds. The age determines the day, and the time of day
 /// determines the second.
 fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
-    let (ago, clock) = cell.split_once(" ago (")?;
+    let (age_text, time_of_day) = cell.split_once(" ago (")?;
     // A time in the future has a minus sign.
-    let age_secs = i64::try_from(duration::parse(ago.trim_start_matches('-')).ok()?.as_secs()).ok()?;
-    let ago = if ago.starts_with('-') { -age_secs } else { age_secs };
-    let mut clock =
-        clock.trim_end_matches(')').split(':').map_while(|part| part.parse::<u32>().ok()).map(i64::from);
-    let second_of_day = clock.next()? * 3_600 + clock.next()? * 60 + clock.next()?;
-    let estimate = now.unix_secs() - ago;
-    let error =
+    let age_secs = i64::try_from(duration::parse(age_text.trim_start_matches('-')).ok()?.as_secs()).ok()?;
+    let signed_age_secs = if age_text.starts_with('-') { -age_secs } else { age_secs };
+    let mut time_parts =
+        time_of_day.trim_end_matches(')').split(':').map_while(|part| part.parse::<u32>().ok()).map(i64::from);
+    let second_of_day = time_parts.next()? * 3_600 + time_parts.next()? * 60 + time_parts.next()?;
+    let estimate = now.unix_secs() - signed_age_secs;
+    let estimate_error =
         (estimate - second_of_day + SECONDS_PER_DAY / 2).rem_euclid(SECONDS_PER_DAY) - SECONDS_PER_DAY / 2;
-    Some(estimate - error).filter(|at| *at > 0)
+    Some(estimate - estimate_error).filter(|at| *at > 0)
 }
 
 #[cfg(test)]

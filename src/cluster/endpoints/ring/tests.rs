@@ -1,3 +1,5 @@
+//! Tests for parsing `/ring` responses, and for the error messages about other input.
+
 use super::*;
 
 const ONE_INSTANCE_PAGE: &str = r#"{"shards":[{"id":"loki-1","state":"ACTIVE","address":"10.0.0.1:9095",
@@ -6,7 +8,7 @@ const ONE_INSTANCE_PAGE: &str = r#"{"shards":[{"id":"loki-1","state":"ACTIVE","a
     "now":"2026-11-22T10:55:03.094612473+01:00"}"#;
 
 #[test]
-fn a_ring_page_gives_its_instances_and_its_clock() {
+fn instances_and_the_server_time_are_parsed() {
     let page = parse(ONE_INSTANCE_PAGE).unwrap();
     let instance = &page.desc.ingesters["loki-1"];
     assert_eq!(instance.tokens.as_slice(), [1, 2, 3]);
@@ -27,7 +29,7 @@ fn null_lists_missing_fields_and_unhealthy_are_accepted() {
 }
 
 #[test]
-fn a_keys_raw_value_gives_instances_and_tombstones() {
+fn a_raw_kv_value_is_parsed_into_instances_and_tombstones() {
     let page = parse(
         r#"{"ingesters":{"a":{"addr":"x:1","timestamp":5,"tokens":[7]},"b":{"state":4,"timestamp":6}}}"#,
     );
@@ -37,14 +39,14 @@ fn a_keys_raw_value_gives_instances_and_tombstones() {
 }
 
 #[test]
-fn headers_around_the_page_do_not_matter() {
-    for head in [
+fn headers_before_the_body_are_ignored() {
+    for prefix in [
         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n",
         "HTTP/1.1 200 OK\nContent-Type: application/json\n\n",
         "### request\nGET /ring HTTP/1.1\n### response\nHTTP/1.1 200 OK\n\n",
         "\u{feff}  \n",
     ] {
-        assert_eq!(parse(&format!("{head}{ONE_INSTANCE_PAGE}\n")), parse(ONE_INSTANCE_PAGE));
+        assert_eq!(parse(&format!("{prefix}{ONE_INSTANCE_PAGE}\n")), parse(ONE_INSTANCE_PAGE));
     }
 }
 
@@ -108,7 +110,7 @@ fn each_kind_of_bad_input_has_its_own_message() {
 }
 
 #[test]
-fn fifty_megabytes_and_deep_nesting_are_refused() {
+fn oversized_and_deeply_nested_input_is_rejected() {
     assert_eq!(
         parse(&" ".repeat(50 << 20)).unwrap_err().to_string(),
         "this is 50 MiB; a ring page may be at most 32 MiB"

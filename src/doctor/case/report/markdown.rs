@@ -1,4 +1,4 @@
-//! Renders a diagnosis and its report as Markdown, for a ticket.
+//! Renders a `ClusterDiagnosis` and an `InputsReport` as Markdown, for a ticket.
 
 use std::fmt::Write as _;
 
@@ -11,17 +11,17 @@ use crate::doctor::rings::ClusterDiagnosis;
 /// The maximum number of effective config values to list.
 const MAX_VALUES: usize = 100;
 
-/// Renders an incident note: what is wrong, since when, what to do first, why, and on which inputs that is
-/// based. The details of all findings follow.
+/// Renders an incident summary: the verdict, when the problem began, the first step, the cause, and the
+/// inputs that the diagnosis is based on. The details of all findings follow.
 pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> String {
-    let ClusterDiagnosis { verdict, headline, since, first, avoid, findings, rests_on } = diagnosis;
+    let ClusterDiagnosis { verdict, headline, since, first: first_step, avoid, findings, rests_on: basis } = diagnosis;
     let mut out = format!("# {}: {}\n", verdict.title(), escape(headline));
     if let Some(since) = since {
         let _ = writeln!(out, "\n**Since:** about {}", since.to_rfc3339());
     }
-    if !first.what.is_empty() {
-        let _ = writeln!(out, "\n**First:** {}", escape(&first.what));
-        if let Some(command) = &first.command {
+    if !first_step.what.is_empty() {
+        let _ = writeln!(out, "\n**First:** {}", escape(&first_step.what));
+        if let Some(command) = &first_step.command {
             let _ = write!(out, "\n{}", code_block(command, "sh"));
         }
     }
@@ -33,7 +33,7 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
     }
     let mut findings = findings.iter();
     if let Some(reason) =
-        findings.next().map(|first| diagnosis.reason(first)).filter(|reason| !reason.is_empty())
+        findings.next().map(|main_finding| diagnosis.reason(main_finding)).filter(|reason| !reason.is_empty())
     {
         let _ = writeln!(out, "\n**Why:** {}", escape(&reason));
     }
@@ -44,35 +44,35 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
         }
         out.push('\n');
     }
-    let _ = writeln!(out, "\n{}", escape(rests_on));
+    let _ = writeln!(out, "\n{}", escape(basis));
     if !report.together.is_empty() {
         out.push_str("\n## Compared with each other\n");
         report.together.iter().for_each(|finding| write_contradiction(&mut out, finding));
     }
-    report.configs.iter().for_each(|part| write_config(&mut out, part));
+    report.configs.iter().for_each(|config| write_config(&mut out, config));
     if let Some(log) = &report.log {
-        let _ = write!(out, "\n{}", log_report::markdown(log));
+        let _ = write!(out, "\n{}", log_report::render_markdown(log));
     }
     out
 }
 
 fn write_contradiction(out: &mut String, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, what, why, advice, .. } = finding;
+    let ConfigFinding { rule, severity, what: title, why: explanation, advice, .. } = finding;
     let label = Urgency::from(*severity).title();
-    let _ = writeln!(out, "\n### {label}: {} ({rule})\n\n{}\n", escape(what), escape(why));
+    let _ = writeln!(out, "\n### {label}: {} ({rule})\n\n{}\n", escape(title), escape(explanation));
     let _ = writeln!(out, "- **Check:** {}", escape(advice));
 }
 
-fn write_config(out: &mut String, part: &NamedConfigReport) {
+fn write_config(out: &mut String, config: &NamedConfigReport) {
     let _ = writeln!(
         out,
         "\n## Configuration: {}\n\n{}.",
-        escape(&part.name),
-        super::format_counts(&part.examined.findings)
+        escape(&config.name),
+        super::format_counts(&config.examined.findings)
     );
-    part.examined.findings.iter().for_each(|finding| write_config_finding(out, &part.name, finding));
+    config.examined.findings.iter().for_each(|finding| write_config_finding(out, &config.name, finding));
     let non_default: Vec<_> =
-        part.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default).collect();
+        config.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default).collect();
     if non_default.is_empty() {
         return;
     }
@@ -92,10 +92,10 @@ fn write_config(out: &mut String, part: &NamedConfigReport) {
 }
 
 fn write_config_finding(out: &mut String, name: &str, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = finding;
+    let ConfigFinding { rule, severity, line, what: title, why: explanation, advice, source, fix } = finding;
     let label = Urgency::from(*severity).title();
     let line = line.map_or_else(String::new, |line| format!(", line {line}"));
-    let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(what), escape(why));
+    let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(title), escape(explanation));
     let _ = writeln!(out, "- **Do:** {}\n- **See:** {source}", escape(advice));
     if let Some(fix) = fix {
         let _ = write!(out, "\n{}", code_block(&fix.diff(name), "diff"));
@@ -104,15 +104,15 @@ fn write_config_finding(out: &mut String, name: &str, finding: &ConfigFinding) {
 
 /// Describes where an effective value comes from, such as `line 12` or `default`.
 pub fn describe_origin(value: &EffectiveValue) -> String {
-    let from = match &value.origin {
+    let origin = match &value.origin {
         ValueOrigin::Given { line } => format!("line {line}"),
         ValueOrigin::Default => "default".to_owned(),
         ValueOrigin::Derived { from, line: Some(line) } => format!("{from}, line {line}"),
         ValueOrigin::Derived { from, line: None } => from.clone(),
     };
     match value.note.as_str() {
-        "" => from,
-        note => format!("{from} ({note})"),
+        "" => origin,
+        note => format!("{origin} ({note})"),
     }
 }
 
@@ -122,8 +122,8 @@ mod tests {
     use crate::doctor::case::report::tests::{DEAD_JOIN_LIST_LOG, FAULTY_CONFIG, build_report};
     use crate::doctor::rings::{RingAssumptions, diagnose_all};
 
-    fn render_note(report: &InputsReport) -> String {
-        let configs: Vec<_> = report.configs.iter().map(|part| &part.examined).collect();
+    fn render_report(report: &InputsReport) -> String {
+        let configs: Vec<_> = report.configs.iter().map(|config| &config.examined).collect();
         render_markdown(
             &diagnose_all(&[], &RingAssumptions::default(), report.log.as_ref(), &configs),
             report,
@@ -131,13 +131,13 @@ mod tests {
     }
 
     #[test]
-    fn a_note_begins_with_the_verdict_and_ends_with_every_finding() {
-        let text = render_note(&build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]));
+    fn markdown_starts_with_the_verdict_and_includes_all_sections() {
+        let text = render_report(&build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]));
         assert!(text.starts_with("# Act now: "), "{text}");
-        for part in
+        for expected in
             ["**First:** ", "## Configuration: config", "```diff\n", "| Key | Value | From |", "## Act: "]
         {
-            assert!(text.contains(part), "no {part:?} in {text}");
+            assert!(text.contains(expected), "no {expected:?} in {text}");
         }
     }
 
@@ -145,7 +145,7 @@ mod tests {
     fn untrusted_names_are_escaped() {
         let mut hostile_report = build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]);
         hostile_report.configs[0].name = "<img src=x> @team".to_owned();
-        let text = render_note(&hostile_report);
+        let text = render_report(&hostile_report);
         let outside_code = text.split("```").step_by(2).collect::<String>();
         assert!(outside_code.contains("## Configuration: \\<img"), "{text}");
         assert!(!outside_code.contains(" <img") && !outside_code.contains("@team"), "{text}");

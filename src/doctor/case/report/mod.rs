@@ -1,6 +1,6 @@
 //! A report on logs and configs, cross-checked with the current rings, and its Markdown form for a ticket.
 //!
-//! The verdict itself comes from the `evidence` module.
+//! The verdict itself comes from `doctor::rings`.
 
 pub(crate) mod markdown;
 
@@ -18,16 +18,16 @@ use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 /// The analysed logs and configs of a cluster, and the contradictions between them and the rings.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct InputsReport {
-    /// All logs, decoded together.
+    /// The combined report on all logs.
     pub log: Option<LogReport>,
     pub configs: Vec<NamedConfigReport>,
-    /// Contradictions between pages, logs and configs, most severe first.
+    /// Contradictions between endpoint responses, logs and configs, most severe first.
     pub together: Vec<ConfigFinding>,
 }
 
 impl InputsReport {
-    /// Cross-checks logs and configs with the pages of these processes. A ring page without a timestamp is
-    /// taken to be from `now`.
+    /// Cross-checks logs and configs with the responses of these processes. A `/ring` response without a
+    /// timestamp is assumed to be from `now`.
     pub fn new(
         log: Option<LogReport>,
         processes: &[ProcessEvidence],
@@ -36,16 +36,16 @@ impl InputsReport {
     ) -> Self {
         let log = log.map(|log| link_to_configs(log, &configs));
         let assumptions =
-            RingAssumptions::from_evidence(configs.iter().map(|part| &part.examined), processes);
-        let CheckResult { together, .. } = check_all(processes, &assumptions, log.as_ref(), &configs, now);
-        Self { log, configs, together }
+            RingAssumptions::from_evidence(configs.iter().map(|config| &config.examined), processes);
+        let CheckResult { together: contradictions, .. } = check_all(processes, &assumptions, log.as_ref(), &configs, now);
+        Self { log, configs, together: contradictions }
     }
 }
 
-/// Adds to a log report where in these configs the cause of its incidents is.
+/// Extends a log report with the config setting that caused its first incident, if there is one.
 pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogReport {
-    let named: Vec<_> = configs.iter().map(|part| (part.name.as_str(), &part.examined)).collect();
-    config_causes::link_to_configs(log, &named)
+    let named_configs: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
+    config_causes::link_to_configs(log, &named_configs)
 }
 
 /// Formats the number of findings for each severity.
@@ -53,8 +53,8 @@ pub fn format_counts(findings: &[ConfigFinding]) -> String {
     let count = |severity| findings.iter().filter(|finding| finding.severity == severity).count();
     match (count(Severity::Act), count(Severity::Look), count(Severity::Note)) {
         (0, 0, 0) => "nothing to report".to_owned(),
-        (0, 0, notes) => format!("nothing to do; {notes} good to know"),
-        (acts, looks, notes) => format!("{acts} to act on, {looks} to look at, {notes} good to know"),
+        (0, 0, note_count) => format!("nothing to do; {note_count} good to know"),
+        (act_count, look_count, note_count) => format!("{act_count} to act on, {look_count} to look at, {note_count} good to know"),
     }
 }
 
@@ -62,7 +62,7 @@ pub fn format_counts(findings: &[ConfigFinding]) -> String {
 mod tests {
     use super::*;
     use crate::doctor::config::examine;
-    use crate::doctor::logs::LogDecoder;
+    use crate::doctor::logs::LogAnalyzer;
     use crate::doctor::rings::facts::gather;
 
     const SINGLE_INGESTER_PAGE: &str =
@@ -73,12 +73,12 @@ mod tests {
 
     pub(super) fn build_report(logs: &[&str], pages: &[&str], configs: &[&str]) -> InputsReport {
         let log = (!logs.is_empty()).then(|| {
-            let mut decoder = LogDecoder::new();
+            let mut analyzer = LogAnalyzer::new();
             for (index, log) in logs.iter().enumerate() {
-                decoder.begin_file(&format!("log-{index}"));
-                decoder.feed(log.as_bytes());
+                analyzer.begin_file(&format!("log-{index}"));
+                analyzer.feed(log.as_bytes());
             }
-            decoder.finish()
+            analyzer.finish()
         });
         let mut processes = Vec::new();
         for (index, page) in pages.iter().enumerate() {
@@ -93,16 +93,16 @@ mod tests {
     #[test]
     fn a_contradiction_between_two_pages_and_a_configuration_counts_once() {
         let rf3_config = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
-        let two_pages = build_report(&[], &[SINGLE_INGESTER_PAGE, SINGLE_INGESTER_PAGE], &[rf3_config]);
+        let report = build_report(&[], &[SINGLE_INGESTER_PAGE, SINGLE_INGESTER_PAGE], &[rf3_config]);
         assert_eq!(
-            two_pages.together.iter().map(|finding| finding.rule).collect::<Vec<_>>(),
+            report.together.iter().map(|finding| finding.rule).collect::<Vec<_>>(),
             ["RING-FACTOR"]
         );
         assert_eq!(build_report(&[], &[SINGLE_INGESTER_PAGE], &[&rf3_config.replace('3', "1")]).together, []);
     }
 
     #[test]
-    fn a_look_is_less_urgent_than_waiting() {
+    fn urgency_look_ranks_between_harmless_and_wait() {
         assert!(Urgency::Harmless < Urgency::Look && Urgency::Look < Urgency::Wait);
         assert_eq!(Urgency::from(Severity::Look), Urgency::Look);
         assert_eq!(format_counts(&[]), "nothing to report");

@@ -15,7 +15,7 @@ const MAX_COMPARISONS: usize = 400_000;
 /// Limits the changes that are reported. With more than this, practically everything differs.
 const MAX_CHANGES: usize = 1_000;
 const MAX_KEY_DEPTH: usize = 100;
-/// In bytes. Longer values are shown as `…`.
+/// The maximum length of a displayed value, in bytes. Longer values are shown as `…`.
 const MAX_VALUE_LEN: usize = 60;
 
 /// A value that differs between two configurations.
@@ -23,51 +23,52 @@ const MAX_VALUE_LEN: usize = 60;
 pub struct Change {
     /// The dotted path, such as `loki.image.tag`.
     pub key: String,
-    /// The old value: `None` if it was not set, `…` if it may be a secret. `is` holds the new value in the
-    /// same form.
+    /// The old value: `None` if it was not set, `…` if it may be a secret.
     pub was: Option<String>,
+    /// The new value: `None` if it is not set, `…` if it may be a secret.
     pub is: Option<String>,
     /// The 1-based line in the new text. For a removed key, the line of the section that contained it.
     pub line: Option<usize>,
 }
 
 /// Lists the differences between two configurations, each passed as its text and its report.
-pub fn changes(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> Vec<Change> {
+pub fn diff_configs(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> Vec<Change> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old.0), ConfigFile::parse(new.0)) else {
         return effective_changes(old.1, new.1);
     };
     let mut differ = Differ::new(&before, &after);
-    differ.maps("", Some(before.root), Some(after.root), None, 0);
+    differ.diff_maps("", Some(before.root), Some(after.root), None, 0);
     differ.changes
 }
 
 /// Compares effective values. This is the fallback for inputs that aren't YAML.
 fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<Change> {
-    let text = |value: Option<&EffectiveValue>| value.map(|setting| setting.value.to_string());
+    let value_text = |value: Option<&EffectiveValue>| value.map(|setting| setting.value.to_string());
     let keys: BTreeSet<_> =
         old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()).collect();
     let pairs = keys.into_iter().map(|key| (key, old.get(key), new.get(key)));
-    let differing = pairs.filter(|(_, old, new)| text(*old) != text(*new));
-    let change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| Change {
+    let differing = pairs.filter(|(_, old, new)| value_text(*old) != value_text(*new));
+    let to_change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| Change {
         key: key.to_owned(),
-        was: text(old),
-        is: text(new),
+        was: value_text(old),
+        is: value_text(new),
         line: new.and_then(EffectiveValue::line),
     };
-    differing.map(change).collect()
+    differing.map(to_change).collect()
 }
 
+/// Compares two YAML trees and collects their differences.
 pub(crate) struct Differ<'a> {
     old: &'a YamlTree,
     new: &'a YamlTree,
-    /// The old and the new text. Trees have templates masked.
+    /// The old and the new source text. Templates are compared here, because they are masked in the trees.
     texts: [&'a str; 2],
     /// Caches the pairs of nodes that are known to be equal.
     pub(crate) equal_pairs: BTreeSet<(NodeId, NodeId)>,
     comparisons: usize,
     pub(crate) changes: Vec<Change>,
-    /// The keys among `found` whose old or new value is a template.
-    pub(crate) templates: Vec<String>,
+    /// The keys among `changes` whose old or new value is a template.
+    pub(crate) template_keys: Vec<String>,
 }
 
 impl<'a> Differ<'a> {
@@ -79,11 +80,11 @@ impl<'a> Differ<'a> {
             equal_pairs: BTreeSet::new(),
             comparisons: 0,
             changes: Vec::new(),
-            templates: Vec::new(),
+            template_keys: Vec::new(),
         }
     }
 
-    pub(crate) fn maps(
+    pub(crate) fn diff_maps(
         &mut self,
         path: &str,
         old: Option<NodeId>,
@@ -113,7 +114,7 @@ impl<'a> Differ<'a> {
         }
         let line = new.map(|entry| entry.line).or(line);
         let (old, new) = (old.map(|entry| entry.value.node), new.map(|entry| entry.value.node));
-        if old.zip(new).is_some_and(|(old, new)| self.is_same(old, new, depth)) {
+        if old.zip(new).is_some_and(|(old, new)| self.is_equivalent(old, new, depth)) {
             return;
         }
         let is_map_or_unset = |tree: &YamlTree, node: Option<NodeId>| {
@@ -129,22 +130,22 @@ impl<'a> Differ<'a> {
             && is_map_or_unset(self.new, new)
             && depth < MAX_KEY_DEPTH
         {
-            self.maps(&path, old, new, line, depth);
+            self.diff_maps(&path, old, new, line, depth);
             return;
         }
-        let text =
+        let format_node =
             |tree: &YamlTree, node: Option<NodeId>| node.map(|node| format_value(&path, tree.node(node)));
-        let (was, is) = (text(self.old, old), text(self.new, new));
+        let (old_value, new_value) = (format_node(self.old, old), format_node(self.new, new));
         let is_template =
             |tree: &YamlTree, node: Option<NodeId>| node.is_some_and(|node| tree.node(node).is_template);
         if is_template(self.old, old) || is_template(self.new, new) {
-            self.templates.push(path.clone());
+            self.template_keys.push(path.clone());
         }
-        self.changes.push(Change { key: path, was, is, line });
+        self.changes.push(Change { key: path, was: old_value, is: new_value, line });
     }
 
     /// Whether two values are equivalent. Returns `false` once a limit is exceeded.
-    pub(crate) fn is_same(&mut self, old: NodeId, new: NodeId, depth: usize) -> bool {
+    pub(crate) fn is_equivalent(&mut self, old: NodeId, new: NodeId, depth: usize) -> bool {
         self.comparisons += 1;
         if self.comparisons > MAX_COMPARISONS || depth > MAX_KEY_DEPTH {
             return false;
@@ -153,44 +154,44 @@ impl<'a> Differ<'a> {
             return true;
         }
         let (before, after) = (self.old.node(old), self.new.node(new));
-        let is_same = match (before.is_map(), after.is_map()) {
+        let are_equal = match (before.is_map(), after.is_map()) {
             (true, true) => {
                 let (before, after) =
                     (merged_entries(self.old, Some(old)), merged_entries(self.new, Some(new)));
                 before.len() == after.len()
                     && before.into_iter().zip(after).all(|((old_key, old), (new_key, new))| {
-                        old_key == new_key && self.is_same(old.value.node, new.value.node, depth + 1)
+                        old_key == new_key && self.is_equivalent(old.value.node, new.value.node, depth + 1)
                     })
             }
             (false, false) if before.is_template && after.is_template => {
-                template(self.texts[0], before).eq(template(self.texts[1], after))
+                template_chars(self.texts[0], before).eq(template_chars(self.texts[1], after))
             }
             (false, false) => {
                 let (old_items, new_items) = (before.items(), after.items());
-                is_same_text(before, after)
+                scalars_equal(before, after)
                     && old_items.len() == new_items.len()
                     && old_items
                         .iter()
                         .zip(new_items)
-                        .all(|(old, new)| self.is_same(old.node, new.node, depth + 1))
+                        .all(|(old, new)| self.is_equivalent(old.node, new.node, depth + 1))
             }
             _ => false,
         };
-        if is_same {
+        if are_equal {
             self.equal_pairs.insert((old, new));
         }
-        is_same
+        are_equal
     }
 }
 
 /// The source of a scalar with a template, without quotes and whitespace.
-fn template<'a>(text: &'a str, node: &Node) -> impl Iterator<Item = char> + use<'a> {
+fn template_chars<'a>(text: &'a str, node: &Node) -> impl Iterator<Item = char> + use<'a> {
     let source = text.get(node.span.clone()).unwrap_or_default();
     source.trim_matches(['"', '\'']).chars().filter(|c| !c.is_whitespace())
 }
 
 /// Whether two scalars are equivalent: `True` equals `true`, unless it is quoted.
-fn is_same_text(old: &Node, new: &Node) -> bool {
+fn scalars_equal(old: &Node, new: &Node) -> bool {
     let as_bool = |node: &Node| match &node.kind {
         NodeKind::Scalar { text, is_plain: true } => parse_bool(text),
         _ => None,
@@ -265,21 +266,21 @@ pub(crate) fn is_safe_to_show(path: &str, text: &str) -> bool {
     // Only numbers (with an optional unit), booleans and durations are shown.
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let is_number = unit.len() < text.len() && unit.len() <= 3 && text.len() < 12;
-    let is_plain = is_number || matches!(text, "true" | "false") || duration::parse(text).is_ok();
-    is_plain && !may_be_secret(path)
+    let is_harmless = is_number || matches!(text, "true" | "false") || duration::parse(text).is_ok();
+    is_harmless && !may_be_secret(path)
 }
 
 /// Whether the keys of a section may be secrets themselves, as in `apiKeys: {KEY: tenant}`.
 pub(crate) fn has_secret_keys(path: &str) -> bool {
     let lowercase_path = path.to_lowercase();
-    ["keys", "tokens", "passwords"].iter().any(|word| lowercase_path.ends_with(word))
+    ["keys", "tokens", "passwords"].iter().any(|suffix| lowercase_path.ends_with(suffix))
 }
 
 pub(crate) fn may_be_secret(path: &str) -> bool {
     const SECRET_MARKERS: [&str; 7] = ["pass", "secret", "token", "key", "credential", "auth", "cert"];
 
     let lowercase_path = path.to_lowercase();
-    SECRET_MARKERS.iter().any(|word| lowercase_path.contains(word)) && !path.ends_with("_tokens")
+    SECRET_MARKERS.iter().any(|marker| lowercase_path.contains(marker)) && !path.ends_with("_tokens")
 }
 
 #[cfg(test)]
@@ -289,20 +290,20 @@ mod tests {
 
     fn change_lines(old: &str, new: &str) -> Vec<String> {
         let reports = [old, new].map(|text| examine(text).unwrap());
-        let changes = changes((old, &reports[0]), (new, &reports[1]));
-        let text = |text: Option<String>| text.unwrap_or_else(|| "-".into());
-        let line = |change: Change| {
-            format!("{}:{} {} > {}", change.line.unwrap_or(0), change.key, text(change.was), text(change.is))
+        let changes = diff_configs((old, &reports[0]), (new, &reports[1]));
+        let or_dash = |text: Option<String>| text.unwrap_or_else(|| "-".into());
+        let format_change = |change: Change| {
+            format!("{}:{} {} > {}", change.line.unwrap_or(0), change.key, or_dash(change.was), or_dash(change.is))
         };
-        changes.into_iter().map(line).collect()
+        changes.into_iter().map(format_change).collect()
     }
 
     const OLD: &str = "deploymentMode: Distributed\nloki:\n  image: {tag: 3.7.2}\n  storage:\n    s3: {secretAccessKey: hunter2, region: eu}\ningester:\n  replicas: 3\n";
 
     #[test]
     fn only_different_values_count_as_changes() {
-        let same = "# why\ningester: {replicas: \"3\"}\nloki: &loki\n  storage: {s3: {region: eu, secretAccessKey: 'hunter2'}}\n  image:\n    tag: 3.7.2\ndeploymentMode: Distributed\n";
-        assert_eq!(change_lines(OLD, same), [""; 0]);
+        let equivalent = "# why\ningester: {replicas: \"3\"}\nloki: &loki\n  storage: {s3: {region: eu, secretAccessKey: 'hunter2'}}\n  image:\n    tag: 3.7.2\ndeploymentMode: Distributed\n";
+        assert_eq!(change_lines(OLD, equivalent), [""; 0]);
         assert_eq!(change_lines(OLD, &OLD.replace("3.7.2", "3.7.6")), ["3:loki.image.tag 3.7.2 > 3.7.6"]);
         assert_eq!(
             change_lines(OLD, &OLD.replace("replicas: 3", "persistence: {enabled: true, size: 10Gi}")),
@@ -316,9 +317,9 @@ mod tests {
 
     #[test]
     fn a_boolean_may_be_written_in_several_ways() {
-        let on = format!("{OLD}  persistence: {{enabled: true}}\n");
-        assert_eq!(change_lines(&on, &on.replace("true", "True")), [""; 0]);
-        assert_eq!(change_lines(&on, &on.replace("true", "no")).len(), 1);
+        let enabled_config = format!("{OLD}  persistence: {{enabled: true}}\n");
+        assert_eq!(change_lines(&enabled_config, &enabled_config.replace("true", "True")), [""; 0]);
+        assert_eq!(change_lines(&enabled_config, &enabled_config.replace("true", "no")).len(), 1);
     }
 
     #[test]
@@ -330,12 +331,12 @@ mod tests {
     }
 
     #[test]
-    fn merged_keys_count_as_if_they_were_written() {
+    fn merge_keys_equal_their_expansion() {
         let merged = "x: &x {replicas: 3}\ningester:\n  <<: *x\ndeploymentMode: Distributed\n";
-        let written = "x: {replicas: 3}\ningester: {replicas: 3}\ndeploymentMode: Distributed\n";
-        assert_eq!(change_lines(merged, written), [""; 0]);
+        let expanded = "x: {replicas: 3}\ningester: {replicas: 3}\ndeploymentMode: Distributed\n";
+        assert_eq!(change_lines(merged, expanded), [""; 0]);
         assert_eq!(
-            change_lines(merged, &written.replace("ingester: {replicas: 3", "ingester: {replicas: 4")).len(),
+            change_lines(merged, &expanded.replace("ingester: {replicas: 3", "ingester: {replicas: 4")).len(),
             1
         );
     }

@@ -1,9 +1,9 @@
-//! Writes changes as a unified diff that `patch` accepts and that leaks no secrets.
+//! Renders edits as a unified diff that `patch` accepts and that leaks no secrets.
 //!
-//! Nearby lines are only shown if they contain ring and memberlist keys, as configurations contain secrets and diffs
-//! get pasted into chats. For the same reason, lines that also have other keys are not changed, and comments at the
-//! end of changed lines are left out. `patch` then rejects the line, so it has to be changed by hand or with
-//! [`Fix::apply`], which keeps the comment.
+//! Configurations contain secrets, and diffs get pasted into chats. So context lines are only shown if they
+//! contain ring and memberlist keys, lines that also have other keys are not changed, and trailing comments
+//! of changed lines are left out. `patch` rejects a line whose comment is missing, so such a line has to be
+//! changed by hand or with [`Fix::apply`], which keeps the comment.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -16,7 +16,7 @@ use crate::dskit::settings::SECTIONS;
 
 const MAX_CONTEXT_LINES: usize = 2;
 
-/// A change of the examined text.
+/// A suggested change to a configuration's text, which can be shown as a diff or applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fix {
     hunks: String,
@@ -25,8 +25,9 @@ pub struct Fix {
 
 /// A range of whole lines, and the text that replaces it.
 struct LineChange {
-    /// The 0-based index of the first line. `to` is exclusive.
+    /// The 0-based index of the first line.
     from: usize,
+    /// The index after the last line.
     to: usize,
     replacement: String,
 }
@@ -49,19 +50,19 @@ impl Fix {
         });
         let lines: Vec<_> = text.split_inclusive('\n').collect();
         let changes = line_changes(text, &lines, &edits)?;
-        let is_safe = |name: &str| SAFE_KEYS.contains(name) || !key.is_empty() && name == key;
+        let is_safe_key = |name: &str| SAFE_KEYS.contains(name) || !key.is_empty() && name == key;
         let mut hunks = String::new();
         let mut line_shift = 0_isize;
         for (index, change) in changes.iter().enumerate() {
             let mut old_lines = lines[change.from..change.to].iter();
-            if !old_lines.all(|line| is_safe_line(without_comment(line), true, &is_safe)) {
+            if !old_lines.all(|line| is_safe_line(without_comment(line), true, &is_safe_key)) {
                 return None;
             }
-            // Splits the lines between two changes evenly between them.
-            let before = index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
-            let after =
+            // Each of two neighbouring changes may use half of the lines between them as context.
+            let max_before = index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
+            let max_after =
                 changes.get(index + 1).map_or(lines.len() - change.to, |next| (next.from - change.to) / 2);
-            write_hunk(&mut hunks, &lines, change, (before, after), &is_safe, &mut line_shift);
+            write_hunk(&mut hunks, &lines, change, (max_before, max_after), &is_safe_key, &mut line_shift);
         }
         (!hunks.is_empty()).then_some(Self { hunks, edits })
     }
@@ -140,11 +141,11 @@ fn write_hunk(
     lines: &[&str],
     change: &LineChange,
     (max_before, max_after): (usize, usize),
-    is_safe: &dyn Fn(&str) -> bool,
+    is_safe_key: &dyn Fn(&str) -> bool,
     line_shift: &mut isize,
 ) {
     let can_show =
-        |line: &&&str| without_comment(line) == line.trim_end() && is_safe_line(line, false, is_safe);
+        |line: &&&str| without_comment(line) == line.trim_end() && is_safe_line(line, false, is_safe_key);
     let before = lines[..change.from]
         .iter()
         .rev()
@@ -158,13 +159,13 @@ fn write_hunk(
     let new_lines: Vec<_> = change.replacement.split_inclusive('\n').collect();
     let (old_count, new_count) = (to - from, new_lines.len() + 2 * context);
     // In a hunk header, an empty range starts at the line before it.
-    let start = |first: usize, count: usize| if count == 0 { first } else { first + 1 };
+    let header_start = |first: usize, count: usize| if count == 0 { first } else { first + 1 };
     let new_from = from.saturating_add_signed(*line_shift);
     let _ = write!(
         hunks,
         "@@ -{},{old_count} +{},{new_count} @@",
-        start(from, old_count),
-        start(new_from, new_count)
+        header_start(from, old_count),
+        header_start(new_from, new_count)
     );
     if let Some(heading) = section_heading(lines, from) {
         let _ = write!(hunks, " {heading}");
@@ -176,8 +177,8 @@ fn write_hunk(
     for (sign, line) in diff_lines.chain(lines[change.to..to].iter().map(|line| (' ', *line))) {
         hunks.push(sign);
         match without_comment(line) {
-            bare if bare.len() < line.trim_end().len() => {
-                hunks.push_str(bare);
+            uncommented if uncommented.len() < line.trim_end().len() => {
+                hunks.push_str(uncommented);
                 hunks.push_str(&line[line.trim_end_matches(['\r', '\n']).len()..]);
             }
             _ => hunks.push_str(line),
@@ -191,17 +192,17 @@ fn write_hunk(
 
 /// Returns the key of the nearest less indented line above `from`, for the hunk header.
 fn section_heading<'a>(lines: &[&'a str], from: usize) -> Option<&'a str> {
-    let depth = |line: &str| line.len() - line.trim_start().len();
-    let own_depth = lines.get(from).map(|line| depth(line)).filter(|depth| *depth > 0)?;
+    let indent_of = |line: &str| line.len() - line.trim_start().len();
+    let own_indent = lines.get(from).map(|line| indent_of(line)).filter(|indent| *indent > 0)?;
     let parent = lines[..from].iter().rev().find(|line| {
         let text = line.trim();
-        !text.is_empty() && !text.starts_with('#') && !text.starts_with('-') && depth(line) < own_depth
+        !text.is_empty() && !text.starts_with('#') && !text.starts_with('-') && indent_of(line) < own_indent
     })?;
     parent.trim().split_inclusive(':').next().filter(|text| text.ends_with(':'))
 }
 
-/// A line without the comment at its end. A `#` inside quotes also counts as a comment: better to show too little
-/// than a secret.
+/// Returns a line without its trailing comment. A `#` inside quotes also counts as the start of a comment,
+/// because showing too little is better than leaking a secret.
 fn without_comment(line: &str) -> &str {
     let starts_comment = |(offset, _): &(usize, &str)| {
         let before = line[..*offset].chars().next_back();
@@ -213,7 +214,7 @@ fn without_comment(line: &str) -> &str {
 
 /// Whether a line holds only safe keys and their values. With `allow_items`, a single list item also
 /// qualifies.
-fn is_safe_line(line: &str, allow_items: bool, is_safe: &dyn Fn(&str) -> bool) -> bool {
+fn is_safe_line(line: &str, allow_items: bool, is_safe_key: &dyn Fn(&str) -> bool) -> bool {
     let text = line.trim();
     if text.is_empty() {
         return true;
@@ -233,7 +234,7 @@ fn is_safe_line(line: &str, allow_items: bool, is_safe: &dyn Fn(&str) -> bool) -
         }
         let key = before.trim_end_matches(['"', '\'']);
         let key = key.rsplit(|c| !is_key_char(c)).next().unwrap_or(key);
-        if !is_safe(key) {
+        if !is_safe_key(key) {
             return false;
         }
         has_key = true;
@@ -243,6 +244,6 @@ fn is_safe_line(line: &str, allow_items: bool, is_safe: &dyn Fn(&str) -> bool) -
 
 /// The keys that may appear in a diff.
 static SAFE_KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
-    let names = SECTIONS.iter().flat_map(|section| section.names());
+    let names = SECTIONS.iter().flat_map(|section| section.key_names());
     names.filter(|name| *name != "storage").chain(KEYS.shown_in_fixes.iter().copied()).collect()
 });

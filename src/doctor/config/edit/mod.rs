@@ -79,9 +79,9 @@ impl Editor<'_> {
             range: start..entry.span.end,
             replacement: format!("{parent_lines}{indent}{extra_indent}{name}"),
         });
-        let mut cursor = self.line_end(entry.span.end);
+        let mut cursor = self.next_line_start(entry.span.end);
         while cursor < end {
-            let next = self.line_end(cursor);
+            let next = self.next_line_start(cursor);
             if !self.text[cursor..next].trim().is_empty() {
                 edits.push(Edit { range: cursor..cursor, replacement: extra_indent.clone() });
             }
@@ -101,7 +101,7 @@ impl Editor<'_> {
         } else {
             self.tree.end_offset(entry.value.node).max(entry.span.end)
         };
-        let end = self.line_end(end.max(1) - usize::from(self.text[..end].ends_with('\n')));
+        let end = self.next_line_start(end.max(1) - usize::from(self.text[..end].ends_with('\n')));
         Some(Edit { range: start..end, replacement: String::new() })
     }
 
@@ -113,7 +113,7 @@ impl Editor<'_> {
             return None;
         }
         if !is_flow {
-            let range = self.line_start(node.span.start)..self.line_end(node.span.end);
+            let range = self.line_start(node.span.start)..self.next_line_start(node.span.end);
             let before = self.text[range.start..node.span.start].trim();
             return (before == "-").then_some(Edit { range, replacement: String::new() });
         }
@@ -159,13 +159,13 @@ impl Editor<'_> {
                 if path.is_empty() { value.to_owned() } else { format!("{{{}}}", format_flow(path, value)) };
             return Some(Edit { range: node.span.clone(), replacement });
         }
-        let colon = entry.span.end + self.text[entry.span.end..].find(':')? + 1;
+        let after_colon = entry.span.end + self.text[entry.span.end..].find(':')? + 1;
         if path.is_empty() {
-            return Some(Edit { range: colon..colon, replacement: format!(" {value}") });
+            return Some(Edit { range: after_colon..after_colon, replacement: format!(" {value}") });
         }
         let start = self.line_start(entry.span.start);
         let indent = self.text[start..entry.span.start].trim_start_matches('\u{feff}');
-        let end = self.line_end(colon);
+        let end = self.next_line_start(after_colon);
         if !indent.trim().is_empty() || !self.text[..end].ends_with('\n') {
             return None;
         }
@@ -183,8 +183,7 @@ impl Editor<'_> {
         self.text[..offset].rfind('\n').map_or(0, |newline| newline + 1)
     }
 
-    /// Returns the offset at which the next line starts.
-    fn line_end(self, offset: usize) -> usize {
+    fn next_line_start(self, offset: usize) -> usize {
         self.text[offset..].find('\n').map_or(self.text.len(), |distance| offset + distance + 1)
     }
 
@@ -194,6 +193,7 @@ impl Editor<'_> {
     }
 }
 
+/// Formats a key path and its value as nested YAML mappings in block style.
 fn format_block(path: &[&str], value: &str, indent: &str, newline: &str) -> String {
     let mut text = String::new();
     for (depth, key) in path.iter().enumerate() {
@@ -210,6 +210,7 @@ fn format_block(path: &[&str], value: &str, indent: &str, newline: &str) -> Stri
     text
 }
 
+/// Formats a key path and its value as nested YAML mappings in flow style, such as `a: {b: 1}`.
 fn format_flow(path: &[&str], value: &str) -> String {
     match path {
         [] => value.to_owned(),

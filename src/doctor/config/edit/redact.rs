@@ -1,5 +1,5 @@
-//! Removes from a configuration what must not appear in a link: passwords, addresses and comments. Keys and
-//! line numbers are preserved.
+//! Redacts a configuration for use in a shared link: removes passwords, addresses and comments. Keys and line
+//! numbers are preserved.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -93,18 +93,18 @@ impl Redactor<'_> {
 
     fn remove_comments(&mut self) {
         self.token_spans.sort_by_key(|span| span.start);
-        let mut end = 0;
+        let mut comment_end = 0;
         for (offset, _) in self.text.match_indices('#') {
             let before = self.text[..offset].chars().next_back();
             let next = self.token_spans.partition_point(|span| span.start <= offset);
-            let is_inside = next > 0 && self.token_spans[next - 1].end > offset;
-            if offset < end || is_inside || before.is_some_and(|before| !before.is_whitespace()) {
+            let is_inside_token = next > 0 && self.token_spans[next - 1].end > offset;
+            if offset < comment_end || is_inside_token || before.is_some_and(|before| !before.is_whitespace()) {
                 continue;
             }
-            end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
+            comment_end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
             // This comment is kept, because it names the chart version.
-            if !self.text[offset..end].contains("helm.sh/chart") {
-                self.edits.push((offset..end, String::new()));
+            if !self.text[offset..comment_end].contains("helm.sh/chart") {
+                self.edits.push((offset..comment_end, String::new()));
             }
         }
     }
@@ -121,7 +121,7 @@ mod tests {
         let redacted = redact_config(text, &BTreeSet::from([4])).unwrap();
         assert!(!redacted.contains("hunter") && !redacted.contains("bob"), "{redacted}");
         assert!(redacted.contains("loki-6.55.0") && redacted.contains("secretAccessKey: y"), "{redacted}");
-        let line = |text: &str| text.lines().position(|line| line == "  replicas: 3");
-        assert_eq!(line(&redacted), line(text), "{redacted}");
+        let replicas_line_index = |text: &str| text.lines().position(|line| line == "  replicas: 3");
+        assert_eq!(replicas_line_index(&redacted), replicas_line_index(text), "{redacted}");
     }
 }

@@ -26,7 +26,8 @@ pub enum Mode {
     SimpleScalable,
     /// One target per process.
     Distributed,
-    /// A migration between two modes, a template, or a mode that the chart doesn't have.
+    /// None of the other modes: a migration between two modes, a template, or a mode that the chart doesn't
+    /// have.
     Between,
 }
 
@@ -60,7 +61,7 @@ pub struct Topology {
     pub publish_not_ready: Option<bool>,
     /// Loki's version from `loki.image.tag`.
     pub version: Option<(u32, u32)>,
-    /// How an upgrade restarts the ingesters.
+    /// The rollout settings: how an upgrade restarts the ingesters.
     pub updates: RolloutSettings,
 }
 
@@ -71,11 +72,11 @@ const MAX_REPLICAS: usize = 1_000_000;
 const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
 
 /// Works out what the values deploy with the given chart version.
-pub(super) fn topology(values: Subtree<'_>, release: Version) -> Topology {
-    let name = mode_name(values, release);
-    let mode_spec = name.and_then(|name| versions::find_mode(release, name));
-    let kinds = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
-    let deploys = |name: &str| kinds.iter().any(|kind| kind == name);
+pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> Topology {
+    let name = mode_name(values, chart_version);
+    let mode_spec = name.and_then(|name| versions::find_mode(chart_version, name));
+    let component_names = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
+    let deploys = |name: &str| component_names.iter().any(|component| component == name);
     let mode = match (deploys("singleBinary"), deploys("write"), deploys("ingester")) {
         (true, false, false) => Mode::SingleBinary,
         (false, true, false) => Mode::SimpleScalable,
@@ -83,14 +84,14 @@ pub(super) fn topology(values: Subtree<'_>, release: Version) -> Topology {
         _ => Mode::Between,
     };
     let is_zoned =
-        deploys("ingester") && boolean(values, "ingester.zoneAwareReplication.enabled", true) != Some(false);
+        deploys("ingester") && get_bool(values, "ingester.zoneAwareReplication.enabled", true) != Some(false);
     // Only a single binary runs without an object store.
-    let is_on_disk = has_object_store(values) == Some(false);
-    let kinds = kinds.iter().filter_map(|name| versions::find_component(name));
-    let kinds = kinds.filter(|kind| !is_on_disk || kind.target == Target::All);
-    let mut pods: Vec<_> = kinds.map(|kind| replicas(values, kind, release)).collect();
-    let zoned = pods.iter_mut().find(|pods| is_zoned && pods.target == Target::Ingester);
-    if let Some(ingesters) = zoned {
+    let uses_filesystem = has_object_store(values) == Some(false);
+    let components = component_names.iter().filter_map(|name| versions::find_component(name));
+    let components = components.filter(|component| !uses_filesystem || component.target == Target::All);
+    let mut pods: Vec<_> = components.map(|component| component_replicas(values, component, chart_version)).collect();
+    let zoned_ingesters = pods.iter_mut().find(|pods| is_zoned && pods.target == Target::Ingester);
+    if let Some(ingesters) = zoned_ingesters {
         // Each of the three StatefulSets gets a third of the replicas, rounded up.
         ingesters.count = ingesters.count.map(|count| count.div_ceil(3) * 3);
     }
@@ -103,11 +104,11 @@ pub(super) fn topology(values: Subtree<'_>, release: Version) -> Topology {
         Mode::Distributed => "ingester.replicas",
         Mode::SimpleScalable | Mode::Between => "write.replicas",
     };
-    let mode_line = values.at("deploymentMode").map(|entry| entry.line);
-    let publish_not_ready = boolean(values, "memberlist.service.publishNotReadyAddresses", false);
+    let mode_line = values.entry_at("deploymentMode").map(|entry| entry.line);
+    let publish_not_ready = get_bool(values, "memberlist.service.publishNotReadyAddresses", false);
     let version = image_version(values);
-    let kind = ingesters_key.trim_end_matches(".replicas");
-    let updates = RolloutSettings::from_values(values, release, kind, has_zones);
+    let ingester_component = ingesters_key.trim_end_matches(".replicas");
+    let rollout_settings = RolloutSettings::from_values(values, chart_version, ingester_component, has_zones);
     Topology {
         mode,
         mode_line,
@@ -117,25 +118,25 @@ pub(super) fn topology(values: Subtree<'_>, release: Version) -> Topology {
         has_zones,
         publish_not_ready,
         version,
-        updates,
+        updates: rollout_settings,
     }
 }
 
 /// Returns the chart version that the values were most likely written for.
 pub(super) fn guess_chart_version(values: Subtree<'_>) -> Version {
-    let mode = scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
-    versions::guess(|value| values.at(value).is_some(), mode, image_version(values))
+    let mode = get_scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
+    versions::guess_from_values(|value| values.entry_at(value).is_some(), mode, image_version(values))
 }
 
 /// Returns Loki's version from `loki.image.tag`.
 fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
-    scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::parse_loki_version)
+    get_scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::parse_loki_version)
 }
 
 /// Returns the name of the deployment mode: empty for `null`, `None` if a template decides.
-pub(super) fn mode_name<'a>(values: Subtree<'a>, release: Version) -> Option<&'a str> {
-    let node = values.at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
-    match (node, versions::default_value(release, "deploymentMode")) {
+pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Option<&'a str> {
+    let node = values.entry_at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
+    match (node, versions::default_value(chart_version, "deploymentMode")) {
         (Some(node), Some(_)) if node.is_template => None,
         (Some(node), Some(_)) => Some(node.text().unwrap_or_default()),
         (None, Some(default)) => Some(default),
@@ -150,7 +151,7 @@ pub(super) fn mode_name<'a>(values: Subtree<'a>, release: Version) -> Option<&'a
 /// Whether the storage is one that several pods can share; `None` if a template decides.
 pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
     const STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
-    match scalar(values, "loki.storage.type") {
+    match get_scalar(values, "loki.storage.type") {
         Some(node) if node.is_template => None,
         Some(node) => Some(node.text().is_some_and(|store| STORES.contains(&store))),
         None => Some(true),
@@ -160,44 +161,44 @@ pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
 /// Returns a component's `replicas` from the values, or the chart's default. `None` for a template or an
 /// invalid number.
 pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usize> {
-    let entry = values.at(&format!("{name}.replicas"));
+    let entry = values.entry_at(&format!("{name}.replicas"));
     match entry.map(|entry| values.tree.node(entry.value.node)) {
         Some(node) if node.is_template => None,
         Some(node) => node.text()?.parse().ok().filter(|count| *count <= MAX_REPLICAS),
-        None => versions::find_component(name).map(|kind| kind.replicas),
+        None => versions::find_component(name).map(|component| component.replicas),
     }
 }
 
-fn replicas(values: Subtree<'_>, kind: &'static ComponentSpec, release: Version) -> Replicas {
-    let ComponentSpec { name, target, .. } = kind;
-    let flag = |path: &str, default| boolean(values, &format!("{name}.{path}"), default);
+fn component_replicas(values: Subtree<'_>, component: &'static ComponentSpec, chart_version: Version) -> Replicas {
+    let ComponentSpec { name, target, .. } = component;
+    let flag = |path: &str, default| get_bool(values, &format!("{name}.{path}"), default);
     let is_dynamic = flag("autoscaling.enabled", false) != Some(false)
         || flag("kedaAutoscaling.enabled", false) != Some(false)
         // During a migration, ingesters without zones may also run.
         || flag("zoneAwareReplication.migration.enabled", false).is_none();
-    let is_off = release >= ENABLED_FLAG_SINCE && flag("enabled", true) == Some(false);
+    let is_disabled = chart_version >= ENABLED_FLAG_SINCE && flag("enabled", true) == Some(false);
     let count = match (configured_replicas(values, name), target) {
-        _ if is_off => Some(0),
+        _ if is_disabled => Some(0),
         _ if is_dynamic => None,
         // A single binary runs one pod even with `replicas: 0`, and exactly one without an object store.
         (Some(_), Target::All) if has_object_store(values) == Some(false) => Some(1),
         (Some(count), Target::All) => Some(count.max(1)),
         (count, _) => count,
     };
-    let line = values.at(&format!("{name}.replicas")).map(|entry| entry.line);
+    let line = values.entry_at(&format!("{name}.replicas")).map(|entry| entry.line);
     Replicas { name, target: *target, count, line }
 }
 
 /// Returns one of the chart's own values, unless it is missing or null.
-pub(super) fn scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node> {
-    let node = values.tree.node(values.at(path)?.value.node);
+pub(super) fn get_scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node> {
+    let node = values.tree.node(values.entry_at(path)?.value.node);
     (!node.is_null()).then_some(node)
 }
 
 /// Returns one of the chart's booleans, or `default` if it isn't set. `None` for a template or an invalid
 /// value.
-pub(super) fn boolean(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
-    match scalar(values, path) {
+pub(super) fn get_bool(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
+    match get_scalar(values, path) {
         None => Some(default),
         Some(node) if node.is_template => None,
         Some(node) => parse_bool(node.text()?),
@@ -230,7 +231,7 @@ pub(super) fn insertion_path(values: Subtree<'_>, key: &str) -> String {
     let section = key.split('.').next().unwrap_or(key);
     let structured = format!("loki.structuredConfig.{section}");
     let paths = candidate_paths(values, key);
-    match values.at(&structured) {
+    match values.entry_at(&structured) {
         Some(_) => paths.into_iter().next(),
         None => paths.into_iter().next_back(),
     }
@@ -240,20 +241,20 @@ pub(super) fn insertion_path(values: Subtree<'_>, key: &str) -> String {
 /// Whether `loki.memberlistConfig` replaces the chart's own memberlist settings.
 pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
     values
-        .at("loki.memberlistConfig")
+        .entry_at("loki.memberlistConfig")
         .is_some_and(|entry| !values.tree.node(entry.value.node).entries().is_empty())
 }
 
 /// Whether `loki.config` replaces the configuration that the chart would write.
 pub(super) fn overrides_config(values: Subtree<'_>) -> bool {
-    values.at("loki.config").is_some_and(|entry| values.tree.node(entry.value.node).is_map())
+    values.entry_at("loki.config").is_some_and(|entry| values.tree.node(entry.value.node).is_map())
 }
 
 /// Returns the names of the flags in all `extraArgs` lists, without leading dashes.
 pub(super) fn extra_arg_names(values: Subtree<'_>) -> BTreeSet<String> {
     let mut flags = BTreeSet::new();
     for section in ["loki", "global", "defaults"].into_iter().chain(versions::component_names()) {
-        let Some(entry) = values.at(&format!("{section}.extraArgs")) else { continue };
+        let Some(entry) = values.entry_at(&format!("{section}.extraArgs")) else { continue };
         for item in values.tree.node(entry.value.node).items() {
             let text = values.tree.node(item.node).text().unwrap_or_default();
             let name = text.trim_start_matches('-').split(['=', ' ']).next().unwrap_or_default();

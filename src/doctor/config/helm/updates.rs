@@ -6,12 +6,12 @@ use crate::doctor::config::syntax::yaml::Subtree;
 use crate::doctor::config::value::parse_bool;
 use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
 
-/// The values that determine how a rollout of the ingesters goes, each with its line.
+/// The Helm values that determine how the ingesters are rolled out, each with its line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RolloutSettings {
     /// The chart version whose defaults are used.
     pub release: String,
-    /// Whether the text names that chart version. Otherwise it is a guess.
+    /// Whether the input states the chart version explicitly. If it doesn't, the version is a guess.
     pub is_named: bool,
     /// The prefix of the pod names.
     pub prefix: String,
@@ -36,9 +36,9 @@ pub struct RolloutSettings {
 pub struct ZoneMigration {
     /// Number of ingesters without zones; `None` if unknown.
     pub old: Option<usize>,
-    /// Whether distributors spread copies over the zones.
+    /// Whether distributors spread replicas over the zones (`writePath`).
     pub pushes: bool,
-    /// Whether queriers assume that copies are spread over the zones.
+    /// Whether queriers assume that replicas are spread over the zones (`readPath`).
     pub queries: bool,
 }
 
@@ -49,24 +49,24 @@ impl RolloutSettings {
     /// Reads the settings for a component, such as `write`.
     pub(crate) fn from_values(
         values: Subtree<'_>,
-        release: Version,
+        chart_version: Version,
         component: &str,
         is_zoned: bool,
     ) -> Self {
         let default_strategy = "RollingUpdate";
-        let zone_update = versions::zone_update(release).filter(|_| component == "ingester");
-        let (key, default) = match zone_update {
-            _ if release >= STRATEGY_KEY_SINCE => (format!("{component}.strategy.type"), default_strategy),
-            Some(update) if is_zoned || !update.value.is_empty() => {
-                (update.value.clone(), update.is.as_str())
+        let zone_strategy = versions::zone_update_strategy(chart_version).filter(|_| component == "ingester");
+        let (key, default) = match zone_strategy {
+            _ if chart_version >= STRATEGY_KEY_SINCE => (format!("{component}.strategy.type"), default_strategy),
+            Some(strategy) if is_zoned || !strategy.value.is_empty() => {
+                (strategy.value.clone(), strategy.is.as_str())
             }
             _ => (String::new(), default_strategy),
         };
-        let persistence = match component {
+        let persistence_key = match component {
             "write" => "write.persistence.volumeClaimsEnabled".to_owned(),
             other => format!("{other}.persistence.enabled"),
         };
-        let grace = if component == "singleBinary" { 30 } else { 300 };
+        let default_grace_seconds = if component == "singleBinary" { 30 } else { 300 };
         let read = |key: &str, default: ConfigValue| chart_setting(values, key, default);
         let migration_flag = |name: &str| {
             let key = format!("ingester.zoneAwareReplication.migration.{name}");
@@ -80,18 +80,18 @@ impl RolloutSettings {
             queries: migration_flag("readPath"),
         });
         Self {
-            release: release.to_string(),
+            release: chart_version.to_string(),
             is_named: false,
             prefix: full_name(values),
             strategy: read(&key, ConfigValue::Text(default.to_owned())),
             operator: read("rollout_operator.enabled", ConfigValue::Bool(false)),
             zones: read("ingester.zoneAwareReplication.enabled", ConfigValue::Bool(true)),
             percent_at_once: read("ingester.zoneAwareReplication.maxUnavailablePct", ConfigValue::Int(33)),
-            persistence: read(&persistence, ConfigValue::Bool(component != "ingester")),
+            persistence: read(&persistence_key, ConfigValue::Bool(component != "ingester")),
             migration,
             grace_seconds: read(
                 &format!("{component}.terminationGracePeriodSeconds"),
-                ConfigValue::Int(grace),
+                ConfigValue::Int(default_grace_seconds),
             ),
         }
     }
@@ -100,7 +100,7 @@ impl RolloutSettings {
 /// Reads one of the chart's own values, as the same type as its default.
 fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> EffectiveValue {
     let entry =
-        values.at(key).filter(|entry| !key.is_empty() && !values.tree.node(entry.value.node).is_null());
+        values.entry_at(key).filter(|entry| !key.is_empty() && !values.tree.node(entry.value.node).is_null());
     let (value, origin) = match entry {
         None => (default, ValueOrigin::Default),
         Some(entry) => {
@@ -119,12 +119,12 @@ fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> Effect
 
 /// Computes the chart's `loki.fullname` for a Helm release named `loki`.
 fn full_name(values: Subtree<'_>) -> String {
-    let text = |key: &str| match chart_setting(values, key, ConfigValue::Text(String::new())).value {
+    let text_value = |key: &str| match chart_setting(values, key, ConfigValue::Text(String::new())).value {
         ConfigValue::Text(name) => Some(name).filter(|name| !name.is_empty()),
         _ => None,
     };
-    let name_override = text("nameOverride").filter(|name| !"loki".contains(name.as_str()));
-    text("fullnameOverride")
+    let name_override = text_value("nameOverride").filter(|name| !"loki".contains(name.as_str()));
+    text_value("fullnameOverride")
         .or_else(|| name_override.map(|name| format!("loki-{name}")))
         .unwrap_or("loki".into())
 }

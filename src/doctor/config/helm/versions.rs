@@ -16,18 +16,27 @@ const RELEASES_JSON: &str = include_str!("releases.json");
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartTables {
+    /// The newest chart version that the tables cover.
     #[serde(deserialize_with = "numbers")]
     newest: Version,
+    /// The Loki version that each chart version deploys by default, oldest first.
     loki: Vec<BundledLoki>,
+    /// Helm values that older chart versions ignore.
     values: Vec<VersionedValue>,
+    /// Helm values whose presence hints at the chart version that a values file was written for.
     marks: Vec<VersionedValue>,
     modes: Vec<ModeSpec>,
+    /// The components that the chart can deploy.
     pods: Vec<ComponentSpec>,
-    /// Components that also run Loki, but take no part in the rings that are examined.
+    /// Components that also run Loki, but take no part in the rings that the doctor checks.
     other_pods: Vec<String>,
+    /// The defaults of the chart's own values.
     defaults: Vec<ChartDefault>,
+    /// The Helm value that sets the update strategy of zoned ingesters, with its default.
     zone_updates: Vec<ChartDefault>,
+    /// The values that the chart writes into Loki's configuration.
     configuration: Vec<ChartDefault>,
+    /// The validation errors with which the chart rejects values.
     refusals: Vec<ChartValidation>,
 }
 
@@ -80,20 +89,23 @@ pub(crate) struct ComponentSpec {
     pub(crate) needs_budget: bool,
 }
 
-/// The default (`is`) of the key `value`, from chart version `from` on.
+/// A default that applies from chart version `from` on.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ChartDefault {
+    /// The key that has the default.
     pub(crate) value: String,
     #[serde(deserialize_with = "numbers")]
     from: Version,
+    /// The default value.
     pub(crate) is: String,
 }
 
-/// A validation error that some chart versions raise. `what` identifies the reason.
+/// A validation error that some chart versions raise.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartValidation {
+    /// Identifies the reason for the error.
     what: String,
     #[serde(deserialize_with = "numbers")]
     from: Version,
@@ -104,6 +116,7 @@ struct ChartValidation {
 static TABLES: LazyLock<ChartTables> =
     LazyLock::new(|| serde_json::from_str(RELEASES_JSON).unwrap_or_default());
 
+/// Deserializes a chart version from a string such as `6.0.0`.
 fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Version, D::Error> {
     let text = String::deserialize(deserializer)?;
     Version::parse(&text).ok_or_else(|| D::Error::custom(format!("{text:?} is not a release such as 6.0.0")))
@@ -118,8 +131,7 @@ pub(crate) fn parse_loki_version(tag: &str) -> Option<(u32, u32)> {
     Version::from_tag(tag).map(Version::major_minor)
 }
 
-/// Returns the newest chart version in the tables.
-pub(crate) fn newest() -> Version {
+pub(crate) fn newest_chart_version() -> Version {
     TABLES.newest
 }
 
@@ -140,26 +152,26 @@ pub(crate) fn bundled_loki_version(chart_version: Version) -> Option<(u32, u32)>
 
 /// Guesses the chart version that values were written for, from the keys that are set, the mode and Loki's
 /// version.
-pub(crate) fn guess(is_set: impl Fn(&str) -> bool, mode: &str, loki: Option<(u32, u32)>) -> Version {
-    let marks = || TABLES.marks.iter().filter(|mark| is_set(&mark.value));
+pub(crate) fn guess_from_values(is_set: impl Fn(&str) -> bool, mode: &str, loki_version: Option<(u32, u32)>) -> Version {
+    let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
     let modes = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
-    let lower_bound = marks().map(|mark| mark.from).chain(modes).max().unwrap_or_default();
-    let upper_bound = marks().map(|mark| mark.until).min().unwrap_or(TABLES.newest);
-    // Skips the newest Loki, which maps to the newest chart.
-    let older = TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki);
-    older.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
+    let lower_bound = hints().map(|hint| hint.from).chain(modes).max().unwrap_or_default();
+    let upper_bound = hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest);
+    // Skip the newest Loki version: for it, the newest chart version is the best guess.
+    let older_loki = TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
+    older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
 }
 
 /// Returns the chart versions that changed a default, a mode or a validation, newest first. Versions from
 /// before `deploymentMode` are left out.
 pub(crate) fn versions_with_changes() -> impl Iterator<Item = Version> {
     let ChartTables { modes, defaults, configuration, refusals, .. } = &*TABLES;
-    let changed = defaults.iter().chain(configuration).map(|entry| entry.from);
-    let all = changed
+    let default_changes = defaults.iter().chain(configuration).map(|entry| entry.from);
+    let all_changes = default_changes
         .chain(modes.iter().map(|mode| mode.from))
         .chain(refusals.iter().map(|validation| validation.from));
-    let first = defaults.first().map(|mode| mode.from);
-    all.filter(|release| Some(*release) >= first).collect::<BTreeSet<_>>().into_iter().rev()
+    let oldest_version = defaults.first().map(|entry| entry.from);
+    all_changes.filter(|version| Some(*version) >= oldest_version).collect::<BTreeSet<_>>().into_iter().rev()
 }
 
 pub(crate) fn find_mode(chart_version: Version, name: &str) -> Option<&'static ModeSpec> {
@@ -196,14 +208,14 @@ pub(crate) fn known_component(name: &str) -> Option<&'static str> {
     component_names().chain(TABLES.other_pods.iter().map(String::as_str)).find(|component| *component == name)
 }
 
-fn lookup_default<'t>(table: &'t [ChartDefault], chart_version: Version, value: &str) -> Option<&'t str> {
-    let entry = table.iter().rfind(|entry| entry.value == value && entry.from <= chart_version);
+fn lookup_default<'t>(table: &'t [ChartDefault], chart_version: Version, key: &str) -> Option<&'t str> {
+    let entry = table.iter().rfind(|entry| entry.value == key && entry.from <= chart_version);
     entry.map(|entry| entry.is.as_str())
 }
 
 /// Returns the default of one of the chart's own values.
-pub(crate) fn default_value(chart_version: Version, value: &str) -> Option<&'static str> {
-    lookup_default(&TABLES.defaults, chart_version, value)
+pub(crate) fn default_value(chart_version: Version, key: &str) -> Option<&'static str> {
+    lookup_default(&TABLES.defaults, chart_version, key)
 }
 
 /// Returns the value that the chart writes into Loki's configuration for a key that is not set.
@@ -211,9 +223,9 @@ pub(crate) fn config_default(chart_version: Version, key: &str) -> Option<&'stat
     lookup_default(&TABLES.configuration, chart_version, key)
 }
 
-/// Returns the Helm value that decides how an upgrade restarts zoned ingesters, with its default. Its name is
+/// Returns the Helm value that decides how an upgrade restarts zoned ingesters, with its default. The key is
 /// empty in chart versions where it can't be set.
-pub(crate) fn zone_update(chart_version: Version) -> Option<&'static ChartDefault> {
+pub(crate) fn zone_update_strategy(chart_version: Version) -> Option<&'static ChartDefault> {
     TABLES.zone_updates.iter().rfind(|entry| entry.from <= chart_version)
 }
 
@@ -222,13 +234,13 @@ pub(crate) fn rejects(chart_version: Version, reason: &str) -> bool {
     TABLES
         .refusals
         .iter()
-        .any(|refusal| refusal.what == reason && (refusal.from..=refusal.until).contains(&chart_version))
+        .any(|validation| validation.what == reason && (validation.from..=validation.until).contains(&chart_version))
 }
 
 /// Returns every reason for which some chart version rejects values.
 #[cfg(test)]
 pub(crate) fn rejection_reasons() -> impl Iterator<Item = &'static str> {
-    TABLES.refusals.iter().map(|refusal| refusal.what.as_str())
+    TABLES.refusals.iter().map(|validation| validation.what.as_str())
 }
 
 #[cfg(test)]
@@ -252,7 +264,7 @@ mod tests {
             }
         }
         for ModeSpec { name, pods, .. } in &tables.modes {
-            let unknown = pods.iter().find(|kind| tables.pods.iter().all(|entry| entry.name != **kind));
+            let unknown = pods.iter().find(|component| tables.pods.iter().all(|entry| entry.name != **component));
             assert_eq!(unknown, None, "{name} has pods that are not in `pods`");
         }
         let latest_change = versions_with_changes().next().unwrap();
@@ -275,9 +287,9 @@ mod tests {
 
     #[test]
     fn the_chart_version_is_guessed_from_the_values() {
-        let guess_with = |key: &'static str, mode, loki| guess(move |value| value == key, mode, loki);
-        assert_eq!(guess_with("", "", None), newest());
-        assert_eq!(guess_with("", "", Some((3, 7))), newest());
+        let guess_with = |key: &'static str, mode, loki| guess_from_values(move |value| value == key, mode, loki);
+        assert_eq!(guess_with("", "", None), newest_chart_version());
+        assert_eq!(guess_with("", "", Some((3, 7))), newest_chart_version());
         assert_eq!(guess_with("", "", Some((3, 4))), Version::new(6, 26, 0));
         assert_eq!(guess_with("", "Monolithic", Some((3, 4))), Version::new(12, 0, 0));
         assert_eq!(guess_with("monitoring.selfMonitoring", "", None), Version::new(8, 1, 3));

@@ -12,70 +12,70 @@ use crate::dskit::settings::RINGS;
 const BIND_KEY: &str = "memberlist.bind_addr";
 const ADVERTISE_KEY: &str = "memberlist.advertise_addr";
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(unspecified_address(config));
-    findings.extend(loopback_address(config));
-    findings.extend(address_only_for_ring(config));
-    findings.extend(loopback_interface(config));
-    findings.extend(grpc_on_loopback(config));
-    findings.extend(ipv6_not_enabled(config));
-    check_memberlist(config, findings);
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_unspecified_address(context));
+    findings.extend(check_loopback_address(context));
+    findings.extend(check_ring_only_address(context));
+    findings.extend(check_loopback_interface(context));
+    findings.extend(check_grpc_on_loopback(context));
+    findings.extend(check_ipv6_enabled(context));
+    check_memberlist(context, findings);
 }
 
 /// Checks the addresses that memberlist itself listens on and advertises.
-pub(super) fn check_memberlist(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(bracketed_address(config));
-    findings.extend(invalid_advertise_addr(config));
-    findings.extend(bad_bind_addr(config));
-    findings.extend(bind_advertise_mismatch(config));
+pub(super) fn check_memberlist(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_bracketed_address(context));
+    findings.extend(check_advertise_addr(context));
+    findings.extend(check_bind_addr(context));
+    findings.extend(check_bind_vs_advertise(context));
 }
 
 /// Returns the explicitly set keys for the ring setting `field` (an address or interface names) for which
 /// `is_wrong` holds.
 fn offending_keys(
-    config: &RuleContext<'_>,
+    context: &RuleContext<'_>,
     field: &str,
     is_wrong: impl Fn(&RuleContext<'_>, &str) -> bool,
 ) -> Vec<String> {
-    let rings = RINGS.iter().map(|ring| ring.key(field));
+    let rings = RINGS.iter().map(|ring| ring.key_path(field));
     let common = [format!("common.{field}"), format!("common.ring.{field}")];
     let keys =
         common.into_iter().chain(rings).chain((field == "instance_addr").then(|| ADVERTISE_KEY.to_owned()));
-    keys.filter(|key| config.is_explicit(key) && is_wrong(config, key)).collect()
+    keys.filter(|key| context.is_explicit(key) && is_wrong(context, key)).collect()
 }
 
 /// Builds one finding for all keys with the same problem. It names the first key, and its fix removes all of
 /// them.
-fn combined_finding(config: &RuleContext<'_>, rule: &str, keys: &[String]) -> Option<ConfigFinding> {
-    let mut finding = config.finding_for(rule, keys.first()?, &[]);
-    if let more @ 1.. = keys.len() - 1 {
-        finding.what.push_str(&format!(" The same applies to {}.", plain_plural(more, "more key")));
+fn combined_finding(context: &RuleContext<'_>, rule: &str, keys: &[String]) -> Option<ConfigFinding> {
+    let mut finding = context.finding_for(rule, keys.first()?, &[]);
+    if let other_count @ 1.. = keys.len() - 1 {
+        finding.what.push_str(&format!(" The same applies to {}.", plain_plural(other_count, "more key")));
     }
-    Some(finding.with_fix(config.fix(keys.iter().map(|key| config.delete(key)))))
+    Some(finding.with_fix(context.build_fix(keys.iter().map(|key| context.edit_to_delete(key)))))
 }
 
-fn unspecified_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_wildcard = |config: &RuleContext<'_>, key: &str| {
-        let address = config.text(key).and_then(|text| text.parse::<IpAddr>().ok());
+fn check_unspecified_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_wildcard = |context: &RuleContext<'_>, key: &str| {
+        let address = context.text(key).and_then(|text| text.parse::<IpAddr>().ok());
         address.is_some_and(|address| address.is_unspecified())
     };
-    let keys = offending_keys(config, "instance_addr", is_wildcard);
+    let keys = offending_keys(context, "instance_addr", is_wildcard);
     let is_gossip_key = keys.first()? == ADVERTISE_KEY;
-    combined_finding(config, if is_gossip_key { "ADDRESS-ANY/gossip" } else { "ADDRESS-ANY" }, &keys)
+    combined_finding(context, if is_gossip_key { "ADDRESS-ANY/gossip" } else { "ADDRESS-ANY" }, &keys)
 }
 
-fn loopback_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_shared = config.uses_memberlist() && config.is_multi_host() || has_remote_store(config);
-    let is_loopback = |config: &RuleContext<'_>, key: &str| {
-        is_shared && config.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
+fn check_loopback_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_shared = context.uses_memberlist() && context.is_multi_host() || has_remote_store(context);
+    let is_loopback = |context: &RuleContext<'_>, key: &str| {
+        is_shared && context.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
     };
-    combined_finding(config, "ADDRESS-LOOPBACK", &offending_keys(config, "instance_addr", is_loopback))
+    combined_finding(context, "ADDRESS-LOOPBACK", &offending_keys(context, "instance_addr", is_loopback))
 }
 
 /// Whether the ring is stored in Consul or etcd on another host, which implies that several machines share
 /// it.
-fn has_remote_store(config: &RuleContext<'_>) -> bool {
-    let tree = &config.file.tree;
+fn has_remote_store(context: &RuleContext<'_>) -> bool {
+    let tree = &context.file.tree;
     let is_remote = |text: &str| {
         let host = text.rsplit("://").next().unwrap_or(text);
         !host.is_empty() && !MemberAddress::parse(host).is_loopback()
@@ -84,139 +84,141 @@ fn has_remote_store(config: &RuleContext<'_>) -> bool {
     let hosts = kvstores
         .iter()
         .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
-    let mut nodes = hosts.filter_map(|key| Some(tree.node(config.file.explicit_entry(&key)?.value.node)));
-    matches!(config.store(&RINGS[0]), Some("consul" | "etcd"))
+    let mut nodes = hosts.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
+    matches!(context.store(&RINGS[0]), Some("consul" | "etcd"))
         && nodes.any(|node| {
             let mut items = node.items().iter().filter_map(|item| tree.node(item.node).text());
             node.text().is_some_and(is_remote) || items.any(is_remote)
         })
 }
 
-/// Memberlist starts even if no ring needs it, and takes its address from `common`, not from `common.ring`.
-fn address_only_for_ring(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+/// Reports an address that is only set in `common.ring`. Memberlist starts even if no ring needs it, and
+/// takes its address from `common`, not from `common.ring`.
+fn check_ring_only_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const RING_ADDR_KEY: &str = "common.ring.instance_addr";
     const COMMON_ADDR_KEY: &str = "common.instance_addr";
 
-    let address = config
+    let address = context
         .text(RING_ADDR_KEY)
-        .filter(|address| config.is_explicit(RING_ADDR_KEY) && !address.is_empty())?;
+        .filter(|address| context.is_explicit(RING_ADDR_KEY) && !address.is_empty())?;
     let lacks_gossip_address =
-        config.text(COMMON_ADDR_KEY)?.is_empty() && config.text(ADVERTISE_KEY)?.is_empty();
-    let edits = || [config.delete(RING_ADDR_KEY), config.set(COMMON_ADDR_KEY, &yaml_scalar(address))];
-    (lacks_gossip_address && config.store(&RINGS[0]) == Some("inmemory"))
-        .then(|| config.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(config.fix(edits())))
+        context.text(COMMON_ADDR_KEY)?.is_empty() && context.text(ADVERTISE_KEY)?.is_empty();
+    let edits = || [context.edit_to_delete(RING_ADDR_KEY), context.edit_to_set(COMMON_ADDR_KEY, &yaml_scalar(address))];
+    (lacks_gossip_address && context.store(&RINGS[0]) == Some("inmemory"))
+        .then(|| context.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(context.build_fix(edits())))
 }
 
-fn loopback_interface(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_shared = config.uses_memberlist() && config.is_multi_host();
-    let is_loopback = |config: &RuleContext<'_>, key: &str| {
-        let names = config.list(key).unwrap_or_default();
+fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_shared = context.uses_memberlist() && context.is_multi_host();
+    let is_loopback = |context: &RuleContext<'_>, key: &str| {
+        let names = context.list(key).unwrap_or_default();
         let is_loopback_name = |name: &String| matches!(name.as_str(), "lo" | "lo0" | "loopback");
         is_shared && !names.is_empty() && names.iter().all(is_loopback_name)
     };
     combined_finding(
-        config,
+        context,
         "INTERFACE-LOOPBACK",
-        &offending_keys(config, "instance_interface_names", is_loopback),
+        &offending_keys(context, "instance_interface_names", is_loopback),
     )
 }
 
 /// Reports an IPv6 address in brackets. Only an address with a port needs them.
-fn bracketed_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let unbracketed = |config: &RuleContext<'_>, key: &str| {
-        let inner = config.text(key)?.strip_prefix('[')?.strip_suffix(']')?;
+fn check_bracketed_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let unbracketed = |context: &RuleContext<'_>, key: &str| {
+        let inner = context.text(key)?.strip_prefix('[')?.strip_suffix(']')?;
         inner.parse::<IpAddr>().is_ok().then(|| inner.to_owned())
     };
-    let keys = offending_keys(config, "instance_addr", |config, key| unbracketed(config, key).is_some());
+    let keys = offending_keys(context, "instance_addr", |context, key| unbracketed(context, key).is_some());
     let first = keys.first()?;
-    let edits = keys.iter().map(|key| config.set(key, &format!("{:?}", unbracketed(config, key)?)));
-    let finding = config.finding_for("ADDRESS-BRACKETS", first, &[("bare", &unbracketed(config, first)?)]);
-    Some(finding.with_fix(config.fix(edits)))
+    let edits = keys.iter().map(|key| context.edit_to_set(key, &format!("{:?}", unbracketed(context, key)?)));
+    let finding = context.finding_for("ADDRESS-BRACKETS", first, &[("bare", &unbracketed(context, first)?)]);
+    Some(finding.with_fix(context.build_fix(edits)))
 }
 
-fn invalid_advertise_addr(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let text = config.text(ADVERTISE_KEY).filter(|text| !text.is_empty() && !text.starts_with('['))?;
+fn check_advertise_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let text = context.text(ADVERTISE_KEY).filter(|text| !text.is_empty() && !text.starts_with('['))?;
     // Only memberlist reads this address.
-    if text.parse::<IpAddr>().is_ok() || !config.is_explicit(ADVERTISE_KEY) && !config.uses_memberlist() {
+    if text.parse::<IpAddr>().is_ok() || !context.is_explicit(ADVERTISE_KEY) && !context.uses_memberlist() {
         return None;
     }
-    Some(match &config.values.get(ADVERTISE_KEY)?.origin {
-        ValueOrigin::Derived { from, .. } => config.finding_for("ADDRESS-FORM/common", from, &[]),
-        _ => config.finding_for("ADDRESS-FORM", ADVERTISE_KEY, &[]),
+    Some(match &context.values.get(ADVERTISE_KEY)?.origin {
+        ValueOrigin::Derived { from, .. } => context.finding_for("ADDRESS-FORM/common", from, &[]),
+        _ => context.finding_for("ADDRESS-FORM", ADVERTISE_KEY, &[]),
     })
 }
 
-/// All processes connect to the address in the ring, including the one that listens on it.
-fn grpc_on_loopback(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+/// Reports a gRPC server that only listens on loopback while the ring has another address. Every process
+/// connects to the address in the ring, even to reach itself.
+fn check_grpc_on_loopback(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const LISTEN_KEY: &str = "server.grpc_listen_address";
 
-    config.text(LISTEN_KEY).filter(|text| MemberAddress::parse(text).is_loopback())?;
-    let advertised = config.text(&RINGS[0].key("instance_addr"))?;
-    let interfaces = config.list(&RINGS[0].key("instance_interface_names"))?;
+    context.text(LISTEN_KEY).filter(|text| MemberAddress::parse(text).is_loopback())?;
+    let advertised = context.text(&RINGS[0].key_path("instance_addr"))?;
+    let interfaces = context.list(&RINGS[0].key_path("instance_interface_names"))?;
     let is_local = MemberAddress::parse(advertised).is_loopback()
         || advertised.is_empty() && interfaces.iter().any(|name| name.starts_with("lo"));
     let description = match advertised {
         "" => "the address of its network interface".to_owned(),
         address => display_value(address),
     };
-    (!is_local).then(|| config.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &description)]))
+    (!is_local).then(|| context.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &description)]))
 }
 
-fn bad_bind_addr(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let addresses = config.list(BIND_KEY).filter(|addresses| !addresses.is_empty())?;
-    if let Some(wrong) = addresses.iter().find(|address| address.parse::<IpAddr>().is_err()) {
-        return Some(config.finding_for("BIND-FORM", BIND_KEY, &[("address", &display_value(wrong))]));
+fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let addresses = context.list(BIND_KEY).filter(|addresses| !addresses.is_empty())?;
+    if let Some(invalid_address) = addresses.iter().find(|address| address.parse::<IpAddr>().is_err()) {
+        return Some(context.finding_for("BIND-FORM", BIND_KEY, &[("address", &display_value(invalid_address))]));
     }
     let is_first = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
     let unique: Vec<_> = addresses.iter().enumerate().filter(is_first).map(|(_, address)| address).collect();
     if unique.len() < addresses.len() {
-        let fix = config.fix_value(BIND_KEY, &format!("{unique:?}"));
-        return Some(config.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));
+        let fix = context.fix_value(BIND_KEY, &format!("{unique:?}"));
+        return Some(context.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));
     }
     let is_loopback = addresses.iter().all(|address| MemberAddress::parse(address).is_loopback());
-    (is_loopback && config.is_multi_host()).then(|| config.finding_for("BIND-LOOPBACK", BIND_KEY, &[]))
+    (is_loopback && context.is_multi_host()).then(|| context.finding_for("BIND-LOOPBACK", BIND_KEY, &[]))
 }
 
-fn bind_advertise_mismatch(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+fn check_bind_vs_advertise(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let advertised =
-        config.text(ADVERTISE_KEY)?.parse::<IpAddr>().ok().filter(|address| !address.is_unspecified())?;
-    let [bound] = config.list(BIND_KEY)? else { return None };
+        context.text(ADVERTISE_KEY)?.parse::<IpAddr>().ok().filter(|address| !address.is_unspecified())?;
+    let [bound] = context.list(BIND_KEY)? else { return None };
     let bound = bound.parse::<IpAddr>().ok()?;
     (!bound.is_unspecified() && bound != advertised)
-        .then(|| config.finding_for("BIND-ADVERTISE", BIND_KEY, &[("bound", &bound), ("told", &advertised)]))
+        .then(|| context.finding_for("BIND-ADVERTISE", BIND_KEY, &[("bound", &bound), ("told", &advertised)]))
 }
 
-fn ipv6_not_enabled(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_v6 = |text: &String| MemberAddress::parse(text).address().is_some_and(|address| address.is_ipv6());
-    let listens_on_v6 = config.list(BIND_KEY)?.iter().any(is_v6);
-    let members = config.list("memberlist.join_members")?;
+fn check_ipv6_enabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_v6 = |text: &String| MemberAddress::parse(text).ip_addr().is_some_and(|address| address.is_ipv6());
+    let listens_on_v6 = context.list(BIND_KEY)?.iter().any(is_v6);
+    let members = context.list("memberlist.join_members")?;
     let joins_over_v6 = !members.is_empty() && members.iter().all(is_v6);
     let common_key = "common.ring.instance_enable_ipv6";
-    let ring_key = RINGS[0].key("instance_enable_ipv6");
-    let is_off =
-        config.value(&ring_key).as_bool() == Some(false) && config.value(common_key).as_bool() == Some(false);
-    let has_address = !config.text(&RINGS[0].key("instance_addr"))?.is_empty();
-    if !(listens_on_v6 || joins_over_v6) || !is_off || has_address {
+    let ring_key = RINGS[0].key_path("instance_enable_ipv6");
+    let is_ipv6_disabled =
+        context.value(&ring_key).as_bool() == Some(false) && context.value(common_key).as_bool() == Some(false);
+    let has_address = !context.text(&RINGS[0].key_path("instance_addr"))?.is_empty();
+    if !(listens_on_v6 || joins_over_v6) || !is_ipv6_disabled || has_address {
         return None;
     }
     let key = if listens_on_v6 { BIND_KEY } else { "memberlist.join_members" };
     let store_key = "common.ring.kvstore.store";
     // Setting anything in `common.ring` makes the whole section apply, including its store.
     let needs_store =
-        !config.is_explicit(store_key) && config.values.get(store_key)?.origin == ValueOrigin::Default;
+        !context.is_explicit(store_key) && context.values.get(store_key)?.origin == ValueOrigin::Default;
     let fix = if needs_store {
-        config.fix([Some(store_and_ipv6_edit(config)?)])
+        context.build_fix([Some(store_and_ipv6_edit(context)?)])
     } else {
-        config.fix_value(common_key, "true")
+        context.fix_value(common_key, "true")
     };
-    Some(config.finding_for("IPV6-OFF", key, &[]).with_fix(fix))
+    Some(context.finding_for("IPV6-OFF", key, &[]).with_fix(fix))
 }
 
 /// Sets the store and enables IPv6 in `common.ring` with one edit, because two edits would have the same
 /// offset.
-fn store_and_ipv6_edit(config: &RuleContext<'_>) -> Option<Edit> {
-    let store_edit = config.set("common.ring.kvstore.store", "memberlist")?;
-    let ipv6_edit = config.set("common.ring.instance_enable_ipv6", "true")?;
+fn store_and_ipv6_edit(context: &RuleContext<'_>) -> Option<Edit> {
+    let store_edit = context.edit_to_set("common.ring.kvstore.store", "memberlist")?;
+    let ipv6_edit = context.edit_to_set("common.ring.instance_enable_ipv6", "true")?;
     if store_edit.range != ipv6_edit.range {
         return None;
     }

@@ -8,55 +8,56 @@ use crate::base::go::duration;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
 
 const PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
-/// The first Loki version in which a timeout of 0 doesn't disable the check.
+/// The first Loki version in which a heartbeat timeout of 0 doesn't disable the timeout.
 const STRICT_TIMEOUT_SINCE: (u32, u32) = (3, 7);
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(inherited_slow_period(config));
-    findings.extend(heartbeat_disabled(config));
-    findings.extend(rejected_zero(config));
-    let mut reported = Vec::new();
-    for ring in config.rings() {
-        let (period, timeout) = (ring.key("heartbeat_period"), ring.key("heartbeat_timeout"));
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_inherited_period(context));
+    findings.extend(check_heartbeat_disabled(context));
+    findings.extend(check_rejected_zero(context));
+    let mut reported_lines = Vec::new();
+    for ring in context.rings() {
+        let (period_key, timeout_key) = (ring.key_path("heartbeat_period"), ring.key_path("heartbeat_timeout"));
         // A problem that several rings inherit from `common.ring` is reported once.
-        let cause = (config.line(&period), config.line(&timeout));
-        if reported.contains(&cause) {
+        let source_lines = (context.line(&period_key), context.line(&timeout_key));
+        if reported_lines.contains(&source_lines) {
             continue;
         }
-        if let Some(finding) = timeout_too_short(config, ring.kind.name(), &period, &timeout) {
+        if let Some(finding) = check_timeout_too_short(context, ring.kind.name(), &period_key, &timeout_key) {
             findings.push(finding);
-            reported.push(cause);
+            reported_lines.push(source_lines);
         }
     }
-    findings.extend(timeout_too_long(config));
+    findings.extend(check_timeout_too_long(context));
 }
 
-/// `common.ring` has its own, longer default period, which the ingesters inherit.
-fn inherited_slow_period(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let ValueOrigin::Derived { from, .. } = &config.values.get(PERIOD_KEY)?.origin else { return None };
+/// Reports that the ingesters inherit the default heartbeat period of `common.ring`, which is longer than
+/// their own.
+fn check_inherited_period(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let ValueOrigin::Derived { from, .. } = &context.values.get(PERIOD_KEY)?.origin else { return None };
     let explanation = if from.starts_with("common.ring") {
         String::new()
     } else {
         format!("{from} also sets a key of common.ring. ")
     };
-    let is_common = from.starts_with("common.") && !config.is_explicit("common.ring.heartbeat_period");
-    (is_common && config.duration(PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
-        config.finding_for("HEARTBEAT-COMMON", PERIOD_KEY, &[("from", from), ("link", &explanation)])
+    let is_common = from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
+    (is_common && context.duration(PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
+        context.finding_for("HEARTBEAT-COMMON", PERIOD_KEY, &[("from", from), ("link", &explanation)])
     })
 }
 
-fn timeout_too_short(
-    config: &RuleContext<'_>,
-    ring: &str,
+fn check_timeout_too_short(
+    context: &RuleContext<'_>,
+    ring_name: &str,
     period_key: &str,
     timeout_key: &str,
 ) -> Option<ConfigFinding> {
-    let (period, timeout) = (config.duration(period_key)?, config.duration(timeout_key)?);
+    let (period, timeout) = (context.duration(period_key)?, context.duration(timeout_key)?);
     if period.is_zero() || timeout >= period * 3 {
         return None;
     }
     let zero_disables_check =
-        config.file.loki_version().is_some_and(|version| version < STRICT_TIMEOUT_SINCE);
+        context.file.loki_version().is_some_and(|version| version < STRICT_TIMEOUT_SINCE);
     let rule = if timeout.is_zero() {
         if zero_disables_check { "HEARTBEAT-TIMEOUT/off" } else { "HEARTBEAT-TIMEOUT/zero" }
     } else if timeout <= period {
@@ -67,39 +68,40 @@ fn timeout_too_short(
     let suggested = duration::format((period * 4).max(Duration::from_secs(60)));
     let [period, timeout] = [period, timeout].map(duration::format);
     let args = &[
-        ("ring", &ring as &dyn Display),
+        ("ring", &ring_name as &dyn Display),
         ("period", &period),
         ("timeout", &timeout),
-        ("place", &key_to_edit(config, timeout_key)),
+        ("place", &key_to_edit(context, timeout_key)),
         ("wanted", &suggested),
     ];
-    Some(config.finding_for(rule, config.key_with_line(timeout_key, period_key), args))
+    Some(context.finding_for(rule, context.key_with_line(timeout_key, period_key), args))
 }
 
-/// Reports lifecycler keys that must not be 0, even though only a status page uses the first one.
-fn rejected_zero(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+/// Reports lifecycler settings for which Loki rejects 0. That includes the ingester's `heartbeat_timeout`,
+/// although only a status page uses it.
+fn check_rejected_zero(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const KEYS: [&str; 3] = [
         "ingester.lifecycler.heartbeat_timeout",
         "pattern_ingester.lifecycler.heartbeat_timeout",
         "pattern_ingester.lifecycler.heartbeat_period",
     ];
-    let is_rejected = config.file.loki_version().is_none_or(|version| version >= STRICT_TIMEOUT_SINCE);
+    let is_rejected = context.file.loki_version().is_none_or(|version| version >= STRICT_TIMEOUT_SINCE);
     let is_zero =
-        |key: &&str| config.is_explicit(key) && config.duration(key).is_some_and(|span| span.is_zero());
+        |key: &&str| context.is_explicit(key) && context.duration(key).is_some_and(|duration| duration.is_zero());
     let key = KEYS.into_iter().find(is_zero).filter(|_| is_rejected)?;
-    Some(config.finding_for("HEARTBEAT-ZERO", key, &[]))
+    Some(context.finding_for("HEARTBEAT-ZERO", key, &[]))
 }
 
-/// Without heartbeats, every ring entry eventually times out.
-fn heartbeat_disabled(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let keys = config.rings().into_iter().map(|ring| (ring, ring.key("heartbeat_period")));
+/// Reports a heartbeat period of 0. Without heartbeats, every ring entry eventually times out.
+fn check_heartbeat_disabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let keys = context.rings().into_iter().map(|ring| (ring, ring.key_path("heartbeat_period")));
     let (ring, key) =
-        keys.into_iter().find(|(_, key)| config.duration(key).is_some_and(|period| period.is_zero()))?;
-    let timeout = config.duration(&ring.key("heartbeat_timeout")).unwrap_or(Duration::from_secs(60));
+        keys.into_iter().find(|(_, key)| context.duration(key).is_some_and(|period| period.is_zero()))?;
+    let timeout = context.duration(&ring.key_path("heartbeat_timeout")).unwrap_or(Duration::from_secs(60));
     let default_period = ring.kind.preset(false).heartbeat_period;
     let [timeout, default_period] = [timeout, default_period].map(duration::format);
-    let (ring, edit_key) = (ring.kind.name(), key_to_edit(config, &key));
-    Some(config.finding_for(
+    let (ring, edit_key) = (ring.kind.name(), key_to_edit(context, &key));
+    Some(context.finding_for(
         "HEARTBEAT-OFF",
         &key,
         &[("ring", &ring), ("timeout", &timeout), ("usual", &default_period), ("place", &edit_key)],
@@ -107,8 +109,8 @@ fn heartbeat_disabled(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 /// Returns the key to edit for a value that may be inherited from `common.ring`.
-fn key_to_edit(config: &RuleContext<'_>, key: &str) -> String {
-    match config.values.get(key).map(|effective| &effective.origin) {
+fn key_to_edit(context: &RuleContext<'_>, key: &str) -> String {
+    match context.values.get(key).map(|effective| &effective.origin) {
         Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.") => {
             format!("common.ring.{}", key.rsplit('.').next().unwrap_or(key))
         }
@@ -116,18 +118,18 @@ fn key_to_edit(config: &RuleContext<'_>, key: &str) -> String {
     }
 }
 
-fn timeout_too_long(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+fn check_timeout_too_long(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_long =
-        |key: &String| config.duration(key).is_some_and(|timeout| timeout >= Duration::from_secs(600));
-    let keys = config.rings().into_iter().map(|ring| (ring.kind.name(), ring.key("heartbeat_timeout")));
+        |key: &String| context.duration(key).is_some_and(|timeout| timeout >= Duration::from_secs(600));
+    let keys = context.rings().into_iter().map(|ring| (ring.kind.name(), ring.key_path("heartbeat_timeout")));
     let offenders: Vec<_> = keys.filter(|(_, key)| is_long(key)).collect();
     let (name, key) = offenders.first()?;
     let rings = match offenders.len() {
         1 => format!("the {name} ring"),
         count => format!("{count} rings"),
     };
-    let mut edit_keys: Vec<_> = offenders.iter().map(|(_, key)| key_to_edit(config, key)).collect();
+    let mut edit_keys: Vec<_> = offenders.iter().map(|(_, key)| key_to_edit(context, key)).collect();
     edit_keys.dedup();
-    let edits = edit_keys.iter().map(|edit_key| config.set(edit_key, "1m"));
-    Some(config.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings)]).with_fix(config.fix(edits)))
+    let edits = edit_keys.iter().map(|edit_key| context.edit_to_set(edit_key, "1m"));
+    Some(context.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings)]).with_fix(context.build_fix(edits)))
 }

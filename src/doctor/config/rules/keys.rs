@@ -1,6 +1,6 @@
 //! Checks for unknown keys and invalid values.
 
-use super::{MAX_KEYS_PER_SECTION, RuleContext, finding, misplaced, yaml_scalar};
+use super::{MAX_KEYS_PER_SECTION, RuleContext, build_finding, misplaced, yaml_scalar};
 use crate::base::go::duration;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
@@ -11,45 +11,45 @@ use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour};
 use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKind};
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {
-        for entry in config.file.sections(section.path) {
-            check_section(config, section.path, entry, &section.names(), findings);
+        for entry in context.file.sections(section.path) {
+            check_section(context, section.path, entry, &section.key_names(), findings);
         }
         let kvstore = format!("{}.kvstore", section.path);
-        for entry in config.file.sections(&kvstore) {
-            check_section(config, &kvstore, entry, &KVSTORE_KEYS, findings);
+        for entry in context.file.sections(&kvstore) {
+            check_section(context, &kvstore, entry, &KVSTORE_KEYS, findings);
         }
     }
-    check_top_level(config, findings);
-    findings.extend(ignored_by_chart(config));
-    findings.extend(config.invalid_values.iter().map(|invalid| invalid_value(config, invalid)));
-    findings.extend(unknown_stores(config));
-    findings.extend(fixed_value_changed(config));
-    findings.extend(missing_schema(config));
+    check_top_level(context, findings);
+    findings.extend(check_ignored_by_chart(context));
+    findings.extend(context.invalid_values.iter().map(|invalid| invalid_value_finding(context, invalid)));
+    findings.extend(check_store_names(context));
+    findings.extend(check_fixed_values(context));
+    findings.extend(check_missing_schema(context));
 }
 
 fn check_section(
-    config: &RuleContext<'_>,
+    context: &RuleContext<'_>,
     path: &str,
     section: &MapEntry,
     names: &[&'static str],
     findings: &mut Vec<ConfigFinding>,
 ) {
-    let node = config.file.tree.node(section.value.node);
+    let node = context.file.tree.node(section.value.node);
     for (index, entry) in node.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         if entry.is_template || entry.key == "<<" {
             continue;
         }
         if !names.contains(&entry.key.as_str()) {
-            findings.push(unknown_key(config, path, node, entry, names));
+            findings.push(unknown_key_finding(context, path, node, entry, names));
         }
-        findings.extend(duplicate_key(config, node, index, entry));
+        findings.extend(check_duplicate_key(context, node, index, entry));
     }
 }
 
-fn unknown_key(
-    config: &RuleContext<'_>,
+fn unknown_key_finding(
+    context: &RuleContext<'_>,
     path: &str,
     section: &Node,
     entry: &MapEntry,
@@ -58,70 +58,70 @@ fn unknown_key(
     let (key, line) = (entry.key.as_str(), Some(entry.line));
     let name = display_value(key);
     let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
-    if let Some(misplaced_finding) = misplaced::check_entry(config, path, section, entry) {
+    if let Some(misplaced_finding) = misplaced::check_entry(context, path, section, entry) {
         return misplaced_finding;
     }
     if KEYS.not_settable.contains(&key) {
-        return finding("KEY-FIXED", line, &[("path", &path), ("name", &name)])
-            .with_fix(config.fix_unknown_key(config.editor().delete_entry(entry), key));
+        return build_finding("KEY-FIXED", line, &[("path", &path), ("name", &name)])
+            .with_fix(context.fix_unknown_key(context.editor().delete_entry(entry), key));
     }
     match suggest_key(key, names).filter(|name| is_unused(name)) {
         Some(suggestion) => {
-            finding("KEY-UNKNOWN/name", line, &[("path", &path), ("name", &name), ("meant", &suggestion)])
-                .with_fix(config.fix_unknown_key(config.editor().rename_key(entry, suggestion), key))
+            build_finding("KEY-UNKNOWN/name", line, &[("path", &path), ("name", &name), ("meant", &suggestion)])
+                .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key))
         }
-        None => finding("KEY-UNKNOWN", line, &[("path", &path), ("name", &name)]),
+        None => build_finding("KEY-UNKNOWN", line, &[("path", &path), ("name", &name)]),
     }
 }
 
-fn duplicate_key(
-    config: &RuleContext<'_>,
+fn check_duplicate_key(
+    context: &RuleContext<'_>,
     section: &Node,
     index: usize,
     entry: &MapEntry,
 ) -> Option<ConfigFinding> {
     let is_duplicate = section.entries()[..index].iter().any(|earlier| earlier.key == entry.key);
-    // Only one branch of a template is used.
-    if !is_duplicate || config.file.tree.has_branches {
+    // In a template with branches, the duplicates may be alternatives, of which only one is rendered.
+    if !is_duplicate || context.file.tree.has_branches {
         return None;
     }
-    let rule = if config.is_helm() { "KEY-TWICE/chart" } else { "KEY-TWICE" };
-    Some(finding(rule, Some(entry.line), &[("name", &display_value(&entry.key))]))
+    let rule = if context.is_helm() { "KEY-TWICE/chart" } else { "KEY-TWICE" };
+    Some(build_finding(rule, Some(entry.line), &[("name", &display_value(&entry.key))]))
 }
 
-fn check_top_level(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let root = config.file.tree.node(config.file.root);
-    let is_loki = config.file.flavour == ConfigFlavour::Loki;
+fn check_top_level(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    let root = context.file.tree.node(context.file.root);
+    let is_loki = context.file.flavour == ConfigFlavour::Loki;
     let mut seen_promtail_key = false;
     for (index, entry) in root.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         let key = entry.key.as_str();
         if KEYS.sections.contains(&key) {
-            findings.extend(duplicate_key(config, root, index, entry));
+            findings.extend(check_duplicate_key(context, root, index, entry));
         } else if is_loki && !entry.is_template && key != "<<" {
             // Only the first Promtail section is reported.
             if !KEYS.promtail.contains(&key) || !seen_promtail_key {
-                findings.push(unknown_section(config, root, entry));
+                findings.push(unknown_section_finding(context, root, entry));
             }
             seen_promtail_key |= KEYS.promtail.contains(&key);
         }
     }
 }
 
-fn unknown_section(config: &RuleContext<'_>, root: &Node, entry: &MapEntry) -> ConfigFinding {
+fn unknown_section_finding(context: &RuleContext<'_>, root: &Node, entry: &MapEntry) -> ConfigFinding {
     let (key, line, name) = (entry.key.as_str(), Some(entry.line), display_value(&entry.key));
     if KEYS.promtail.contains(&key) {
-        return finding("KEY-UNKNOWN/promtail", line, &[("name", &name)]);
+        return build_finding("KEY-UNKNOWN/promtail", line, &[("name", &name)]);
     }
-    if let Some(section) = SECTIONS.iter().find(|section| section.has(key)) {
-        return finding("KEY-UNKNOWN/place", line, &[("name", &name), ("path", &section.path)]);
+    if let Some(section) = SECTIONS.iter().find(|section| section.has_key(key)) {
+        return build_finding("KEY-UNKNOWN/place", line, &[("name", &name), ("path", &section.path)]);
     }
     let is_unused = |name: &&str| root.entries().iter().all(|entry| entry.key != *name);
     match suggest_key(key, &KEYS.sections).filter(is_unused) {
         Some(suggestion) => {
-            finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &suggestion)])
-                .with_fix(config.fix_unknown_key(config.editor().rename_key(entry, suggestion), key))
+            build_finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &suggestion)])
+                .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key))
         }
-        None => finding("KEY-UNKNOWN/section", line, &[("name", &name)]),
+        None => build_finding("KEY-UNKNOWN/section", line, &[("name", &name)]),
     }
 }
 
@@ -139,35 +139,35 @@ const CHART_SECTION_NAMES: [(&str, &str); 8] = [
 ];
 
 /// Reports Loki settings at paths that the chart ignores.
-fn ignored_by_chart(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    if !config.is_helm() {
+fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    if !context.is_helm() {
         return None;
     }
-    let tree = &config.file.tree;
-    for (wrong, right) in CHART_SECTION_NAMES {
-        let key = format!("loki.{wrong}");
-        let Some(entry) = config.file.at(&key) else { continue };
+    let tree = &context.file.tree;
+    for (loki_name, chart_name) in CHART_SECTION_NAMES {
+        let key = format!("loki.{loki_name}");
+        let Some(entry) = context.file.entry_at(&key) else { continue };
         let has_list = tree.get(entry.value.node, "join_members").is_some();
-        let right = if wrong == "memberlist" && !has_list { "extraMemberlistConfig" } else { right };
-        let can_rename = config.file.at(&format!("loki.{right}")).is_none() && !right.contains('.');
-        let fix = config.fix([config.editor().rename_key(entry, right).filter(|_| can_rename)]);
-        let rule = if wrong == "schema_config" { "CHART-IGNORED/schema" } else { "CHART-IGNORED" };
-        return Some(config.finding_for(rule, &key, &[("meant", &right)]).with_fix(fix));
+        let chart_name = if loki_name == "memberlist" && !has_list { "extraMemberlistConfig" } else { chart_name };
+        let can_rename = context.file.entry_at(&format!("loki.{chart_name}")).is_none() && !chart_name.contains('.');
+        let fix = context.build_fix([context.editor().rename_key(entry, chart_name).filter(|_| can_rename)]);
+        let rule = if loki_name == "schema_config" { "CHART-IGNORED/schema" } else { "CHART-IGNORED" };
+        return Some(context.finding_for(rule, &key, &[("meant", &chart_name)]).with_fix(fix));
     }
-    let node = tree.node(config.file.at("memberlist")?.value.node);
-    let key =
+    let node = tree.node(context.file.entry_at("memberlist")?.value.node);
+    let ignored_entry =
         node.entries().iter().find(|entry| MEMBERLIST.iter().any(|setting| setting.name == entry.key))?;
-    let name = format!("memberlist.{}", key.key);
-    Some(finding("CHART-IGNORED/service", Some(key.line), &[("key", &name)]))
+    let name = format!("memberlist.{}", ignored_entry.key);
+    Some(build_finding("CHART-IGNORED/service", Some(ignored_entry.line), &[("key", &name)]))
 }
 
-fn invalid_value(config: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFinding {
-    let InvalidValue { key, line, kind, expected: wanted, found } = invalid;
+fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFinding {
+    let InvalidValue { key, line, kind, expected: expected, found } = invalid;
     let lacks_unit = matches!(kind, ValueKind::Span { .. })
         && !found.is_empty()
         && found.chars().all(|c| c.is_ascii_digit());
     let fix = match kind {
-        ValueKind::Span { .. } if lacks_unit => config.fix_value(key, &format!("{found}s")),
+        ValueKind::Span { .. } if lacks_unit => context.fix_value(key, &format!("{found}s")),
         ValueKind::Span { .. } => {
             let compact: String = found.split_whitespace().collect();
             let seconds = compact
@@ -176,9 +176,9 @@ fn invalid_value(config: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFind
                 .replace("second", "s")
                 .replace("sec", "s");
             let text = seconds.replace("minutes", "m").replace("minute", "m").replace("min", "m");
-            duration::parse(&text).ok().and_then(|_| config.fix_value(key, &text))
+            duration::parse(&text).ok().and_then(|_| context.fix_value(key, &text))
         }
-        ValueKind::List if !found.is_empty() => config.fix_value(key, &format!("[{}]", yaml_scalar(found))),
+        ValueKind::List if !found.is_empty() => context.fix_value(key, &format!("[{}]", yaml_scalar(found))),
         _ => None,
     };
     let rule = match found.as_str() {
@@ -187,11 +187,11 @@ fn invalid_value(config: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFind
         _ => "VALUE-FORM",
     };
     let found = format!("{found:?}");
-    finding(rule, Some(*line), &[("key", key), ("found", &found), ("wanted", wanted)]).with_fix(fix)
+    build_finding(rule, Some(*line), &[("key", key), ("found", &found), ("wanted", expected)]).with_fix(fix)
 }
 
-fn unknown_stores(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
-    let keys = config
+fn check_store_names(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
+    let keys = context
         .values
         .iter()
         .filter(|(key, effective)| key.ends_with("kvstore.store") && effective.is_explicit());
@@ -204,29 +204,29 @@ fn unknown_stores(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
         };
         let expected = suggestion.map_or_else(|| format!("one of {}", STORES.join(", ")), str::to_owned);
         let store = format!("{:?}", display_value(store));
-        let finding = config.finding_for("STORE-UNKNOWN", key, &[("store", &store), ("wanted", &expected)]);
-        Some(finding.with_fix(suggestion.and_then(|suggestion| config.fix_value(key, suggestion))))
+        let finding = context.finding_for("STORE-UNKNOWN", key, &[("store", &store), ("wanted", &expected)]);
+        Some(finding.with_fix(suggestion.and_then(|suggestion| context.fix_value(key, suggestion))))
     });
     findings.collect()
 }
 
-fn fixed_value_changed(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+fn check_fixed_values(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_changed = |(key, fixed): &&(&str, i64)| {
-        config.is_explicit(key) && config.int(key).is_some_and(|number| number != *fixed)
+        context.is_explicit(key) && context.int(key).is_some_and(|number| number != *fixed)
     };
     let (key, fixed) = FIXED_RING_VALUES.iter().find(is_changed)?;
-    Some(config.finding_for("KEY-OWN", key, &[("own", fixed)]))
+    Some(context.finding_for("KEY-OWN", key, &[("own", fixed)]))
 }
 
-/// A complete file needs a schema, but a pasted excerpt may leave it out.
-fn missing_schema(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let has = |key: &str| config.file.at(key).is_some();
-    let is_complete = config.file.flavour == ConfigFlavour::Loki
+/// Reports a missing `schema_config` if the file looks complete. A pasted excerpt may leave it out.
+fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let has = |key: &str| context.file.entry_at(key).is_some();
+    let is_complete = context.file.flavour == ConfigFlavour::Loki
         && has("server")
         && has("auth_enabled")
         && !has("scrape_configs")
-        && !config.file.text.lines().any(paste::is_omission_marker);
-    let schema_finding = (is_complete && !has("schema_config")).then(|| finding("SCHEMA-NONE", None, &[]))?;
+        && !context.file.text.lines().any(paste::is_omission_marker);
+    let schema_finding = (is_complete && !has("schema_config")).then(|| build_finding("SCHEMA-NONE", None, &[]))?;
     // People who ask about rings often paste only those sections.
     let is_about_rings = ["common", "memberlist", "ingester"].iter().any(|key| has(key));
     Some(if is_about_rings { ConfigFinding { severity: Look, ..schema_finding } } else { schema_finding })
@@ -235,7 +235,7 @@ fn missing_schema(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Suggests the key that was probably meant, from a list of common mistakes or by similarity.
 fn suggest_key<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
     let alias = KEYS.misnamed.get(key);
-    if let Some(name) = alias.and_then(|right| names.iter().find(|name| *name == right)) {
+    if let Some(name) = alias.and_then(|correct_name| names.iter().find(|name| *name == correct_name)) {
         return Some(name);
     }
     let normalized = key.replace('-', "_").to_ascii_lowercase();
@@ -246,12 +246,12 @@ fn suggest_key<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
 }
 
 /// Whether two words differ, but only by a typo or two.
-fn is_typo_of(a: &str, b: &str) -> bool {
-    let (length, max_edits) = (a.len().max(b.len()), b.len() / 5);
-    if length > 64 || !a.is_ascii() || a.len().abs_diff(b.len()) > max_edits.clamp(1, 3) || a == b {
+fn is_typo_of(word: &str, candidate: &str) -> bool {
+    let (length, max_edits) = (word.len().max(candidate.len()), candidate.len() / 5);
+    if length > 64 || !word.is_ascii() || word.len().abs_diff(candidate.len()) > max_edits.clamp(1, 3) || word == candidate {
         return false;
     }
-    edit_distance(a.as_bytes(), b.as_bytes()) <= max_edits.clamp(1, 3)
+    edit_distance(word.as_bytes(), candidate.as_bytes()) <= max_edits.clamp(1, 3)
 }
 
 /// Counts insertions, deletions, substitutions and swaps of adjacent bytes.

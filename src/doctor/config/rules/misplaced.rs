@@ -1,6 +1,6 @@
 //! Finds ring settings in the wrong section, which make Loki reject the whole configuration.
 
-use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, finding, yaml_scalar};
+use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, yaml_scalar};
 use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::edit::diff::Fix;
 use crate::doctor::config::syntax::yaml::{MapEntry, Node};
@@ -30,20 +30,21 @@ enum CorrectLocation {
     Renamed(String),
     /// In another section, at this full path.
     At(&'static str),
+    /// The key exists for other rings, but not for this one.
     OtherRingsOnly,
     /// This component has no ring.
     NoRing,
 }
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for path in COMPONENT_SECTIONS {
-        for section in config.file.sections(path) {
-            let node = config.file.tree.node(section.value.node);
+        for section in context.file.sections(path) {
+            let node = context.file.tree.node(section.value.node);
             findings.extend(
                 node.entries()
                     .iter()
                     .take(MAX_KEYS_PER_SECTION)
-                    .filter_map(|entry| check_entry(config, path, node, entry)),
+                    .filter_map(|entry| check_entry(context, path, node, entry)),
             );
         }
     }
@@ -51,7 +52,7 @@ pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>)
 
 /// Reports a key if it is a ring setting that belongs elsewhere.
 pub(super) fn check_entry(
-    config: &RuleContext<'_>,
+    context: &RuleContext<'_>,
     path: &str,
     section: &Node,
     entry: &MapEntry,
@@ -60,7 +61,7 @@ pub(super) fn check_entry(
     let location = correct_location(path, key).filter(|_| !entry.is_template)?;
     let name = display_value(key);
     let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
-    let editor = config.editor();
+    let editor = context.editor();
     let (rule, suggestion, edits) = match location {
         CorrectLocation::Below(keys) => {
             let edits = editor.nest(entry, keys, key).filter(|_| is_unused(keys[0]));
@@ -72,9 +73,9 @@ pub(super) fn check_entry(
         }
         CorrectLocation::At(full_path) => {
             let text =
-                config.file.tree.node(entry.value.node).text().filter(|_| !config.is_explicit(full_path));
+                context.file.tree.node(entry.value.node).text().filter(|_| !context.is_explicit(full_path));
             let edits = text.and_then(|text| {
-                Some(vec![editor.delete_entry(entry)?, config.set(full_path, &yaml_scalar(text))?])
+                Some(vec![editor.delete_entry(entry)?, context.edit_to_set(full_path, &yaml_scalar(text))?])
             });
             ("KEY-MISPLACED", full_path.to_owned(), edits)
         }
@@ -85,9 +86,9 @@ pub(super) fn check_entry(
             ("KEY-MISPLACED/nowhere", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
         }
     };
-    let fix = edits.and_then(|edits| Fix::with_allowed_key(config.file.text, edits, key));
+    let fix = edits.and_then(|edits| Fix::with_allowed_key(context.file.text, edits, key));
     let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &suggestion)];
-    Some(finding(rule, Some(entry.line), args).with_fix(fix))
+    Some(build_finding(rule, Some(entry.line), args).with_fix(fix))
 }
 
 fn correct_location(path: &str, key: &str) -> Option<CorrectLocation> {
@@ -116,7 +117,7 @@ fn correct_location(path: &str, key: &str) -> Option<CorrectLocation> {
             CorrectLocation::Below(&["ring", "kvstore"])
         }
         ("ingester.lifecycler" | "pattern_ingester.lifecycler", _) if is_ring_key => {
-            let ingester_key = RINGS[0].key(key);
+            let ingester_key = RINGS[0].key_path(key);
             CorrectLocation::Renamed(ingester_key.rsplit('.').next()?.to_owned())
         }
         ("compactor", "ring") => CorrectLocation::Renamed("compactor_ring".into()),

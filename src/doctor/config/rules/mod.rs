@@ -1,9 +1,9 @@
-//! The configuration rules. Each checks the values Loki would use, and says what is wrong, why, and how to
-//! fix it.
+//! The configuration rules. Each checks the values that Loki would use, and reports what is wrong, why, and
+//! how to fix it.
 //!
-//! `rules.json` holds all messages, and the rules that only compare values. [`table`] reads it; the other
-//! files here implement the remaining rules. A rule that would have to guess reports nothing. No rule
-//! complains about a default just because it is written out.
+//! `rules.json` holds all messages, and the rules that only compare values. The [`table`] module reads it;
+//! the other modules here implement the remaining rules. A rule that would have to guess reports nothing. No
+//! rule complains about a default just because it is written out.
 
 mod addresses;
 mod chart;
@@ -24,11 +24,11 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
-pub(crate) use table::finding;
+pub(crate) use table::build_finding;
 #[cfg(test)]
 pub(super) use table::rule_names;
 pub(super) use table::{ConfigRule, cross_file_rules};
-pub(super) use text::{chart_version_matters, first_line_indent, only_flags};
+pub(super) use text::{chart_version_finding, first_line_indent_finding, flags_only_finding};
 
 use super::edit::diff::Fix;
 use super::edit::{Edit, Editor};
@@ -39,7 +39,7 @@ use super::{ConfigFinding, ConfigFlavour, EffectiveValue, Topology};
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::dskit::settings::{self, RINGS, RingSection};
 
-/// Limits the keys that are checked per section. Real sections have fewer than a hundred.
+/// The maximum number of keys that are checked per section. Real sections have fewer than a hundred.
 const MAX_KEYS_PER_SECTION: usize = 500;
 
 /// The input to every rule: the effective values, and the file that they come from.
@@ -50,7 +50,7 @@ pub(super) struct RuleContext<'a> {
 }
 
 /// Runs all rules. The findings are sorted by severity, most severe first, then by line.
-pub(super) fn check_all(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
     const RULES: [Check; 14] = [
         text::check,
@@ -72,10 +72,10 @@ pub(super) fn check_all(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
     const SIBLING_RULES: [Check; 4] =
         [text::check, join::check_members, addresses::check_memberlist, table::check];
     let rules: &[Check] =
-        if let ConfigFlavour::Sibling(_) = config.file.flavour { &SIBLING_RULES } else { &RULES };
+        if let ConfigFlavour::Sibling(_) = context.file.flavour { &SIBLING_RULES } else { &RULES };
     let mut findings = Vec::new();
     for rule in rules {
-        rule(config, &mut findings);
+        rule(context, &mut findings);
     }
     // Values that Helm rejects deploy nothing, so those findings come first.
     let sorts_later = |finding: &ConfigFinding| finding.source != validate::VALIDATE_YAML_URL;
@@ -114,11 +114,12 @@ impl<'a> RuleContext<'a> {
         self.value(key).as_list()
     }
 
-    /// Returns the line that determines a key of Loki's configuration, or the line of a path in the text.
+    /// Returns the line that determines the value of `key`, which is a key of Loki's configuration or a path
+    /// in the file.
     fn line(&self, key: &str) -> Option<usize> {
         match self.values.get(key) {
             Some(effective) => effective.line(),
-            None => self.file.at(key).map(|entry| entry.line),
+            None => self.file.entry_at(key).map(|entry| entry.line),
         }
     }
 
@@ -131,7 +132,7 @@ impl<'a> RuleContext<'a> {
     fn is_explicit(&self, key: &str) -> bool {
         match self.values.get(key) {
             Some(effective) => effective.is_explicit(),
-            None => self.file.at(key).is_some(),
+            None => self.file.entry_at(key).is_some(),
         }
     }
 
@@ -139,7 +140,7 @@ impl<'a> RuleContext<'a> {
         self.file.topology.as_ref()
     }
 
-    fn ingesters(&self) -> Option<usize> {
+    fn ingester_count(&self) -> Option<usize> {
         self.topology()?.ingesters
     }
 
@@ -153,7 +154,7 @@ impl<'a> RuleContext<'a> {
     }
 
     fn store(&self, ring: &RingSection) -> Option<&'a str> {
-        self.text(&ring.key("kvstore.store"))
+        self.text(&ring.key_path("kvstore.store"))
     }
 
     /// Returns the rings that the configuration is known to enable.
@@ -169,7 +170,7 @@ impl<'a> RuleContext<'a> {
     /// Whether the cluster seems to span several machines, because its pods join others outside this host.
     fn is_multi_host(&self) -> bool {
         let members = self.list("memberlist.join_members").unwrap_or_default();
-        self.ingesters().is_none_or(|count| count > 1)
+        self.ingester_count().is_none_or(|count| count > 1)
             && (self.is_helm() || members.iter().any(|member| !MemberAddress::parse(member).is_loopback()))
     }
 
@@ -177,9 +178,9 @@ impl<'a> RuleContext<'a> {
         Editor { text: self.file.text, tree: &self.file.tree }
     }
 
-    /// Sets a key of Loki's configuration or one of the chart's own values. The special key `ingesters` sets
-    /// the number of ingesters.
-    fn set(&self, key: &str, value: &str) -> Option<Edit> {
+    /// Returns an edit that sets a key of Loki's configuration or one of the chart's own values. The special
+    /// key `ingesters` sets the number of ingesters.
+    fn edit_to_set(&self, key: &str, value: &str) -> Option<Edit> {
         let path = match settings::find(key) {
             Some(_) => self.file.path_for_key(key),
             None if key == "ingesters" => self.topology()?.ingesters_key.to_owned(),
@@ -188,18 +189,18 @@ impl<'a> RuleContext<'a> {
         self.editor().set(self.file.root, &path.split('.').collect::<Vec<_>>(), value)
     }
 
-    /// Removes a key of Loki's configuration or one of the chart's own values.
-    fn delete(&self, key: &str) -> Option<Edit> {
+    /// Returns an edit that removes a key of Loki's configuration or one of the chart's own values.
+    fn edit_to_delete(&self, key: &str) -> Option<Edit> {
         let is_loki_key = settings::find(key).is_some();
         self.editor().delete_entry(if is_loki_key {
             self.file.explicit_entry(key)?
         } else {
-            self.file.at(key)?
+            self.file.entry_at(key)?
         })
     }
 
     /// Combines edits into a fix. `None` if any edit is `None`.
-    fn fix(&self, edits: impl IntoIterator<Item = Option<Edit>>) -> Option<Fix> {
+    fn build_fix(&self, edits: impl IntoIterator<Item = Option<Edit>>) -> Option<Fix> {
         let edits = edits.into_iter().collect::<Option<Vec<_>>>()?;
         Fix::new(self.file.text, edits)
     }
@@ -209,7 +210,8 @@ impl<'a> RuleContext<'a> {
         Fix::with_allowed_key(self.file.text, vec![edit?], key)
     }
 
-    /// Sets the replication factor on the ingesters' ring if it is set there, otherwise in `common`.
+    /// Builds a fix that changes the replication factor: on the ingesters' ring if it is set there, otherwise
+    /// in `common`.
     fn fix_replication_factor(&self, factor: usize) -> Option<Fix> {
         let ring_key = "ingester.lifecycler.ring.replication_factor";
         let key = if self.is_explicit(ring_key) { ring_key } else { "common.replication_factor" };
@@ -218,7 +220,7 @@ impl<'a> RuleContext<'a> {
 
     /// Shorthand for a fix that sets one key of Loki's configuration.
     fn fix_value(&self, key: &str, value: &str) -> Option<Fix> {
-        self.fix([self.set(key, value)])
+        self.build_fix([self.edit_to_set(key, value)])
     }
 }
 
@@ -245,13 +247,13 @@ impl<'a> MemberAddress<'a> {
         Self { raw, lookup, host, port }
     }
 
-    fn address(&self) -> Option<IpAddr> {
+    fn ip_addr(&self) -> Option<IpAddr> {
         self.host.parse().ok()
     }
 
     fn is_loopback(&self) -> bool {
         self.host.eq_ignore_ascii_case("localhost")
-            || self.address().is_some_and(|address| address.is_loopback())
+            || self.ip_addr().is_some_and(|address| address.is_loopback())
     }
 }
 

@@ -1,22 +1,23 @@
-//! Checks deployment modes and the chart's extras.
+//! Checks the deployment mode and the network policies in `extraObjects`, and reports input that can only
+//! partly be checked: a templated config, or several documents.
 
-use super::{RuleContext, TemplateArgs, finding, validate};
+use super::{RuleContext, TemplateArgs, build_finding, validate};
 use crate::doctor::config::Severity::{Act, Look, Note};
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::syntax::yaml::NodeId;
 use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, Mode, helm};
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(simple_scalable_deprecated(config));
-    findings.extend(deploys_nothing(config));
-    findings.extend(udp_only_policy(config));
-    findings.extend(config_is_template(config));
-    findings.extend(multiple_documents(config));
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_simple_scalable(context));
+    findings.extend(check_deploys_nothing(context));
+    findings.extend(check_udp_only_policy(context));
+    findings.extend(check_config_template(context));
+    findings.extend(check_multiple_documents(context));
 }
 
-fn simple_scalable_deprecated(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    if let Some(topology) = config.topology() {
+fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    if let Some(topology) = context.topology() {
         let severity = match topology.version {
             Some(version) if version >= (4, 0) => Act,
             Some(version) if version >= (3, 8) => Look,
@@ -25,38 +26,38 @@ fn simple_scalable_deprecated(config: &RuleContext<'_>) -> Option<ConfigFinding>
         let is_set = topology.mode == Mode::SimpleScalable && topology.mode_line.is_some();
         return is_set.then(|| ConfigFinding {
             severity,
-            ..config.finding_for("SCALABLE-GONE", "deploymentMode", &[])
+            ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])
         });
     }
-    let target = config.text("target")?;
+    let target = context.text("target")?;
     let target = target.split(',').find(|target| matches!(target.trim(), "read" | "write" | "backend"))?;
-    Some(config.finding_for("SCALABLE-GONE/target", "target", &[("target", &target)]))
+    Some(context.finding_for("SCALABLE-GONE/target", "target", &[("target", &target)]))
 }
 
-/// For an unknown mode, Helm reports no error and deploys no pods.
-fn deploys_nothing(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let (values, release) = (config.file.values(), config.file.release);
-    let name = helm::mode_name(values, release).filter(|_| config.is_helm())?;
-    let modes = versions::mode_names(release);
+/// Reports values that deploy no pods, such as an unknown mode. Helm reports no error for them.
+fn check_deploys_nothing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let (values, chart_version) = (context.file.values(), context.file.chart_version);
+    let name = helm::mode_name(values, chart_version).filter(|_| context.is_helm())?;
+    let modes = versions::mode_names(chart_version);
     let single_binary_mode = *modes.first()?;
-    let (rule, suggestion) = match versions::find_mode(release, name) {
+    let (rule, suggestion) = match versions::find_mode(chart_version, name) {
         None if name.is_empty() => ("CHART-EMPTY", None),
         None => ("CHART-EMPTY/unknown", suggest_mode(name, &modes)),
         // With other replica counts, Helm rejects these values instead, which `validate` reports.
         Some(mode)
             if helm::has_object_store(values) != Some(false)
-                || mode.pods.iter().any(|kind| kind == "singleBinary")
-                || validate::replicas_need_object_store(config).is_some() =>
+                || mode.pods.iter().any(|component| component == "singleBinary")
+                || validate::check_object_store(context).is_some() =>
         {
             return None;
         }
         Some(_) => ("CHART-EMPTY/disk", Some(single_binary_mode)),
     };
-    let (release, mode, modes) = (release.to_string(), display_value(name), modes.join(", "));
+    let (version_text, mode, modes) = (chart_version.to_string(), display_value(name), modes.join(", "));
     let args: &TemplateArgs<'_> =
-        &[("release", &release), ("mode", &mode), ("modes", &modes), ("single", &single_binary_mode)];
-    let fix = suggestion.and_then(|mode| config.fix_value("deploymentMode", mode));
-    Some(config.finding_for(rule, "deploymentMode", args).with_fix(fix))
+        &[("release", &version_text), ("mode", &mode), ("modes", &modes), ("single", &single_binary_mode)];
+    let fix = suggestion.and_then(|mode| context.fix_value("deploymentMode", mode));
+    Some(context.finding_for(rule, "deploymentMode", args).with_fix(fix))
 }
 
 fn suggest_mode<'m>(name: &str, modes: &[&'m str]) -> Option<&'m str> {
@@ -70,9 +71,9 @@ fn suggest_mode<'m>(name: &str, modes: &[&'m str]) -> Option<&'m str> {
 
 /// Finds a NetworkPolicy in `extraObjects` that opens the gossip port for UDP only, although Loki gossips
 /// over TCP.
-fn udp_only_policy(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let tree = &config.file.tree;
-    let objects = config.file.at("extraObjects")?.value.node;
+fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let tree = &context.file.tree;
+    let objects = context.file.entry_at("extraObjects")?.value.node;
     let policies = tree.node(objects).items().iter().map(|item| item.node).filter(|object| {
         let kind = tree.own_entry(*object, "kind").and_then(|entry| tree.node(entry.value.node).text());
         kind == Some("NetworkPolicy")
@@ -87,27 +88,27 @@ fn udp_only_policy(config: &RuleContext<'_>) -> Option<ConfigFinding> {
             }
         }
     }
-    let text = |port: NodeId, key: &str| {
+    let port_field = |port: NodeId, key: &str| {
         tree.own_entry(port, key).and_then(|entry| tree.node(entry.value.node).text())
     };
-    let gossip_ports: Vec<_> = ports.into_iter().filter(|port| text(*port, "port") == Some("7946")).collect();
-    let udp_port = gossip_ports.iter().copied().find(|port| text(*port, "protocol") == Some("UDP"))?;
-    let has_tcp = gossip_ports.iter().any(|port| matches!(text(*port, "protocol"), None | Some("TCP")));
+    let gossip_ports: Vec<_> = ports.into_iter().filter(|port| port_field(*port, "port") == Some("7946")).collect();
+    let udp_port = gossip_ports.iter().copied().find(|port| port_field(*port, "protocol") == Some("UDP"))?;
+    let has_tcp = gossip_ports.iter().any(|port| matches!(port_field(*port, "protocol"), None | Some("TCP")));
     if has_tcp {
         return None;
     }
     let entry = tree.own_entry(udp_port, "protocol")?;
     let edits = gossip_ports
         .iter()
-        .map(|port| config.editor().replace(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP"));
-    Some(finding("POLICY-UDP", Some(entry.line), &[]).with_fix(config.fix(edits)))
+        .map(|port| context.editor().replace(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP"));
+    Some(build_finding("POLICY-UDP", Some(entry.line), &[]).with_fix(context.build_fix(edits)))
 }
 
-fn config_is_template(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    config.file.has_config_template.then(|| config.finding_for("CONFIG-TEXT", "loki.config", &[]))
+fn check_config_template(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    context.file.has_config_template.then(|| context.finding_for("CONFIG-TEXT", "loki.config", &[]))
 }
 
-fn multiple_documents(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let others = config.file.other_documents;
-    (others > 0).then(|| finding("DOCUMENTS", None, &[("count", &(others + 1))]))
+fn check_multiple_documents(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let other_count = context.file.other_document_count;
+    (other_count > 0).then(|| build_finding("DOCUMENTS", None, &[("count", &(other_count + 1))]))
 }

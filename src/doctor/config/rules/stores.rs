@@ -1,6 +1,6 @@
 //! Checks the key-value stores that hold the rings.
 
-use super::{RuleContext, finding};
+use super::{RuleContext, build_finding};
 use crate::base::text::plain_plural;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
@@ -10,113 +10,114 @@ use crate::dskit::settings::{RINGS, RingSection};
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
 const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let count_before = findings.len();
-    findings.extend(implicit_consul(config));
-    findings.extend(unshared_inmemory_ring(config));
+    findings.extend(check_implicit_consul(context));
+    findings.extend(check_inmemory_ring(context));
     if findings.len() == count_before {
-        findings.extend(memberlist_unused(config));
-        findings.extend(mixed_stores(config));
-        findings.extend(no_store_configured(config));
+        findings.extend(check_memberlist_unused(context));
+        findings.extend(check_mixed_stores(context));
+        findings.extend(check_no_store(context));
     }
 }
 
-/// Setting anything in `common.ring` also sets its store, which defaults to Consul.
-fn implicit_consul(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key("kvstore.store");
-    let ValueOrigin::Derived { from, line } = &config.values.get(key.as_str())?.origin else { return None };
-    let is_forgotten = from.starts_with("common.")
-        && config.values.get(COMMON_STORE_KEY)?.origin == ValueOrigin::Default
-        && config.text(&key) == Some("consul")
-        && !config.value(JOIN_MEMBERS_KEY).is_empty();
-    let finding = is_forgotten.then(|| config.finding_for("COMMON-RING-STORE", from, &[("from", from)]))?;
-    // The effect of `common.instance_addr` on `common.ring` is only known from Loki's source; the rest is
-    // documented.
+/// Reports a ring that ends up in Consul by accident: setting anything in `common.ring` also applies its
+/// store, which defaults to Consul.
+fn check_implicit_consul(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let key = RINGS[0].key_path("kvstore.store");
+    let ValueOrigin::Derived { from, line } = &context.values.get(key.as_str())?.origin else { return None };
+    let is_accidental_consul = from.starts_with("common.")
+        && context.values.get(COMMON_STORE_KEY)?.origin == ValueOrigin::Default
+        && context.text(&key) == Some("consul")
+        && !context.value(JOIN_MEMBERS_KEY).is_empty();
+    let finding = is_accidental_consul.then(|| context.finding_for("COMMON-RING-STORE", from, &[("from", from)]))?;
+    // The effect of `common.instance_addr` on `common.ring` is only known from Loki's source, so it gets a
+    // lower severity than the documented cases.
     let severity = if from.starts_with("common.ring.") { finding.severity } else { Look };
     Some(ConfigFinding { severity, line: *line, ..finding })
 }
 
-/// Processes cannot share an in-memory ring.
-fn unshared_inmemory_ring(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key("kvstore.store");
-    if config.text(&key) != Some("inmemory") {
+/// Reports an in-memory ring in a cluster of several processes, which cannot share it.
+fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let key = RINGS[0].key_path("kvstore.store");
+    if context.text(&key) != Some("inmemory") {
         return None;
     }
-    let has_members = config.list(JOIN_MEMBERS_KEY).is_some_and(|has_members| !has_members.is_empty());
-    let has_list = has_members && (config.is_explicit(JOIN_MEMBERS_KEY) || config.is_helm());
+    let has_members = context.list(JOIN_MEMBERS_KEY).is_some_and(|has_members| !has_members.is_empty());
+    let has_join_list = has_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
     let switch_to_memberlist =
-        || config.fix_value(if config.is_explicit(&key) { &key } else { COMMON_STORE_KEY }, "memberlist");
-    if let Some(ingesters) = config.ingesters().filter(|ingesters| *ingesters > 1) {
+        || context.fix_value(if context.is_explicit(&key) { &key } else { COMMON_STORE_KEY }, "memberlist");
+    if let Some(ingesters) = context.ingester_count().filter(|ingesters| *ingesters > 1) {
         let count = plain_plural(ingesters, "ingester");
         return Some(
-            config
+            context
                 .finding_for("INMEMORY/several", &key, &[("count", &count)])
                 .with_fix(switch_to_memberlist()),
         );
     }
-    let target = config.text("target").filter(|target| !target.split(',').any(|name| name.trim() == "all"));
+    let target = context.text("target").filter(|target| !target.split(',').any(|name| name.trim() == "all"));
     if let Some(target) = target {
-        let finding = config.finding_for("INMEMORY/target", &key, &[("target", &target)]);
-        return Some(finding.with_fix(switch_to_memberlist().filter(|_| has_list)));
+        let finding = context.finding_for("INMEMORY/target", &key, &[("target", &target)]);
+        return Some(finding.with_fix(switch_to_memberlist().filter(|_| has_join_list)));
     }
-    let factor = config.replication_factor()?;
-    if factor < 2 || config.ingesters().is_some() {
+    let factor = context.replication_factor()?;
+    if factor < 2 || context.ingester_count().is_some() {
         return None;
     }
-    let fix = if has_list { switch_to_memberlist() } else { config.fix_replication_factor(1) };
+    let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
     let required = push_quorum(factor);
-    Some(config.finding_for("INMEMORY", &key, &[("factor", &factor), ("required", &required)]).with_fix(fix))
+    Some(context.finding_for("INMEMORY", &key, &[("factor", &factor), ("required", &required)]).with_fix(fix))
 }
 
-fn memberlist_unused(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_listed = config.is_explicit(JOIN_MEMBERS_KEY) && !config.value(JOIN_MEMBERS_KEY).is_empty();
-    let stores: Vec<_> = config.rings().into_iter().map(|ring| config.store(ring)).collect();
-    if !is_listed || stores.iter().any(|store| matches!(store, None | Some("memberlist" | "multi"))) {
+fn check_memberlist_unused(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let has_join_list = context.is_explicit(JOIN_MEMBERS_KEY) && !context.value(JOIN_MEMBERS_KEY).is_empty();
+    let stores: Vec<_> = context.rings().into_iter().map(|ring| context.store(ring)).collect();
+    if !has_join_list || stores.iter().any(|store| matches!(store, None | Some("memberlist" | "multi"))) {
         return None;
     }
     let store = stores.first().copied().flatten()?;
-    let key = RINGS[0].key("kvstore.store");
-    let edit_key = if config.is_explicit(&key) { key.as_str() } else { COMMON_STORE_KEY };
-    Some(config.finding_for(
+    let key = RINGS[0].key_path("kvstore.store");
+    let edit_key = if context.is_explicit(&key) { key.as_str() } else { COMMON_STORE_KEY };
+    Some(context.finding_for(
         "MEMBERLIST-UNUSED",
-        config.key_with_line(&key, JOIN_MEMBERS_KEY),
+        context.key_with_line(&key, JOIN_MEMBERS_KEY),
         &[("store", &store), ("place", &edit_key)],
     ))
 }
 
-fn mixed_stores(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let store = config.store(&RINGS[0])?;
-    let is_other = |ring: &&RingSection| config.store(ring).is_some_and(|other| other != store);
-    let others: Vec<_> = config.rings().into_iter().filter(is_other).collect();
-    let (ingester_key, other_key) = (RINGS[0].key("kvstore.store"), others.first()?.key("kvstore.store"));
+fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let store = context.store(&RINGS[0])?;
+    let uses_other_store = |ring: &&RingSection| context.store(ring).is_some_and(|other| other != store);
+    let other_rings: Vec<_> = context.rings().into_iter().filter(uses_other_store).collect();
+    let (ingester_key, other_key) = (RINGS[0].key_path("kvstore.store"), other_rings.first()?.key_path("kvstore.store"));
     // Only explicit settings are a mistake, not defaults that are never used.
-    if !others.iter().any(|ring| config.is_explicit(&ring.key("kvstore.store")))
-        && !config.is_explicit(&ingester_key)
+    if !other_rings.iter().any(|ring| context.is_explicit(&ring.key_path("kvstore.store")))
+        && !context.is_explicit(&ingester_key)
     {
         return None;
     }
-    let names = others
+    let names = other_rings
         .iter()
-        .map(|ring| format!("the {} ring in {}", ring.kind.name(), config.store(ring).unwrap_or("?")));
+        .map(|ring| format!("the {} ring in {}", ring.kind.name(), context.store(ring).unwrap_or("?")));
     let names = names.collect::<Vec<_>>().join(", ");
-    let edits = others.iter().map(|ring| config.set(&ring.key("kvstore.store"), store));
-    let finding = config.finding_for(
+    let edits = other_rings.iter().map(|ring| context.edit_to_set(&ring.key_path("kvstore.store"), store));
+    let finding = context.finding_for(
         "STORE-MIXED",
-        config.key_with_line(&other_key, &ingester_key),
+        context.key_with_line(&other_key, &ingester_key),
         &[("store", &store), ("others", &names)],
     );
-    Some(finding.with_fix(config.fix(edits)))
+    Some(finding.with_fix(context.build_fix(edits)))
 }
 
-/// Without any setting, the store defaults to Consul.
-fn no_store_configured(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key("kvstore.store");
-    let is_default = config.values.get(key.as_str())?.origin == ValueOrigin::Default;
-    let is_complete = config.file.at("schema_config").is_some() && config.file.at("server").is_some();
-    let is_consul = config.text(&key) == Some("consul") && config.text("target") == Some("all");
-    let is_single = config.replication_factor() == Some(1);
-    (is_default && is_consul && is_complete && !config.is_helm()).then(|| {
-        finding("STORE-NONE", None, &[])
-            .with_fix(config.fix_value(COMMON_STORE_KEY, "inmemory").filter(|_| is_single))
+/// Reports a complete configuration that sets no store, so that the store defaults to Consul.
+fn check_no_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let key = RINGS[0].key_path("kvstore.store");
+    let is_default = context.values.get(key.as_str())?.origin == ValueOrigin::Default;
+    let is_complete = context.file.entry_at("schema_config").is_some() && context.file.entry_at("server").is_some();
+    let is_consul = context.text(&key) == Some("consul") && context.text("target") == Some("all");
+    let is_unreplicated = context.replication_factor() == Some(1);
+    (is_default && is_consul && is_complete && !context.is_helm()).then(|| {
+        build_finding("STORE-NONE", None, &[])
+            .with_fix(context.fix_value(COMMON_STORE_KEY, "inmemory").filter(|_| is_unreplicated))
     })
 }

@@ -31,7 +31,9 @@ pub(crate) struct ConfigRule {
     pub(crate) key: String,
     /// Conditions that must all hold. If there are none, Rust code decides when the rule applies.
     when: Vec<String>,
+    /// The template of the sentence that states the problem.
     what: String,
+    /// The template of the explanation of why the problem matters.
     why: String,
     advice: String,
     source: String,
@@ -42,7 +44,7 @@ pub(crate) struct ConfigRule {
 static RULES: LazyLock<Vec<ConfigRule>> = LazyLock::new(|| parse_table(RULES_JSON).unwrap_or_default());
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
-pub(crate) fn finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
+pub(crate) fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
     ConfigRule::by_name(name).to_finding(line, &|placeholder| lookup_arg(args, placeholder))
 }
 
@@ -59,9 +61,9 @@ impl ConfigRule {
         line: Option<usize>,
         resolve: &dyn Fn(&str) -> Option<String>,
     ) -> ConfigFinding {
-        let word = |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
+        let resolve_plain_text = |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
         let [what, why, advice] =
-            [&self.what, &self.why, &self.advice].map(|text| redact(&fill_template(text, word)).into_owned());
+            [&self.what, &self.why, &self.advice].map(|text| redact(&fill_template(text, resolve_plain_text)).into_owned());
         ConfigFinding {
             rule: entry_id(&self.name),
             severity: self.severity,
@@ -86,40 +88,41 @@ pub(crate) fn rule_names() -> impl Iterator<Item = &'static str> {
     RULES.iter().map(|rule| rule.name.as_str())
 }
 
-/// Runs the rules that have conditions in the table. Of a rule's cases, only the first that matches is
+/// Runs the rules that have conditions in `rules.json`. If several cases of a rule match, only the first is
 /// reported.
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let is_sibling = matches!(config.file.flavour, ConfigFlavour::Sibling(_));
-    let mut last_reported = "";
-    for rule in RULES.iter().filter(|rule| !rule.when.is_empty() && (rule.siblings || !is_sibling)) {
-        if entry_id(&rule.name) != last_reported
-            && rule.when.iter().all(|condition| config.holds(rule, condition))
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    let is_other_product = matches!(context.file.flavour, ConfigFlavour::Sibling(_));
+    let mut last_reported_id = "";
+    for rule in RULES.iter().filter(|rule| !rule.when.is_empty() && (rule.siblings || !is_other_product)) {
+        if entry_id(&rule.name) != last_reported_id
+            && rule.when.iter().all(|condition| context.condition_holds(rule, condition))
         {
-            last_reported = entry_id(&rule.name);
-            findings.push(config.finding_for(&rule.name, &rule.key, &[]));
+            last_reported_id = entry_id(&rule.name);
+            findings.push(context.finding_for(&rule.name, &rule.key, &[]));
         }
     }
 }
 
 impl RuleContext<'_> {
-    /// Builds the named rule's finding for `key`, with the fix from the table. In the messages, `{key}` and
-    /// `{value}` refer to that key. Placeholders can also name anything that [conditions](Self::holds) can.
+    /// Builds the named rule's finding for `key`, with the fix from `rules.json`. In the messages, `{key}`
+    /// and `{value}` refer to that key. Any other placeholder is taken from `args`, or else resolved with
+    /// `lookup`.
     pub(super) fn finding_for(&self, name: &str, key: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
         let resolve = |placeholder: &str| match placeholder {
             _ if let Some(text) = lookup_arg(args, placeholder) => Some(text),
             "key" => Some(key.to_owned()),
             "value" => Some(self.lookup(key).to_string()),
-            "ingesters" => Some(plain_plural(self.ingesters()?, "ingester")),
+            "ingesters" => Some(plain_plural(self.ingester_count()?, "ingester")),
             _ => Some(self.lookup(placeholder))
                 .filter(|value| *value != ConfigValue::Unknown)
                 .map(|value| value.to_string()),
         };
         let rule = ConfigRule::by_name(name);
         let edits = rule.fix.iter().map(|(key, value)| match value {
-            Some(value) => self.set(&fill_template(key, resolve), &fill_template(value, resolve)),
-            None => self.delete(&fill_template(key, resolve)),
+            Some(value) => self.edit_to_set(&fill_template(key, resolve), &fill_template(value, resolve)),
+            None => self.edit_to_delete(&fill_template(key, resolve)),
         });
-        rule.to_finding(self.line(key), &resolve).with_fix(self.fix(edits))
+        rule.to_finding(self.line(key), &resolve).with_fix(self.build_fix(edits))
     }
 
     /// Looks up a key of Loki's configuration, a path in the text, or a fact about the whole file, such as
@@ -128,7 +131,7 @@ impl RuleContext<'_> {
         match name {
             "chart" => ConfigValue::Bool(self.is_helm()),
             "ingesters" => {
-                self.ingesters().map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64))
+                self.ingester_count().map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64))
             }
             "program" => ConfigValue::Text(match self.file.flavour {
                 ConfigFlavour::Sibling(product) => product.name().to_ascii_lowercase(),
@@ -137,16 +140,16 @@ impl RuleContext<'_> {
             "store" => self.value("ingester.lifecycler.ring.kvstore.store").clone(),
             _ if let Some(effective) = self.values.get(name) => effective.value.clone(),
             _ => {
-                let node = helm::scalar(self.file.values(), name).filter(|node| !node.is_template);
+                let node = helm::get_scalar(self.file.values(), name).filter(|node| !node.is_template);
                 node.and_then(|node| node.text())
                     .map_or(ConfigValue::Unknown, |text| ConfigValue::Text(text.to_owned()))
             }
         }
     }
 
-    /// Evaluates a condition such as `memberlist.rejoin_interval < 10s`, where `it` stands for the rule's
-    /// key. The only test on the value that an unknown value passes is `is not empty`.
-    fn holds(&self, rule: &ConfigRule, condition: &str) -> bool {
+    /// Evaluates a condition such as `memberlist.rejoin_interval < 10s`. The name `it` refers to the rule's
+    /// key. An unknown value fails every test of its content except `is not empty`.
+    fn condition_holds(&self, rule: &ConfigRule, condition: &str) -> bool {
         let Some((name, test)) = condition.split_once(' ') else { return false };
         let name = if name == "it" { rule.key.as_str() } else { name };
         let value = self.lookup(name);
@@ -198,7 +201,7 @@ mod tests {
         let facts = ["it", "chart", "ingesters", "program", "store"];
         let is_known =
             |name: &str| facts.contains(&name) || settings::find(name).is_some() || name.contains('.');
-        for (rule, condition) in rules.iter().flat_map(|rule| rule.when.iter().map(move |when| (rule, when)))
+        for (rule, condition) in rules.iter().flat_map(|rule| rule.when.iter().map(move |condition| (rule, condition)))
         {
             let tokens: Vec<_> = condition.split(' ').collect();
             let is_valid_test = match tokens[1..] {

@@ -1,6 +1,7 @@
-//! Findings about the input text itself, where its form limits what could be checked.
+//! Findings about the form of the input, which can limit what is checked: excerpts, redacted lines, other
+//! products, legacy charts and command lines.
 
-use super::{RuleContext, finding};
+use super::{RuleContext, build_finding};
 use crate::base::text::plain_plural;
 use crate::base::version::Version;
 use crate::doctor::config::Severity::{Act, Look};
@@ -8,38 +9,38 @@ use crate::doctor::config::syntax::indent::IndentError;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, value};
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(sibling_product(config));
-    findings.extend(legacy_chart(config));
-    findings.extend(excerpt(config));
-    findings.extend(redacted_lines(config));
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_other_product(context));
+    findings.extend(check_legacy_chart(context));
+    findings.extend(check_excerpt(context));
+    findings.extend(check_redacted_lines(context));
 }
 
 /// Reports that the text configures Mimir, Tempo or Cortex.
-fn sibling_product(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let ConfigFlavour::Sibling(product) = config.file.flavour else { return None };
-    Some(finding("OTHER-PRODUCT", None, &[("name", &product.name())]))
+fn check_other_product(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let ConfigFlavour::Sibling(product) = context.file.flavour else { return None };
+    Some(build_finding("OTHER-PRODUCT", None, &[("name", &product.name())]))
 }
 
-fn legacy_chart(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    Some(finding("CHART-OLD", None, &[("name", &config.file.old_chart?)]))
+fn check_legacy_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    Some(build_finding("CHART-OLD", None, &[("name", &context.file.legacy_chart?)]))
 }
 
-fn excerpt(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    Some(finding("CONFIG-PART", None, &[("section", &config.file.section?)]))
+fn check_excerpt(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    Some(build_finding("CONFIG-PART", None, &[("section", &context.file.excerpt_section?)]))
 }
 
 /// Reports lines that were replaced with a note such as `<redacted>`.
-fn redacted_lines(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let lines = config.file.text.lines().enumerate().filter(|(_, line)| paste::is_redaction_note(line));
+fn check_redacted_lines(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let lines = context.file.text.lines().enumerate().filter(|(_, line)| paste::is_redaction_note(line));
     let lines: Vec<_> = lines.map(|(index, _)| index + 1).collect();
     let (first, count) = (*lines.first()?, lines.len());
     let rule = if count == 1 { "TEXT-TAKEN-OUT" } else { "TEXT-TAKEN-OUT/lines" };
-    Some(finding(rule, Some(first), &[("line", &first), ("count", &count)]))
+    Some(build_finding(rule, Some(first), &[("line", &first), ("count", &count)]))
 }
 
 /// Reports that the first line is indented differently from its siblings.
-pub(crate) fn first_line_indent(error: &IndentError) -> ConfigFinding {
+pub(crate) fn first_line_indent_finding(error: &IndentError) -> ConfigFinding {
     let expected = error.expected.first().copied().unwrap_or_default();
     let describe_indent = |spaces: usize| match spaces {
         0 => "n’t indented".to_owned(),
@@ -47,23 +48,23 @@ pub(crate) fn first_line_indent(error: &IndentError) -> ConfigFinding {
     };
     let (actual_text, expected_text) = (describe_indent(error.spaces), describe_indent(expected));
     let spaces = plain_plural(expected, "space");
-    finding(
+    build_finding(
         "FIRST-LINE",
         Some(error.line),
         &[("is", &actual_text), ("should", &expected_text), ("spaces", &spaces)],
     )
 }
 
-/// Reports that the result depends on the chart version. The text names none, so `assumed` was used. Versions
-/// from `other` up to, but not including, `next_change` give `findings` instead. `assumed_rules` lists the
-/// rules that need action with `assumed`.
-pub(crate) fn chart_version_matters(
+/// Reports that the findings depend on the chart version. The input names no version, so `assumed` was used,
+/// with which the rules in `assumed_rules` need action. Versions from `other` up to, but not including,
+/// `next_change` give `findings` instead.
+pub(crate) fn chart_version_finding(
     assumed: Version,
     (other, next_change): (Version, Option<Version>),
     findings: &[ConfigFinding],
     assumed_rules: &[&str],
 ) -> ConfigFinding {
-    let when = match next_change.filter(|next_change| *next_change <= assumed) {
+    let version_range = match next_change.filter(|next_change| *next_change <= assumed) {
         Some(next_change) => format!("Before chart {next_change}"),
         None => format!("From chart {other} on"),
     };
@@ -73,30 +74,30 @@ pub(crate) fn chart_version_matters(
         None if actionable().next().is_none() => "these values work.",
         None => "there are fewer problems.",
     };
-    let base = finding("CHART-RELEASE", None, &[("release", &assumed), ("when", &when), ("there", &outcome)]);
+    let base = build_finding("CHART-RELEASE", None, &[("release", &assumed), ("when", &version_range), ("there", &outcome)]);
     // The values work with the assumed version, but an upgrade would break them.
     let severity = if assumed_rules.is_empty() && assumed < other { Look } else { base.severity };
     ConfigFinding { severity, ..base }
 }
 
-/// Reports that the text only had flags. `file` is the value of `-config.file`, with its line.
-pub(crate) fn only_flags(file: Option<(&str, usize)>) -> ConfigFinding {
+/// Reports that the input only had flags. `file` is the value of `-config.file`, with its line.
+pub(crate) fn flags_only_finding(file: Option<(&str, usize)>) -> ConfigFinding {
     match file {
         Some((path, line)) => {
-            finding("FLAGS-ONLY/file", Some(line), &[("path", &value::display_value(path))])
+            build_finding("FLAGS-ONLY/file", Some(line), &[("path", &value::display_value(path))])
         }
-        None => finding("FLAGS-ONLY", None, &[]),
+        None => build_finding("FLAGS-ONLY", None, &[]),
     }
 }
 
 /// Reports a `loki.config` that is a mapping, where the chart expects a string.
-pub(super) fn config_is_mapping(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let entry = config.file.at("loki.config").filter(|_| config.is_helm())?;
-    let node = config.file.tree.node(entry.value.node);
-    let between = config.file.text.get(entry.span.end..node.span.start)?;
-    let can_rename = config.file.at("loki.structuredConfig").is_none();
-    let edit = config.editor().rename_key(entry, "structuredConfig").filter(|_| can_rename);
-    (node.is_map() && !between.contains(['|', '>'])).then(|| {
-        finding("CHART-CONFIG", Some(entry.line), &[]).with_fix(config.fix_unknown_key(edit, "config"))
+pub(super) fn check_config_is_mapping(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let entry = context.file.entry_at("loki.config").filter(|_| context.is_helm())?;
+    let node = context.file.tree.node(entry.value.node);
+    let text_before_value = context.file.text.get(entry.span.end..node.span.start)?;
+    let can_rename = context.file.entry_at("loki.structuredConfig").is_none();
+    let edit = context.editor().rename_key(entry, "structuredConfig").filter(|_| can_rename);
+    (node.is_map() && !text_before_value.contains(['|', '>'])).then(|| {
+        build_finding("CHART-CONFIG", Some(entry.line), &[]).with_fix(context.fix_unknown_key(edit, "config"))
     })
 }

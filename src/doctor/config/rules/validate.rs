@@ -1,7 +1,7 @@
 //! Checks for values that the chart's validation rejects. Helm reports one error at a time; these checks find
 //! all of them.
 
-use super::{RuleContext, TemplateArgs, finding};
+use super::{RuleContext, TemplateArgs, build_finding};
 use crate::base::text::{format_list, plain_plural};
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::{ConfigFinding, Mode, helm};
@@ -9,41 +9,42 @@ use crate::doctor::config::{ConfigFinding, Mode, helm};
 pub(super) const VALIDATE_YAML_URL: &str =
     "https://github.com/grafana-community/helm-charts/blob/main/charts/loki/templates/validate.yaml";
 
-/// Checks one reason for rejection. `releases.json` lists, by the name in `CHECKS`, the chart versions that
-/// it applies to.
+/// A check for one of the chart's validation errors. `releases.json` lists the chart versions that raise each
+/// error, under its name in `CHECKS`.
 type Check = fn(&RuleContext<'_>) -> Option<ConfigFinding>;
 
 const CHECKS: [(&str, Check); 10] = [
-    ("config", top_level_config),
-    ("canary", test_without_canary),
-    ("minio", deprecated_minio),
-    ("disk", replicas_need_object_store),
-    ("modes", conflicting_modes),
-    ("scalers", conflicting_autoscalers),
-    ("two schemas", conflicting_schemas),
-    ("no schema", missing_schema),
-    ("buckets", missing_bucket_names),
-    ("budgets", missing_max_unavailable),
+    ("config", check_top_level_config),
+    ("canary", check_test_without_canary),
+    ("minio", check_deprecated_minio),
+    ("disk", check_object_store),
+    ("modes", check_conflicting_modes),
+    ("scalers", check_autoscalers),
+    ("two schemas", check_conflicting_schemas),
+    ("no schema", check_missing_schema),
+    ("buckets", check_bucket_names),
+    ("budgets", check_max_unavailable),
 ];
 
 /// The components of one deployment mode.
 struct ModeGroup {
-    name: &'static str,
+    /// The mode as it is described in findings.
+    description: &'static str,
     mode: Mode,
     /// The mode's original name in `releases.json`.
     mode_name: &'static str,
 }
 
-/// In the order of `chart_versions::mode_names`.
+/// The deployment modes, in the order of `versions::mode_names`.
 const MODE_GROUPS: [ModeGroup; 3] = [
-    ModeGroup { name: "a single binary", mode: Mode::SingleBinary, mode_name: "SingleBinary" },
+    ModeGroup { description: "a single binary", mode: Mode::SingleBinary, mode_name: "SingleBinary" },
     ModeGroup {
-        name: "SimpleScalable (write, read and backend)",
+        description: "SimpleScalable (write, read and backend)",
         mode: Mode::SimpleScalable,
         mode_name: "SimpleScalable",
     },
     ModeGroup {
-        name: "Distributed (ingester, querier and others)",
+        description: "Distributed (ingester, querier and others)",
         mode: Mode::Distributed,
         mode_name: "Distributed",
     },
@@ -51,24 +52,24 @@ const MODE_GROUPS: [ModeGroup; 3] = [
 
 impl ModeGroup {
     fn components(&self) -> impl Iterator<Item = &'static str> {
-        let mode = versions::find_mode(versions::newest(), self.mode_name);
+        let mode = versions::find_mode(versions::newest_chart_version(), self.mode_name);
         mode.into_iter().flat_map(|mode| &mode.pods).map(String::as_str)
     }
 }
 
-pub(super) fn check_all(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let applies = |reason: &str| config.is_helm() && versions::rejects(config.file.release, reason);
+pub(super) fn check_all(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    let applies = |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
     findings
-        .extend(CHECKS.iter().filter(|(reason, _)| applies(reason)).filter_map(|(_, check)| check(config)));
+        .extend(CHECKS.iter().filter(|(reason, _)| applies(reason)).filter_map(|(_, check)| check(context)));
 }
 
 /// Returns one of the chart's booleans, or `None` if it is unknown.
-fn chart_flag(config: &RuleContext<'_>, path: &str, default: bool) -> Option<bool> {
-    helm::boolean(config.file.values(), path, default)
+fn chart_flag(context: &RuleContext<'_>, path: &str, default: bool) -> Option<bool> {
+    helm::get_bool(context.file.values(), path, default)
 }
 
-fn has_non_empty(config: &RuleContext<'_>, path: &str) -> bool {
-    let node = config.file.at(path).map(|entry| config.file.tree.node(entry.value.node));
+fn has_non_empty(context: &RuleContext<'_>, path: &str) -> bool {
+    let node = context.file.entry_at(path).map(|entry| context.file.tree.node(entry.value.node));
     node.is_some_and(|node| {
         !node.entries().is_empty()
             || !node.items().is_empty()
@@ -78,58 +79,58 @@ fn has_non_empty(config: &RuleContext<'_>, path: &str) -> bool {
 
 /// Whether the text looks like a complete values file, so that a value missing here is probably also missing
 /// for Helm.
-fn is_complete_file(config: &RuleContext<'_>) -> bool {
-    let mut kinds = MODE_GROUPS.iter().flat_map(ModeGroup::components).chain(["deploymentMode"]);
-    let has_pods = kinds.any(|kind| config.file.at(kind).is_some());
-    has_pods && ["loki.storage", "loki.schemaConfig"].iter().any(|path| has_non_empty(config, path))
+fn is_complete_file(context: &RuleContext<'_>) -> bool {
+    let mut components = MODE_GROUPS.iter().flat_map(ModeGroup::components).chain(["deploymentMode"]);
+    let has_pods = components.any(|component| context.file.entry_at(component).is_some());
+    has_pods && ["loki.storage", "loki.schemaConfig"].iter().any(|path| has_non_empty(context, path))
 }
 
-fn top_level_config(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    has_non_empty(config, "config").then(|| config.finding_for("CHART-CONFIG/top", "config", &[]))
+fn check_top_level_config(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    has_non_empty(context, "config").then(|| context.finding_for("CHART-CONFIG/top", "config", &[]))
 }
 
-fn test_without_canary(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let (canary, test) =
-        (chart_flag(config, "lokiCanary.enabled", true)?, chart_flag(config, "test.enabled", true)?);
-    (!canary && test).then(|| config.finding_for("CHART-CANARY", "lokiCanary.enabled", &[]))
+fn check_test_without_canary(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let (is_canary_enabled, is_test_enabled) =
+        (chart_flag(context, "lokiCanary.enabled", true)?, chart_flag(context, "test.enabled", true)?);
+    (!is_canary_enabled && is_test_enabled).then(|| context.finding_for("CHART-CANARY", "lokiCanary.enabled", &[]))
 }
 
-fn deprecated_minio(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+fn check_deprecated_minio(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_on =
-        chart_flag(config, "minio.enabled", false)? && !chart_flag(config, "ignoreMinioDeprecation", false)?;
-    is_on.then(|| config.finding_for("CHART-MINIO", "minio.enabled", &[]))
+        chart_flag(context, "minio.enabled", false)? && !chart_flag(context, "ignoreMinioDeprecation", false)?;
+    is_on.then(|| context.finding_for("CHART-MINIO", "minio.enabled", &[]))
 }
 
 /// Returns a component's replica count from the values, regardless of the deployment mode.
-fn replica_count(config: &RuleContext<'_>, kind: &str) -> usize {
-    helm::configured_replicas(config.file.values(), kind).unwrap_or(0)
+fn replica_count(context: &RuleContext<'_>, component: &str) -> usize {
+    helm::configured_replicas(context.file.values(), component).unwrap_or(0)
 }
 
-pub(super) fn replicas_need_object_store(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_on_disk = helm::has_object_store(config.file.values()) == Some(false);
-    let single = helm::configured_replicas(config.file.values(), "singleBinary")?;
-    let mut others = MODE_GROUPS.iter().skip(1).flat_map(ModeGroup::components);
-    let other = others.find(|kind| replica_count(config, kind) > 0);
-    if !is_on_disk || single == 1 || single == 0 && other.is_none() {
+pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let uses_filesystem = helm::has_object_store(context.file.values()) == Some(false);
+    let single_binary_count = helm::configured_replicas(context.file.values(), "singleBinary")?;
+    let mut other_components = MODE_GROUPS.iter().skip(1).flat_map(ModeGroup::components);
+    let deployed_component = other_components.find(|component| replica_count(context, component) > 0);
+    if !uses_filesystem || single_binary_count == 1 || single_binary_count == 0 && deployed_component.is_none() {
         return None;
     }
     let key = "loki.storage.type";
-    Some(match other.filter(|_| single == 0) {
-        Some(kind) => {
-            let pods = plain_plural(replica_count(config, kind), &format!("{kind} pod"));
-            let mode = versions::mode_names(config.file.release).first().copied().unwrap_or("SingleBinary");
-            config.finding_for("CHART-STORAGE", key, &[("pods", &pods), ("mode", &mode)])
+    Some(match deployed_component.filter(|_| single_binary_count == 0) {
+        Some(component) => {
+            let pods = plain_plural(replica_count(context, component), &format!("{component} pod"));
+            let mode = versions::mode_names(context.file.chart_version).first().copied().unwrap_or("SingleBinary");
+            context.finding_for("CHART-STORAGE", key, &[("pods", &pods), ("mode", &mode)])
         }
-        None => config.finding_for("CHART-STORAGE/single", key, &[("single", &single)]),
+        None => context.finding_for("CHART-STORAGE/single", key, &[("single", &single_binary_count)]),
     })
 }
 
-fn conflicting_modes(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let name = helm::mode_name(config.file.values(), config.file.release)?;
-    let with_replicas =
-        MODE_GROUPS.iter().filter(|group| group.components().any(|kind| replica_count(config, kind) > 0));
-    let with_replicas: Vec<_> = with_replicas.into_iter().collect();
-    let is_allowed = match with_replicas[..] {
+fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let name = helm::mode_name(context.file.values(), context.file.chart_version)?;
+    let active_groups =
+        MODE_GROUPS.iter().filter(|group| group.components().any(|component| replica_count(context, component) > 0));
+    let active_groups: Vec<_> = active_groups.into_iter().collect();
+    let is_allowed = match active_groups[..] {
         [] | [_] => true,
         [ModeGroup { mode: Mode::SimpleScalable, .. }, _] => name == "SimpleScalable<->Distributed",
         [_, ModeGroup { mode: Mode::SimpleScalable, .. }] => name.ends_with("<->SimpleScalable"),
@@ -138,100 +139,100 @@ fn conflicting_modes(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     if is_allowed {
         return None;
     }
-    let topology = config.topology()?;
-    let replicas_key = |kind: &str| format!("{kind}.replicas");
+    let topology = context.topology()?;
+    let replicas_key = |component: &str| format!("{component}.replicas");
     let matches_mode = |group: &&&ModeGroup| topology.mode_line.is_some() && topology.mode == group.mode;
     // Default replica counts don't show which mode was intended.
     let has_explicit_replicas = |group: &&&ModeGroup| {
         group
             .components()
-            .any(|kind| replica_count(config, kind) > 0 && config.is_explicit(&replicas_key(kind)))
+            .any(|component| replica_count(context, component) > 0 && context.is_explicit(&replicas_key(component)))
     };
-    let intended = *with_replicas
+    let intended = *active_groups
         .iter()
         .find(matches_mode)
-        .or_else(|| with_replicas.iter().find(has_explicit_replicas))?;
+        .or_else(|| active_groups.iter().find(has_explicit_replicas))?;
     let index = MODE_GROUPS.iter().position(|group| group.mode == intended.mode)?;
-    let mode = *versions::mode_names(config.file.release).get(index)?;
-    let others =
-        with_replicas.iter().filter(|group| group.mode != intended.mode).flat_map(|group| group.components());
-    let others = others.filter(|kind| replica_count(config, kind) > 0).map(replicas_key);
-    let others: Vec<_> = others.into_iter().collect();
-    let mut edits: Vec<_> = others.iter().map(|key| config.set(key, "0")).collect();
+    let mode = *versions::mode_names(context.file.chart_version).get(index)?;
+    let conflicting_components =
+        active_groups.iter().filter(|group| group.mode != intended.mode).flat_map(|group| group.components());
+    let conflicting_keys = conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
+    let conflicting_keys: Vec<_> = conflicting_keys.into_iter().collect();
+    let mut edits: Vec<_> = conflicting_keys.iter().map(|key| context.edit_to_set(key, "0")).collect();
     if topology.mode != intended.mode {
-        edits.push(config.set("deploymentMode", mode));
+        edits.push(context.edit_to_set("deploymentMode", mode));
     }
-    let names = with_replicas.iter().map(|group| group.name).collect::<Vec<_>>().join(" and for ");
-    let explicit_key = intended.components().map(replicas_key).find(|key| config.is_explicit(key));
+    let names = active_groups.iter().map(|group| group.description).collect::<Vec<_>>().join(" and for ");
+    let explicit_key = intended.components().map(replicas_key).find(|key| context.is_explicit(key));
     let args: &TemplateArgs<'_> =
-        &[("names", &names), ("wanted", &intended.name), ("mode", &mode), ("others", &format_list(&others))];
+        &[("names", &names), ("wanted", &intended.description), ("mode", &mode), ("others", &format_list(&conflicting_keys))];
     Some(
-        config
+        context
             .finding_for("CHART-MODES", &explicit_key.unwrap_or_default(), args)
-            .with_fix(config.fix(edits)),
+            .with_fix(context.build_fix(edits)),
     )
 }
 
-fn conflicting_autoscalers(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_on = |kind: &str, scaler: &str| {
-        chart_flag(config, &format!("{kind}.{scaler}.enabled"), false) == Some(true)
+fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_on = |component: &str, scaler: &str| {
+        chart_flag(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
     };
-    let mut kinds = MODE_GROUPS.iter().flat_map(ModeGroup::components);
-    let kind = kinds.find(|kind| is_on(kind, "autoscaling") && is_on(kind, "kedaAutoscaling"))?;
-    Some(config.finding_for("CHART-SCALERS", &format!("{kind}.kedaAutoscaling"), &[("pods", &kind)]))
+    let mut components = MODE_GROUPS.iter().flat_map(ModeGroup::components);
+    let component = components.find(|component| is_on(component, "autoscaling") && is_on(component, "kedaAutoscaling"))?;
+    Some(context.finding_for("CHART-SCALERS", &format!("{component}.kedaAutoscaling"), &[("pods", &component)]))
 }
 
-fn has_schema(config: &RuleContext<'_>) -> bool {
+fn has_schema(context: &RuleContext<'_>) -> bool {
     ["loki.schemaConfig", "loki.structuredConfig.schema_config"]
         .iter()
-        .any(|path| has_non_empty(config, path))
+        .any(|path| has_non_empty(context, path))
 }
 
-fn conflicting_schemas(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_test = chart_flag(config, "loki.useTestSchema", false)?;
-    (is_test && has_schema(config)).then(|| config.finding_for("CHART-SCHEMA", "loki.useTestSchema", &[]))
+fn check_conflicting_schemas(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let uses_test_schema = chart_flag(context, "loki.useTestSchema", false)?;
+    (uses_test_schema && has_schema(context)).then(|| context.finding_for("CHART-SCHEMA", "loki.useTestSchema", &[]))
 }
 
-fn missing_schema(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_test = chart_flag(config, "loki.useTestSchema", false)?;
+fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let uses_test_schema = chart_flag(context, "loki.useTestSchema", false)?;
     // A schema under the wrong name is reported by another rule.
-    let is_misnamed = has_non_empty(config, "loki.schema_config");
-    (!is_test && !has_schema(config) && !is_misnamed && is_complete_file(config))
-        .then(|| finding("CHART-SCHEMA/none", None, &[]))
+    let is_misnamed = has_non_empty(context, "loki.schema_config");
+    (!uses_test_schema && !has_schema(context) && !is_misnamed && is_complete_file(context))
+        .then(|| build_finding("CHART-SCHEMA/none", None, &[]))
 }
 
-fn missing_bucket_names(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let file = config.file;
+fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let file = context.file;
     let needs_no_buckets = file.has_config_template
         || helm::overrides_config(file.values())
-        || chart_flag(config, "minio.enabled", false)?
+        || chart_flag(context, "minio.enabled", false)?
         || !helm::has_object_store(file.values())?;
-    let is_named = |name: &str| has_non_empty(config, &format!("loki.storage.bucketNames.{name}"));
-    let has_chunks = ["s3", "bucketnames"]
+    let has_bucket_name = |name: &str| has_non_empty(context, &format!("loki.storage.bucketNames.{name}"));
+    let has_aws_bucket = ["s3", "bucketnames"]
         .iter()
-        .any(|key| has_non_empty(config, &format!("loki.storage_config.aws.{key}")));
-    let is_local = file
-        .at("loki.rulerConfig.storage.type")
+        .any(|key| has_non_empty(context, &format!("loki.storage_config.aws.{key}")));
+    let is_ruler_local = file
+        .entry_at("loki.rulerConfig.storage.type")
         .is_some_and(|entry| file.tree.node(entry.value.node).text() == Some("local"));
-    let missing = [("chunks", has_chunks), ("ruler", is_local)];
-    let missing = missing.into_iter().find(|(name, has_other)| !has_other && !is_named(name));
-    let (name, _) = missing.filter(|_| !needs_no_buckets && is_complete_file(config))?;
-    Some(config.finding_for("CHART-BUCKETS", "loki.storage", &[("name", &name)]))
+    let buckets = [("chunks", has_aws_bucket), ("ruler", is_ruler_local)];
+    let missing = buckets.into_iter().find(|(name, has_alternative)| !has_alternative && !has_bucket_name(name));
+    let (name, _) = missing.filter(|_| !needs_no_buckets && is_complete_file(context))?;
+    Some(context.finding_for("CHART-BUCKETS", "loki.storage", &[("name", &name)]))
 }
 
-fn missing_max_unavailable(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let values = config.file.values();
-    let is_missing = |kind: &&str| {
-        versions::find_component(kind).is_some_and(|component| component.needs_budget)
-            && replica_count(config, kind) > 1
-            && helm::scalar(values, &format!("{kind}.maxUnavailable")).is_none()
+fn check_max_unavailable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let values = context.file.values();
+    let is_missing = |component: &&str| {
+        versions::find_component(component).is_some_and(|spec| spec.needs_budget)
+            && replica_count(context, component) > 1
+            && helm::get_scalar(values, &format!("{component}.maxUnavailable")).is_none()
     };
-    let kinds: Vec<_> = config.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
-    let first = kinds.first()?;
-    let edits = kinds.iter().map(|kind| config.set(&format!("{kind}.maxUnavailable"), "1"));
+    let components: Vec<_> = context.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
+    let first = components.first()?;
+    let edits = components.iter().map(|component| context.edit_to_set(&format!("{component}.maxUnavailable"), "1"));
     let budget_finding =
-        config.finding_for("CHART-BUDGET", &format!("{first}.replicas"), &[("pods", &format_list(&kinds))]);
-    Some(budget_finding.with_fix(config.fix(edits)))
+        context.finding_for("CHART-BUDGET", &format!("{first}.replicas"), &[("pods", &format_list(&components))]);
+    Some(budget_finding.with_fix(context.build_fix(edits)))
 }
 
 #[cfg(test)]
@@ -243,7 +244,7 @@ mod tests {
     fn every_built_in_validation_has_a_check() {
         for (reason, _) in CHECKS {
             assert!(
-                versions::rejects(versions::newest(), reason)
+                versions::rejects(versions::newest_chart_version(), reason)
                     || versions::rejects(Version::new(6, 55, 0), reason),
                 "{reason}"
             );

@@ -12,87 +12,87 @@ const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enable
 const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
 const CHART_ZONE_COUNT: usize = 3;
 
-pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(missing_zone_name(config));
-    findings.extend(too_few_zones(config));
-    findings.extend(invalid_zone_routing(config));
-    findings.extend(unsafe_rollout(config));
+pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_zone_name(context));
+    findings.extend(check_zone_count(context));
+    findings.extend(check_zone_routing(context));
+    findings.extend(check_rollout_strategy(context));
 }
 
-fn missing_zone_name(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_nameless = config.is_true(ZONE_AWARENESS_KEY) && config.text(ZONE_KEY) == Some("");
-    if !is_nameless {
+fn check_zone_name(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let lacks_zone_name = context.is_true(ZONE_AWARENESS_KEY) && context.text(ZONE_KEY) == Some("");
+    if !lacks_zone_name {
         return None;
     }
-    let finding = config.finding_for("ZONE-MISSING", ZONE_AWARENESS_KEY, &[]);
+    let finding = context.finding_for("ZONE-MISSING", ZONE_AWARENESS_KEY, &[]);
     // Each pod may set its zone with a flag. Only the output of /config or the chart's values can rule that
     // out.
-    let is_certain = config.is_helm() || config.values.get(ZONE_KEY)?.origin != ValueOrigin::Default;
+    let is_certain = context.is_helm() || context.values.get(ZONE_KEY)?.origin != ValueOrigin::Default;
     Some(if is_certain { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
-fn too_few_zones(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let factor = config.replication_factor()?;
-    if !config.is_true(ZONE_AWARENESS_KEY) || !config.topology()?.has_zones || factor <= CHART_ZONE_COUNT {
+fn check_zone_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let factor = context.replication_factor()?;
+    if !context.is_true(ZONE_AWARENESS_KEY) || !context.topology()?.has_zones || factor <= CHART_ZONE_COUNT {
         return None;
     }
     let (count, required) = (plain_plural(CHART_ZONE_COUNT, "zone"), push_quorum(factor));
     let args: &TemplateArgs<'_> =
         &[("count", &count), ("zones", &CHART_ZONE_COUNT), ("factor", &factor), ("required", &required)];
-    let finding = config.finding_for(
+    let finding = context.finding_for(
         "ZONES-FEW",
-        config.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
+        context.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
         args,
     );
     Some(if CHART_ZONE_COUNT < required { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
-fn invalid_zone_routing(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const ENABLED_KEY: &str = "memberlist.zone_aware_routing.enabled";
     const ROLE_KEY: &str = "memberlist.zone_aware_routing.role";
     const INSTANCE_ZONE_KEY: &str = "memberlist.zone_aware_routing.instance_availability_zone";
-    if !config.is_true(ENABLED_KEY) {
+    if !context.is_true(ENABLED_KEY) {
         return None;
     }
-    if config.text(ROLE_KEY).is_some_and(|role| !matches!(role, "member" | "bridge")) {
-        return Some(config.finding_for("ROUTING-ROLE", ROLE_KEY, &[]));
+    if context.text(ROLE_KEY).is_some_and(|role| !matches!(role, "member" | "bridge")) {
+        return Some(context.finding_for("ROUTING-ROLE", ROLE_KEY, &[]));
     }
-    let rule = match config.text(INSTANCE_ZONE_KEY)?.len() {
+    let rule = match context.text(INSTANCE_ZONE_KEY)?.len() {
         0 => "ROUTING-ZONE",
         17.. => "ROUTING-ZONE/long",
         _ => return None,
     };
-    Some(config.finding_for(rule, config.key_with_line(INSTANCE_ZONE_KEY, ENABLED_KEY), &[]))
+    Some(context.finding_for(rule, context.key_with_line(INSTANCE_ZONE_KEY, ENABLED_KEY), &[]))
 }
 
-/// Depending on the update strategy, an upgrade restarts one ingester in every zone at once, or never
+/// Reports an update strategy with which an upgrade restarts one ingester in every zone at once, or never
 /// restarts any.
-fn unsafe_rollout(config: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let update = versions::zone_update(config.file.release)
-        .filter(|_| config.topology().is_some_and(|topology| topology.has_zones))?;
-    let (values, key) = (config.file.values(), update.value.as_str());
-    let strategy = match helm::scalar(values, key).filter(|_| !key.is_empty()) {
+fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let strategy_default = versions::zone_update_strategy(context.file.chart_version)
+        .filter(|_| context.topology().is_some_and(|topology| topology.has_zones))?;
+    let (values, key) = (context.file.values(), strategy_default.value.as_str());
+    let strategy = match helm::get_scalar(values, key).filter(|_| !key.is_empty()) {
         Some(node) => node.text().filter(|_| !node.is_template)?,
-        None => update.is.as_str(),
+        None => strategy_default.is.as_str(),
     };
-    let has_operator = helm::boolean(values, "rollout_operator.enabled", false);
-    let line_key = config.key_with_line("ingester.replicas", "deploymentMode");
+    let has_operator = helm::get_bool(values, "rollout_operator.enabled", false);
+    let line_key = context.key_with_line("ingester.replicas", "deploymentMode");
     if strategy == "OnDelete" {
         let strategy = if key.is_empty() { "Their update strategy" } else { key };
         return (has_operator == Some(false))
-            .then(|| config.finding_for("ZONES-ROLLOUT/none", line_key, &[("strategy", &strategy)]));
+            .then(|| context.finding_for("ZONES-ROLLOUT/none", line_key, &[("strategy", &strategy)]));
     }
     let has_operator = has_operator == Some(true);
     let per_zone =
-        config.ingesters().map(|per_zone| per_zone / CHART_ZONE_COUNT).filter(|per_zone| *per_zone > 0);
-    let streams = match per_zone.filter(|_| config.replication_factor() == Some(CHART_ZONE_COUNT)) {
+        context.ingester_count().map(|per_zone| per_zone / CHART_ZONE_COUNT).filter(|per_zone| *per_zone > 0);
+    let push_failure_text = match per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT)) {
         None => "pushes to some streams fail".to_owned(),
         Some(1) => "every push fails".to_owned(),
-        // A push fails if two of its three copies go to restarting pods.
-        Some(count) => format!("pushes fail for {} of the streams", failing_share(count)),
+        // A push fails if two of its three replicas are on restarting pods.
+        Some(count) => format!("pushes fail for {} of the streams", format_failing_share(count)),
     };
-    let keeps_logs = config.is_true("ingester.wal.flush_on_shutdown")
-        || helm::boolean(values, "ingester.persistence.enabled", false) != Some(false);
+    let keeps_logs = context.is_true("ingester.wal.flush_on_shutdown")
+        || helm::get_bool(values, "ingester.persistence.enabled", false) != Some(false);
     let data_loss_note = if keeps_logs {
         ""
     } else {
@@ -104,25 +104,25 @@ fn unsafe_rollout(config: &RuleContext<'_>) -> Option<ConfigFinding> {
         ""
     };
     let old_key = "ingester.updateStrategy";
-    let is_ignored = !key.starts_with(old_key) && config.file.at(old_key).is_some();
+    let is_ignored = !key.starts_with(old_key) && context.file.entry_at(old_key).is_some();
     let ignored_note = if is_ignored { " ingester.updateStrategy no longer has any effect." } else { "" };
-    let operator_edit = (!has_operator).then(|| config.set("rollout_operator.enabled", "true"));
-    let edits = std::iter::once(config.set(key, "OnDelete")).chain(operator_edit);
+    let operator_edit = (!has_operator).then(|| context.edit_to_set("rollout_operator.enabled", "true"));
+    let edits = std::iter::once(context.edit_to_set(key, "OnDelete")).chain(operator_edit);
     let args: &TemplateArgs<'_> = &[
         ("key", &key),
-        ("streams", &streams),
+        ("streams", &push_failure_text),
         ("lost", &data_loss_note),
         ("skips", &operator_note),
         ("ignored", &ignored_note),
     ];
-    Some(config.finding_for("ZONES-ROLLOUT", line_key, args).with_fix(config.fix(edits)))
+    Some(context.finding_for("ZONES-ROLLOUT", line_key, args).with_fix(context.build_fix(edits)))
 }
 
-/// Formats the share of streams that have at least two of their three copies on restarting pods, when one of
-/// `count` pods restarts in each zone.
-fn failing_share(count: usize) -> String {
-    let count = count.min(1_000);
-    let percent = (100 * (3 * count - 2)).div_ceil(count.pow(3));
+/// Formats the percentage of streams that have at least two of their three replicas on restarting pods, when
+/// one pod restarts in each zone.
+fn format_failing_share(pods_per_zone: usize) -> String {
+    let pods_per_zone = pods_per_zone.min(1_000);
+    let percent = (100 * (3 * pods_per_zone - 2)).div_ceil(pods_per_zone.pow(3));
     format!("{percent}\u{202f}%")
 }
 
@@ -133,6 +133,6 @@ mod tests {
     #[test]
     fn the_failing_share_falls_with_more_pods_per_zone() {
         let shares = [50, 26, 16, 3].map(|percent| format!("{percent}\u{202f}%"));
-        assert_eq!([2, 3, 4, 10].map(failing_share), shares);
+        assert_eq!([2, 3, 4, 10].map(format_failing_share), shares);
     }
 }

@@ -1,8 +1,8 @@
-//! Finds health checks in a compose file that keep Loki from starting.
+//! Finds health checks in a Docker Compose file that keep Loki from starting.
 
 use crate::base::version::Version;
 use crate::doctor::config::ConfigFinding;
-use crate::doctor::config::rules::finding;
+use crate::doctor::config::rules::build_finding;
 use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
 
 /// The first Loki version whose image has no shell and no tools for a health check.
@@ -27,7 +27,7 @@ fn text_at<'t>(tree: &'t YamlTree, map: NodeId, path: &[&str]) -> Option<&'t str
 }
 
 /// Returns the command of a service's health check and its line. `None` unless the service runs a Loki image.
-fn health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)> {
+fn find_health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)> {
     let test = tree.find(service, &["healthcheck", "test"])?;
     let node = tree.node(test.value.node);
     let items = node.items().iter().filter_map(|item| tree.node(item.node).text());
@@ -36,16 +36,16 @@ fn health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)> {
 }
 
 fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Option<ConfigFinding> {
-    let (command, line) = health_check(tree, service)?;
+    let (command, line) = find_health_check(tree, service)?;
     let replicas = text_at(tree, service, &["deploy", "replicas"])?.parse::<u32>().ok()?;
     (command.contains("/ready") && replicas > 1)
-        .then(|| finding("HEALTH-HIDES", Some(line), &[("name", &name)]))
+        .then(|| build_finding("HEALTH-HIDES", Some(line), &[("name", &name)]))
 }
 
 fn find_missing_tool(tree: &YamlTree, service: NodeId) -> Option<ConfigFinding> {
-    let (command, line) = health_check(tree, service)?;
+    let (command, line) = find_health_check(tree, service)?;
     let (_, tag) = text_at(tree, service, &["image"])?.rsplit_once(':')?;
     let version = Version::from_tag(tag)?;
     let tool = ["wget", "curl"].into_iter().find(|tool| command.contains(tool))?;
-    (version >= FIRST_DISTROLESS_VERSION).then(|| finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))
+    (version >= FIRST_DISTROLESS_VERSION).then(|| build_finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))
 }

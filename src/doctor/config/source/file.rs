@@ -19,9 +19,9 @@ use crate::doctor::config::{ConfigError, ConfigFlavour, helm};
 pub(crate) struct ConfigFile<'a> {
     pub(crate) text: &'a str,
     pub(crate) tree: YamlTree,
-    /// The bytes of the text that were parsed as YAML.
-    pub(crate) parsed: Range<usize>,
-    /// Whether lines of prose were skipped in order to parse it.
+    /// The byte range of `text` that was parsed as YAML.
+    pub(crate) parsed_range: Range<usize>,
+    /// Whether lines of prose had to be skipped to parse the text.
     pub(crate) has_prose: bool,
     /// The mapping to examine: a whole document, or a mapping nested in a wrapper such as a ConfigMap.
     pub(crate) root: NodeId,
@@ -34,20 +34,20 @@ pub(crate) struct ConfigFile<'a> {
     /// Whether the rest of the configuration is in another file.
     pub(crate) is_partial: bool,
     /// The number of other non-empty YAML documents in the text.
-    pub(crate) other_documents: usize,
+    pub(crate) other_document_count: usize,
     /// The dotted path to `root`, if it is nested in another document.
     pub(crate) location: String,
     /// The chart and its version, if the text names them.
     pub(crate) chart: ChartRef,
-    /// The chart version that the values are read for, named or guessed.
-    pub(crate) release: Version,
+    /// The chart version for which the values are interpreted. It is guessed unless the text names it.
+    pub(crate) chart_version: Version,
     /// Loki's version, from an image or a label next to the configuration.
-    version: Option<(u32, u32)>,
+    loki_version: Option<(u32, u32)>,
     /// The legacy chart that the values are for, if any. Only Loki's configuration in such values is
     /// examined.
-    pub(crate) old_chart: Option<&'static str>,
+    pub(crate) legacy_chart: Option<&'static str>,
     /// The section that the text is an excerpt of, if it is not a whole configuration.
-    pub(crate) section: Option<&'static str>,
+    pub(crate) excerpt_section: Option<&'static str>,
 }
 
 impl<'a> ConfigFile<'a> {
@@ -61,8 +61,8 @@ impl<'a> ConfigFile<'a> {
         if text.len() > MAX_BYTES {
             return Err(ConfigError::TooLarge { bytes: text.len() });
         }
-        let clean = paste::strip_markup(text);
-        Self::parse_blocks(text, &clean).or_else(|error| match paste::strip_prose(&clean) {
+        let clean_text = paste::strip_markup(text);
+        Self::parse_blocks(text, &clean_text).or_else(|error| match paste::strip_prose(&clean_text) {
             Some(stripped) if error.is_syntax() => Self::parse_blocks(text, &stripped)
                 .map(|file| Self { has_prose: true, ..file })
                 .map_err(|_| error),
@@ -70,10 +70,10 @@ impl<'a> ConfigFile<'a> {
         })
     }
 
-    fn parse_blocks(text: &'a str, clean: &str) -> Result<Self, ConfigError> {
+    fn parse_blocks(text: &'a str, clean_text: &str) -> Result<Self, ConfigError> {
         let mut best_error = None;
-        for (range, lines_before) in paste::candidate_blocks(clean) {
-            match Self::parse_range(text, clean, range, lines_before) {
+        for (range, lines_before) in paste::candidate_blocks(clean_text) {
+            match Self::parse_range(text, clean_text, range, lines_before) {
                 Ok(file) => return Ok(file),
                 // An error in a configuration matters more than a block that is not a configuration.
                 Err(error @ (ConfigError::Other { .. } | ConfigError::Empty)) => {
@@ -90,19 +90,19 @@ impl<'a> ConfigFile<'a> {
 
     fn parse_range(
         text: &'a str,
-        clean: &str,
-        parse_range: Range<usize>,
+        clean_text: &str,
+        range: Range<usize>,
         lines_before: usize,
     ) -> Result<Self, ConfigError> {
-        let mut tree = YamlTree::parse(clean, parse_range.clone(), lines_before)?;
-        let documents = |tree: &YamlTree| {
+        let mut tree = YamlTree::parse(clean_text, range.clone(), lines_before)?;
+        let non_empty_documents = |tree: &YamlTree| {
             let is_non_null = |root: &NodeId| !tree.node(*root).is_null();
             tree.documents.iter().copied().filter(is_non_null).collect::<Vec<_>>()
         };
-        let Some(&first) = documents(&tree).first() else { return Err(ConfigError::Empty) };
-        let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean);
+        let Some(&first) = non_empty_documents(&tree).first() else { return Err(ConfigError::Empty) };
+        let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
         let mut section = None;
-        let found = wrapper::find_config(&tree).or_else(|| {
+        let location = wrapper::find_config(&tree).or_else(|| {
             section = recognise::detect_section(&tree, first);
             let root = tree.wrap_in_path(first, section?);
             Some(ConfigLocation {
@@ -112,7 +112,7 @@ impl<'a> ConfigFile<'a> {
                 chart: ChartRef::default(),
             })
         });
-        let Some(ConfigLocation { mut root, mut flavour, path, mut chart }) = found else {
+        let Some(ConfigLocation { mut root, mut flavour, path, mut chart }) = location else {
             return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first)));
         };
         let from_text = ChartRef::from_text(text);
@@ -120,7 +120,7 @@ impl<'a> ConfigFile<'a> {
             ChartRef { name: chart.name.or(from_text.name), version: chart.version.or(from_text.version) };
         let is_before_v3 = path == "config"
             && tree.own_entry(first, "persistence").or(tree.own_entry(first, "image")).is_some();
-        let mut old_chart = if is_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
+        let mut legacy_chart = if is_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
         if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
             let nested = entry.value.node;
             let subchart_keys = ["loki", "deploymentMode", "singleBinary"];
@@ -129,9 +129,9 @@ impl<'a> ConfigFile<'a> {
             }
         }
         if flavour == ConfigFlavour::Helm {
-            old_chart = old_chart.or_else(|| product::detect_legacy_chart(&tree, root));
+            legacy_chart = legacy_chart.or_else(|| product::detect_legacy_chart(&tree, root));
         }
-        if let (Some(name), ConfigFlavour::Helm) = (old_chart, flavour) {
+        if let (Some(name), ConfigFlavour::Helm) = (legacy_chart, flavour) {
             let paths = ["loki.config", "config", "loki.structuredConfig"];
             let entries =
                 paths.iter().filter_map(|path| tree.find(root, &path.split('.').collect::<Vec<_>>()));
@@ -140,11 +140,11 @@ impl<'a> ConfigFile<'a> {
                 .find(|node| recognise::detect_flavour(&tree, *node).is_some());
             (root, flavour) = (config.ok_or(ConfigError::OldChart { name })?, ConfigFlavour::Loki);
         }
-        let other_documents = documents(&tree).len() - 1;
+        let other_documents = non_empty_documents(&tree).len() - 1;
         let mut file = Self {
             text,
             tree,
-            parsed: parse_range,
+            parsed_range: range,
             has_prose: false,
             root,
             flavour,
@@ -152,13 +152,13 @@ impl<'a> ConfigFile<'a> {
             flags: BTreeSet::new(),
             has_config_template: false,
             is_partial: section.is_some(),
-            other_documents,
+            other_document_count: other_documents,
             location: path,
             chart,
-            release: versions::newest(),
-            version: wrapper::find_loki_version(text),
-            old_chart,
-            section,
+            chart_version: versions::newest_chart_version(),
+            loki_version: wrapper::find_loki_version(text),
+            legacy_chart,
+            excerpt_section: section,
         };
         if flavour == ConfigFlavour::Helm {
             file.set_chart_version(
@@ -166,17 +166,17 @@ impl<'a> ConfigFile<'a> {
             );
             file.flags = helm::extra_arg_names(file.values());
             file.has_config_template =
-                file.at("loki.config").is_some_and(|entry| file.tree.node(entry.value.node).text().is_some());
+                file.entry_at("loki.config").is_some_and(|entry| file.tree.node(entry.value.node).text().is_some());
         }
         Ok(file)
     }
 
     /// Reinterprets the values for the given chart version.
-    pub(crate) fn set_chart_version(&mut self, release: Version) {
-        let mut topology = helm::topology(self.values(), release);
+    pub(crate) fn set_chart_version(&mut self, chart_version: Version) {
+        let mut topology = helm::compute_topology(self.values(), chart_version);
         topology.version = topology.version.or_else(|| versions::bundled_loki_version(self.chart.version?));
         topology.updates.is_named = self.chart.version.is_some();
-        (self.release, self.topology) = (release, Some(topology));
+        (self.chart_version, self.topology) = (chart_version, Some(topology));
     }
 
     /// Returns Loki's version if the text reveals it: in the values, or in an image or label of the
@@ -184,13 +184,13 @@ impl<'a> ConfigFile<'a> {
     pub(crate) fn loki_version(&self) -> Option<(u32, u32)> {
         match &self.topology {
             Some(topology) => topology.version,
-            None => self.version,
+            None => self.loki_version,
         }
     }
 
     /// Returns the entry at a dotted path below `root`.
-    pub(crate) fn at(&self, path: &str) -> Option<&MapEntry> {
-        self.values().at(path)
+    pub(crate) fn entry_at(&self, path: &str) -> Option<&MapEntry> {
+        self.values().entry_at(path)
     }
 
     pub(crate) fn values(&self) -> Subtree<'_> {
@@ -201,10 +201,10 @@ impl<'a> ConfigFile<'a> {
     pub(crate) fn explicit_entry(&self, key: &str) -> Option<&MapEntry> {
         let has_value = |entry: &&MapEntry| !self.tree.node(entry.value.node).is_null();
         match self.flavour {
-            ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => self.at(key).filter(has_value),
+            ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => self.entry_at(key).filter(has_value),
             ConfigFlavour::Helm => helm::candidate_paths(self.values(), key)
                 .iter()
-                .find_map(|path| self.at(path).filter(has_value)),
+                .find_map(|path| self.entry_at(path).filter(has_value)),
         }
     }
 
@@ -213,7 +213,7 @@ impl<'a> ConfigFile<'a> {
             ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => key.to_owned(),
             ConfigFlavour::Helm => {
                 let candidates = helm::candidate_paths(self.values(), key);
-                let existing = candidates.iter().find(|path| self.at(path).is_some());
+                let existing = candidates.iter().find(|path| self.entry_at(path).is_some());
                 existing.cloned().unwrap_or_else(|| helm::insertion_path(self.values(), key))
             }
         }
@@ -226,7 +226,7 @@ impl<'a> ConfigFile<'a> {
             ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => vec![path.to_owned()],
             ConfigFlavour::Helm => helm::candidate_paths(self.values(), path),
         };
-        paths.iter().filter_map(|path| self.at(path)).collect()
+        paths.iter().filter_map(|path| self.entry_at(path)).collect()
     }
 }
 
@@ -243,11 +243,11 @@ fn unrecognised_error(tree: &YamlTree, root: NodeId) -> ConfigError {
         .take(MAX_LISTED_KEYS)
         .map(|entry| redact(&entry.key).chars().take(30).collect::<String>());
     let names = names.collect::<Vec<_>>();
-    let found = match node.entries().len() {
+    let key_description = match node.entries().len() {
         0 => "it has no keys".to_owned(),
         1 => format!("its only top-level key is {}", format_list(&names)),
         count if count > MAX_LISTED_KEYS => format!("its first top-level keys are {}", format_list(&names)),
         _ => format!("its top-level keys are {}", format_list(&names)),
     };
-    ConfigError::Other { found }
+    ConfigError::Other { found: key_description }
 }

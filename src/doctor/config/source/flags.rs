@@ -1,9 +1,10 @@
-//! Reads Loki's settings from a command line, on its own or in a compose file, a pod spec or a systemd unit.
+//! Reads Loki's settings from a command line, on its own or in a Docker Compose file, a pod spec or a systemd
+//! unit.
 
 use std::collections::BTreeMap;
 
 use crate::doctor::config::keys;
-use crate::dskit::settings::{COMMON, MEMBERLIST, OTHERS, RING, RINGS, ValueKind};
+use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
 
 const MAX_FLAGS: usize = 1000;
 
@@ -15,7 +16,7 @@ pub(crate) struct CommandLine {
     /// For each line of `yaml`, the line of its flag in the original text.
     pub(crate) lines: Vec<usize>,
     /// The value of `-config.file`, and its line.
-    pub(crate) file: Option<(String, usize)>,
+    pub(crate) config_file: Option<(String, usize)>,
 }
 
 /// Collects the settings from the flags in a text. `None` if no flag is recognised. A flag whose value
@@ -23,11 +24,12 @@ pub(crate) struct CommandLine {
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     let settings_by_flag: BTreeMap<_, _> =
         all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
+    // Maps each key path to (kind, values, line, whether all processes agree on the value).
     let mut by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
-    let mut file = None;
+    let mut config_file = None;
     for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {
         if name == "config.file" {
-            file.get_or_insert((value.to_owned(), line));
+            config_file.get_or_insert((value.to_owned(), line));
             continue;
         }
         let Some((key, kind)) = settings_by_flag.get(name) else { continue };
@@ -51,8 +53,8 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
         };
         (path, (value, line))
     });
-    let command = CommandLine { file, ..CommandLine::from_settings(&rendered.collect()) };
-    (!command.yaml.is_empty() || command.file.is_some()).then_some(command)
+    let command = CommandLine { config_file, ..CommandLine::from_settings(&rendered.collect()) };
+    (!command.yaml.is_empty() || command.config_file.is_some()).then_some(command)
 }
 
 impl CommandLine {
@@ -82,7 +84,7 @@ impl CommandLine {
 
 /// Returns all ring-related settings with their full paths.
 fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
-    let sections = [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHERS)];
+    let sections = [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHER_SETTINGS)];
     let general = sections.into_iter().flat_map(|(path, settings)| {
         settings.iter().map(move |setting| (format!("{path}{}", setting.name), setting.kind))
     });
@@ -140,13 +142,13 @@ mod tests {
              join_members: [\"a:7946\", \"b\"]\n"
         );
         assert_eq!(command.lines, [5, 5, 5, 5, 5, 3, 3]);
-        assert_eq!(command.file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
+        assert_eq!(command.config_file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
     }
 
     #[test]
     fn flags_that_differ_between_processes_are_left_out() {
-        let both = "loki -target=read -memberlist.bind-port=1\nloki -target=write -memberlist.bind-port=1\n";
-        assert_eq!(parse(both).unwrap().yaml, "memberlist:\n  bind_port: 1\n");
+        let two_commands = "loki -target=read -memberlist.bind-port=1\nloki -target=write -memberlist.bind-port=1\n";
+        assert_eq!(parse(two_commands).unwrap().yaml, "memberlist:\n  bind_port: 1\n");
         assert!(parse("a: b\n- c\nls -l --all=x\n").is_none());
     }
 }

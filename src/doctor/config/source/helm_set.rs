@@ -66,7 +66,7 @@ fn helm_set_arguments(text: &str) -> Vec<(&str, &str, usize)> {
 mod tests {
     use super::*;
 
-    fn yaml(text: &str) -> Option<String> {
+    fn parse_to_yaml(text: &str) -> Option<String> {
         parse(text).map(|values| values.yaml)
     }
 
@@ -80,9 +80,9 @@ mod tests {
              \"loki.commonConfig.replication_factor\", value = 2 }]\n}\n",
             "helm install loki grafana/loki --set write.replicas=3 \\\n  --set=loki.commonConfig.replication_factor=2\n",
         ] {
-            assert_eq!(yaml(text).as_deref(), Some(expected), "{text}");
+            assert_eq!(parse_to_yaml(text).as_deref(), Some(expected), "{text}");
         }
-        assert_eq!(yaml("helm install loki grafana/loki --values loki.yaml"), None);
-        assert_eq!(yaml("helm install x --set 'a[0].b=1' --set a..b=2"), None);
+        assert_eq!(parse_to_yaml("helm install loki grafana/loki --values loki.yaml"), None);
+        assert_eq!(parse_to_yaml("helm install x --set 'a[0].b=1' --set a..b=2"), None);
     }
 }

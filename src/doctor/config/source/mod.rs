@@ -1,4 +1,5 @@
-//! Finds Loki's settings in a file: in wrappers, Helm values, flags and compose files.
+//! Finds Loki's settings in an input: in wrapper documents such as ConfigMaps, in Helm values, in
+//! command-line flags and in Docker Compose files.
 
 pub(super) mod compose;
 pub(super) mod file;

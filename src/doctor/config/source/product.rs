@@ -60,8 +60,8 @@ fn has_loki_only_key(tree: &YamlTree, root: NodeId) -> bool {
 /// Like `detect`, but falls back to the text's other documents, which configure other processes of the same
 /// cluster.
 pub(crate) fn detect_in_documents(tree: &YamlTree, root: NodeId) -> Option<Product> {
-    let others = || tree.documents.iter().find_map(|document| detect(tree, *document));
-    detect(tree, root).or_else(|| others().filter(|_| !has_loki_only_key(tree, root)))
+    let detect_in_others = || tree.documents.iter().find_map(|document| detect(tree, *document));
+    detect(tree, root).or_else(|| detect_in_others().filter(|_| !has_loki_only_key(tree, root)))
 }
 
 /// Finds the configuration in the Helm values of another database's chart.
@@ -89,7 +89,8 @@ pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
 pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
     let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
     if has("deploymentMode") {
-        // Recent versions of today’s chart have keys of loki-distributed, such as `compactor.enabled`.
+        // Recent versions of the `loki` chart share keys with `loki-distributed`, such as
+        // `compactor.enabled`.
         None
     } else if KEYS.chart_loki_distributed.iter().any(|key| has(key)) {
         Some("loki-distributed")

@@ -20,16 +20,16 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         ["compactor", "replicas"],
         ["ingester", "zoneAwareReplication"],
     ];
-    let nested = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
-    let (loki, chart, both) =
-        (count(&KEYS.only_loki), count(&KEYS.only_chart) + 2 * nested, count(&KEYS.loki_and_chart));
+    let nested_chart_keys = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
+    let (loki_score, chart_score, shared_score) =
+        (count(&KEYS.only_loki), count(&KEYS.only_chart) + 2 * nested_chart_keys, count(&KEYS.loki_and_chart));
     if let Some(product) = product::detect(tree, root) {
-        return Some((ConfigFlavour::Sibling(product), loki + both + 1));
+        return Some((ConfigFlavour::Sibling(product), loki_score + shared_score + 1));
     }
-    if chart > loki {
-        Some((ConfigFlavour::Helm, chart + both))
-    } else if loki > 0 || both > 0 {
-        Some((ConfigFlavour::Loki, loki + both))
+    if chart_score > loki_score {
+        Some((ConfigFlavour::Helm, chart_score + shared_score))
+    } else if loki_score > 0 || shared_score > 0 {
+        Some((ConfigFlavour::Loki, loki_score + shared_score))
     } else {
         None
     }
@@ -42,14 +42,14 @@ pub(crate) fn detect_nested_flavour(tree: &YamlTree, map: NodeId) -> Option<(Con
     let is_distinctive = |entry: &MapEntry| {
         let inner = tree.node(entry.value.node);
         match entry.key.as_str() {
-            // Many things are named `loki`, such as a service in a compose file.
+            // Many things are named `loki_score`, such as a service in a compose file.
             "loki" => inner.entries().iter().any(|entry| KEYS.below_loki.contains(&entry.key.as_str())),
             key => KEYS.telling.contains(&key) && (inner.is_map() || key.contains('_')),
         }
     };
-    let is_product =
+    let is_other_product =
         matches!(detected.0, ConfigFlavour::Sibling(Product::Mimir | Product::Tempo | Product::Cortex));
-    (is_product || entries.iter().any(is_distinctive)).then_some(detected)
+    (is_other_product || entries.iter().any(is_distinctive)).then_some(detected)
 }
 
 /// If a text is only an excerpt of a configuration, returns the section that its keys belong to.
@@ -65,7 +65,7 @@ pub(crate) fn detect_section(tree: &YamlTree, root: NodeId) -> Option<&'static s
         ("ingester", count_matches(&["lifecycler", "wal", "autoforget_unhealthy"])),
         ("common.ring.kvstore", count_matches(&KVSTORE_KEYS)),
     ];
-    let sections = SECTIONS.iter().map(|section| (section.path, count_matches(&section.names())));
+    let sections = SECTIONS.iter().map(|section| (section.path, count_matches(&section.key_names())));
     let mut best: Option<(&str, usize)> = None;
     for (path, count) in extra_sections.into_iter().chain(sections) {
         if count * 2 > entries.len() && best.is_none_or(|(_, best_count)| count > best_count) {
@@ -75,18 +75,18 @@ pub(crate) fn detect_section(tree: &YamlTree, root: NodeId) -> Option<&'static s
     best.map(|(path, _)| path)
 }
 
-/// Whether an unparsable text was meant as a configuration, which is assumed if a known section has keys
-/// below it.
+/// Whether the text has a known section with keys below it. If so, a text that fails to parse was probably
+/// meant as a configuration.
 pub(crate) fn has_section(text: &str) -> bool {
-    let clean = paste::strip_markup(text);
+    let clean_text = paste::strip_markup(text);
     let is_content = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    let mut lines = clean.lines().filter(is_content).peekable();
+    let mut lines = clean_text.lines().filter(is_content).peekable();
     while let Some(line) = lines.next() {
-        let column = |line: &str| line.len() - line.trim_start().len();
+        let indent_of = |line: &str| line.len() - line.trim_start().len();
         let Some((key, "")) = line.trim().split_once(':') else { continue };
         let is_key = |word: &str| !word.is_empty() && !word.contains([' ', '"', '{']);
         let has_keys = |next: &&str| {
-            column(next) > column(line) && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
+            indent_of(next) > indent_of(line) && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
         };
         if is_known_section(key) && lines.peek().is_some_and(has_keys) {
             return true;

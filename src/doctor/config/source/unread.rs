@@ -1,4 +1,5 @@
-//! Finds differences between two texts that [`crate::doctor::config::edit::changes`] doesn’t see, or whose meaning is hidden in a template.
+//! Finds differences between two inputs that the structural diff in `edit::changes` misses, or whose meaning
+//! is hidden in a template.
 
 use std::collections::BTreeSet;
 
@@ -9,123 +10,127 @@ use crate::doctor::config::ConfigFlavour;
 use crate::doctor::config::edit::changes::{Change, Differ, may_be_secret};
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
 
-/// The first part that differs but wasn’t read, such as `spec.replicas in document 2` or `line 7`. `changes` are the
-/// differences that were read.
-pub(crate) fn unread_change(old: &str, new: &str, changes: &[Change]) -> Option<String> {
+/// Returns the location of the first difference that `changes` doesn't account for, such as
+/// `spec.replicas in document 2` or `line 7`.
+pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[Change]) -> Option<String> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
-        let versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
-        let versions = versions.filter(|_| changes.iter().any(|change| change.key == "chart"));
-        return in_words(&words(old, |_| true), &words(new, |_| true), changes, versions);
+        let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
+        let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == "chart"));
+        return find_change_in_tokens(&tokenize(old, |_| true), &tokenize(new, |_| true), changes, chart_versions);
     };
-    let versions =
+    let chart_versions =
         before.chart.version.zip(after.chart.version).filter(|_| after.flavour == ConfigFlavour::Helm);
-    let is_incomplete = is_incomplete(&before) || is_incomplete(&after);
-    let [old, new] = [&before, &after]
-        .map(|file| words(file.text, |offset| is_incomplete || !file.parsed.contains(&offset)));
-    outside_root(&before, &after, versions)
-        .or_else(|| in_templates(&before, &after))
-        .or_else(|| in_words(&old, &new, changes, versions))
+    let is_either_incomplete = is_incomplete(&before) || is_incomplete(&after);
+    let [old_tokens, new_tokens] = [&before, &after]
+        .map(|file| tokenize(file.text, |offset| is_either_incomplete || !file.parsed_range.contains(&offset)));
+    find_change_outside_root(&before, &after, chart_versions)
+        .or_else(|| find_change_in_templates(&before, &after))
+        .or_else(|| find_change_in_tokens(&old_tokens, &new_tokens, changes, chart_versions))
 }
 
-/// Whether the tree lacks something that the parsed text has.
+/// Whether the syntax tree doesn't represent all of the parsed text, because of template branches, skipped
+/// prose or templated keys.
 fn is_incomplete(file: &ConfigFile<'_>) -> bool {
-    let has_masked_key = entries(file).any(|entry| entry.is_template && !entry.span.is_empty());
+    let has_masked_key = all_entries(file).any(|entry| entry.is_template && !entry.span.is_empty());
     file.tree.has_branches || file.has_prose || has_masked_key
 }
 
-fn entries<'a>(file: &'a ConfigFile<'_>) -> impl Iterator<Item = &'a MapEntry> {
+fn all_entries<'a>(file: &'a ConfigFile<'_>) -> impl Iterator<Item = &'a MapEntry> {
     (0..file.tree.len()).flat_map(|node| file.tree.node(node).entries())
 }
 
-fn documents(file: &ConfigFile<'_>) -> Vec<NodeId> {
+fn non_empty_documents(file: &ConfigFile<'_>) -> Vec<NodeId> {
     file.tree.documents.iter().copied().filter(|root| !file.tree.node(*root).is_null()).collect()
 }
 
-/// Compares other documents, and the wrapper around the examined mapping.
-fn outside_root(
+/// Finds a difference in the other documents, or in the wrapper around the examined mapping.
+fn find_change_outside_root(
     old: &ConfigFile<'_>,
     new: &ConfigFile<'_>,
-    versions: Option<(Version, Version)>,
+    chart_versions: Option<(Version, Version)>,
 ) -> Option<String> {
-    let (mut before, mut after) = (documents(old), documents(new));
+    let (mut before, mut after) = (non_empty_documents(old), non_empty_documents(new));
     let has_several = before.len().max(after.len()) > 1;
     let mut differ = Differ::new(old, new);
-    // The root above a lone section is made up, and in no document.
-    let root = |file: &ConfigFile<'_>, documents: &[NodeId]| {
-        documents.first().copied().filter(|_| file.section.is_some()).unwrap_or(file.root)
+    // For an excerpt of one section, `root` is synthetic and belongs to no document, so the document's own
+    // root is used.
+    let examined_root = |file: &ConfigFile<'_>, documents: &[NodeId]| {
+        documents.first().copied().filter(|_| file.excerpt_section.is_some()).unwrap_or(file.root)
     };
-    differ.equal_pairs.insert((root(old, &before), root(new, &after)));
-    if let Some((was, is)) = versions {
-        differ.equal_pairs.extend(version_nodes(old, was).zip(version_nodes(new, is)));
+    differ.equal_pairs.insert((examined_root(old, &before), examined_root(new, &after)));
+    if let Some((old_version, new_version)) = chart_versions {
+        differ.equal_pairs.extend(version_nodes(old, old_version).zip(version_nodes(new, new_version)));
     }
-    // The order of documents makes no difference.
+    // The order of documents doesn't matter, so equal documents cancel out wherever they are.
     after.retain(|new| {
-        let same = before.iter().position(|old| differ.is_same(*old, *new, 0));
-        same.map(|index| before.remove(index)).is_none()
+        let equal_index = before.iter().position(|old| differ.is_equivalent(*old, *new, 0));
+        equal_index.map(|index| before.remove(index)).is_none()
     });
     let (file, document) =
         after.first().map(|root| (new, root)).or(before.first().map(|root| (old, root)))?;
-    let number = documents(file).iter().position(|root| root == document)? + 1;
+    let document_number = non_empty_documents(file).iter().position(|root| root == document)? + 1;
     if before.len() == after.len() {
-        differ.maps("", before.first().copied(), after.first().copied(), None, 0);
+        differ.diff_maps("", before.first().copied(), after.first().copied(), None, 0);
     }
     Some(match differ.changes.first() {
-        Some(change) if has_several => format!("{} in document {number}", change.key),
+        Some(change) if has_several => format!("{} in document {document_number}", change.key),
         Some(change) => change.key.clone(),
-        None if after.is_empty() => format!("document {number} of the old file"),
-        None => format!("document {number}"),
+        None if after.is_empty() => format!("document {document_number} of the old file"),
+        None => format!("document {document_number}"),
     })
 }
 
-/// The values from which the chart’s version was read.
+/// The nodes from which the chart version was read.
 fn version_nodes(file: &ConfigFile<'_>, version: Version) -> impl Iterator<Item = NodeId> {
-    let named = entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
-    let nodes = named.map(|entry| entry.value.node);
+    let version_entries = all_entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
+    let nodes = version_entries.map(|entry| entry.value.node);
     nodes.filter(move |node| file.tree.node(*node).text().and_then(Version::parse) == Some(version))
 }
 
-fn in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Option<String> {
+/// Returns the first changed key whose value is a template, so that the effect of the change is unknown.
+fn find_change_in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Option<String> {
     let mut differ = Differ::new(old, new);
-    differ.maps("", Some(old.root), Some(new.root), None, 0);
-    let has_own_text = old.has_config_template || new.has_config_template;
-    let own_text =
-        differ.changes.into_iter().map(|change| change.key).find(|key| has_own_text && key == "loki.config");
-    // A credential decides nothing about the ring, whatever its value is.
-    own_text.or_else(|| differ.templates.into_iter().find(|key| !may_be_secret(key)))
+    differ.diff_maps("", Some(old.root), Some(new.root), None, 0);
+    let has_config_template = old.has_config_template || new.has_config_template;
+    let config_key =
+        differ.changes.into_iter().map(|change| change.key).find(|key| has_config_template && key == "loki.config");
+    // Credentials don't affect the ring, whatever their value is.
+    config_key.or_else(|| differ.template_keys.into_iter().find(|key| !may_be_secret(key)))
 }
 
-/// The words of the lines that start at a wanted offset, each with its line from 1. Comments are left out.
-fn words(text: &str, is_wanted: impl Fn(usize) -> bool) -> Vec<(usize, &str)> {
-    let mut words = Vec::new();
+/// Splits the lines whose byte offset passes `include_line` into tokens, each with its 1-based line number.
+/// Comments are left out.
+fn tokenize(text: &str, include_line: impl Fn(usize) -> bool) -> Vec<(usize, &str)> {
+    let mut tokens = Vec::new();
     let mut offset = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
-        if is_wanted(offset) {
-            let spaced = line.trim_start_matches('\u{feff}').split_whitespace();
-            let code = spaced.take_while(|word| !word.starts_with('#') && *word != "//");
-            let parts = code.flat_map(|word| word.split(['=', ',', '"', '\'']));
-            words.extend(parts.filter(|word| !matches!(*word, "" | "\\")).map(|word| (index + 1, word)));
+        if include_line(offset) {
+            let words = line.trim_start_matches('\u{feff}').split_whitespace();
+            let uncommented = words.take_while(|word| !word.starts_with('#') && *word != "//");
+            let parts = uncommented.flat_map(|word| word.split(['=', ',', '"', '\'']));
+            tokens.extend(parts.filter(|word| !matches!(*word, "" | "\\")).map(|word| (index + 1, word)));
         }
         offset += line.len();
     }
-    words
+    tokens
 }
 
-/// The first line with a different word that no change accounts for.
-fn in_words(
+/// Returns the first line with a differing token that none of `changes` accounts for.
+fn find_change_in_tokens(
     old: &[(usize, &str)],
     new: &[(usize, &str)],
     changes: &[Change],
-    versions: Option<(Version, Version)>,
+    chart_versions: Option<(Version, Version)>,
 ) -> Option<String> {
-    let mut read: BTreeSet<_> = changes
+    let mut known_changes: BTreeSet<_> = changes
         .iter()
         .filter_map(|change| Some((change.line?, change.was.as_deref()?, change.is.as_deref()?)))
         .collect();
-    let differing = old.iter().zip(new).find(|&(&(_, was), &(line, is))| {
-        let is_version = || versions.is_some() && Version::parse(was).zip(Version::parse(is)) == versions;
-        was != is && !is_version() && !read.remove(&(line, was, is))
+    let differing = old.iter().zip(new).find(|&(&(_, old_token), &(line, new_token))| {
+        let is_version_change = || chart_versions.is_some() && Version::parse(old_token).zip(Version::parse(new_token)) == chart_versions;
+        old_token != new_token && !is_version_change() && !known_changes.remove(&(line, old_token, new_token))
     });
-    match differing.map(|(_, word)| word).or(new.get(old.len())) {
+    match differing.map(|(_, token)| token).or(new.get(old.len())) {
         Some((line, _)) => Some(format!("line {line}")),
         None => old.get(new.len()).map(|(line, _)| format!("line {line} of the old file")),
     }

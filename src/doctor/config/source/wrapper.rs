@@ -1,8 +1,8 @@
-//! Locates Loki's configuration inside a wrapper: a ConfigMap, an Argo application, a Flux release or a
-//! compose file.
+//! Locates Loki's configuration inside a wrapper document: a ConfigMap, an Argo CD Application, a Flux
+//! HelmRelease or a Docker Compose file.
 //!
-//! No wrapper is recognised by its schema. Instead, YAML embedded in a string is parsed into the tree, and
-//! the mapping with the most Loki keys wins, wherever it is.
+//! Wrappers aren't recognised by their schema. Instead, YAML embedded in a string is parsed into the tree,
+//! and the mapping with the most Loki keys is chosen, wherever it is.
 
 use super::product::{self, LEGACY_CHARTS};
 use super::recognise;
@@ -27,7 +27,7 @@ pub(crate) struct ConfigLocation {
     pub(crate) chart: ChartRef,
 }
 
-/// A reference to a chart, as in an Argo application or a Flux release.
+/// A reference to a Helm chart, as in an Argo CD Application or a Flux HelmRelease.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ChartRef {
     pub(crate) name: Option<String>,
@@ -92,9 +92,9 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
         let wrapper_keys = ["apiVersion", "kind", "services", "helmCharts"];
         let is_wrapper = wrapper_keys.iter().any(|key| tree.own_entry(document, key).is_some());
         if let Some((flavour, _)) = recognise::detect_flavour(tree, document).filter(|_| !is_wrapper) {
-            let sibling =
+            let other_product =
                 product::detect_in_documents(tree, document).filter(|_| flavour == ConfigFlavour::Loki);
-            let flavour = sibling.map_or(flavour, ConfigFlavour::Sibling);
+            let flavour = other_product.map_or(flavour, ConfigFlavour::Sibling);
             return Some(ConfigLocation {
                 root: document,
                 flavour,
@@ -166,8 +166,8 @@ impl ChartRef {
         if let Some((name, version)) = chart_from_label(text) {
             return Self { name: Some(name.to_owned()), version: Some(version) };
         }
-        let old = LEGACY_CHARTS.into_iter().find(|old| text.contains(&format!("grafana/{old}")));
-        let name = attribute("chart").or(old).map(|name| name.chars().take(60).collect::<String>());
+        let legacy_chart = LEGACY_CHARTS.into_iter().find(|old| text.contains(&format!("grafana/{old}")));
+        let name = attribute("chart").or(legacy_chart).map(|name| name.chars().take(60).collect::<String>());
         let is_loki = name.as_deref() == Some("loki");
         let version = attribute("version")
             .filter(|_| is_loki)
@@ -179,7 +179,7 @@ impl ChartRef {
     /// Returns the name if this is one of Loki's legacy charts.
     pub(crate) fn legacy_name(&self) -> Option<&'static str> {
         let name = self.name.as_deref()?;
-        LEGACY_CHARTS.into_iter().find(|old| *old == name)
+        LEGACY_CHARTS.into_iter().find(|legacy_chart| *legacy_chart == name)
     }
 }
 

@@ -26,10 +26,10 @@ pub(crate) fn find(text: &str) -> Option<EmbeddedConfig> {
             let is_section = |line: &&str| {
                 line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key.trim()))
             };
-            let sections = text.lines().filter(is_section).count();
-            if sections > best.as_ref().map_or(0, |(best_count, _)| *best_count) {
+            let section_count = text.lines().filter(is_section).count();
+            if section_count > best.as_ref().map_or(0, |(best_count, _)| *best_count) {
                 let key = entry.key.chars().take(60).collect();
-                best = Some((sections, EmbeddedConfig { key, text }));
+                best = Some((section_count, EmbeddedConfig { key, text }));
             }
         }
     }
@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_secret_and_a_quoted_text_are_read() {
+    fn config_is_extracted_from_base64_and_quoted_strings() {
         let inner = "auth_enabled: false\ncommon:\n  replication_factor: 1\n";
         let secret = format!("kind: Secret\ndata:\n  loki.yaml: {}\n", BASE64_STANDARD.encode(inner));
         let found = find(&secret).unwrap();

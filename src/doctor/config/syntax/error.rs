@@ -1,6 +1,8 @@
+//! The errors for input that can't be examined as a configuration, and the size limits of the YAML parser.
+
 use crate::base::text::plain_plural;
 
-/// Size limit in bytes.
+/// Maximum size of the input, in bytes.
 pub const MAX_BYTES: usize = 2 << 20;
 /// Maximum number of keys and values.
 pub const MAX_NODES: usize = 200_000;
@@ -9,8 +11,8 @@ pub const MAX_DEPTH: usize = 64;
 /// Maximum size of a single value.
 pub const MAX_SCALAR_BYTES: usize = 512 << 10;
 
-/// Why a text cannot be examined as a configuration. Of the text's content, the messages quote only the names
-/// of the first keys.
+/// Why an input cannot be examined as a configuration. The messages quote nothing from the input except the
+/// names of its first keys.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// Empty, or only white space and comments.
@@ -55,6 +57,7 @@ pub enum ConfigError {
     )]
     Indent {
         line: usize,
+        /// The line's actual indentation, in spaces.
         found: usize,
         /// The indentations that would be valid.
         wanted: Vec<usize>,

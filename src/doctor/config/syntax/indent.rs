@@ -74,7 +74,8 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
     None
 }
 
-/// Returns the number of the line before the error at `line`, if that line has a key without a colon.
+/// Returns the number of the last content line before `line`, where the parser failed, if it has a key
+/// without a colon.
 pub(crate) fn find_missing_colon(text: &str, line: usize) -> Option<usize> {
     let above = content_lines(text).take_while(|above| above.number < line).last()?;
     let is_key = |word: &str| word.contains('_') && word.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
@@ -134,13 +135,13 @@ mod tests {
     }
 
     #[test]
-    fn a_key_without_its_colon_is_found_from_the_line_below() {
+    fn missing_colon_is_found_above_the_error_line() {
         assert_eq!(find_missing_colon("common:\n  path_prefix /loki\n  replication_factor: 1\n", 3), Some(2));
         assert_eq!(find_missing_colon("common:\n  path_prefix: /loki\n  replication_factor: 1\n", 3), None);
     }
 
     #[test]
-    fn a_first_line_gets_the_column_of_its_siblings() {
+    fn first_line_is_reindented_to_match_its_siblings() {
         let (text, error) = reindent_first_line("common:\n      ring: {}\n    memberlist:\n").unwrap();
         assert_eq!(text, "    common:\n      ring: {}\n    memberlist:\n");
         assert_eq!((error.spaces, error.expected), (0, vec![4]));

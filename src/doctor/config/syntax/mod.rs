@@ -1,4 +1,4 @@
-//! Parses YAML as people paste it, and explains what is wrong with it.
+//! A tolerant YAML parser for pasted text, with errors that explain how to fix the syntax.
 
 pub(super) mod encoded;
 pub(super) mod error;

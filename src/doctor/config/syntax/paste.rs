@@ -93,18 +93,18 @@ pub(crate) fn is_redacted(word: &str) -> bool {
 /// Blanks out the prose around a configuration, as in an email or a chat. `None` if there is no prose.
 pub(crate) fn strip_prose(text: &str) -> Option<String> {
     let mut clean = String::with_capacity(text.len());
-    let mut is_changed = false;
+    let mut has_prose = false;
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
         if is_prose(content) {
-            is_changed = true;
+            has_prose = true;
             clean.extend(content.bytes().map(|_| ' '));
             clean.push_str(&line[content.len()..]);
         } else {
             clean.push_str(line);
         }
     }
-    is_changed.then_some(clean)
+    has_prose.then_some(clean)
 }
 
 /// Whether a line is prose: it consists of words, none of which looks like a key.
@@ -122,18 +122,18 @@ fn is_prose(line: &str) -> bool {
 /// Returns the byte ranges that may be YAML, most likely first, each with the number of lines before it.
 pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
     let mut blocks = Vec::new();
-    let mut open: Option<(Vec<&str>, usize, usize)> = None;
+    let mut open_block: Option<(Vec<&str>, usize, usize)> = None;
     let mut offset = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
         let trimmed = line.trim();
-        match &open {
+        match &open_block {
             Some((terminators, start, lines_before)) if terminators.contains(&trimmed) => {
                 blocks.push((*start..offset, *lines_before));
-                open = None;
+                open_block = None;
             }
             Some(_) => {}
             None => {
-                open = block_terminators(trimmed)
+                open_block = block_terminators(trimmed)
                     .map(|terminators| (terminators, offset + line.len(), index + 1))
             }
         }
@@ -142,7 +142,7 @@ pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
             break;
         }
     }
-    if let Some((_, start, lines_before)) = open.filter(|_| blocks.is_empty()) {
+    if let Some((_, start, lines_before)) = open_block.filter(|_| blocks.is_empty()) {
         blocks.push((start..text.len(), lines_before));
     }
     if blocks.is_empty() {
@@ -159,12 +159,12 @@ fn block_terminators(line: &str) -> Option<Vec<&str>> {
     if line.starts_with("~~~") {
         return Some(vec!["~~~"]);
     }
-    // values = [<<-EOT, or cat <<'EOF' > config.yaml
+    // A heredoc, such as `values = [<<-EOT` or `cat <<'EOF' > config.yaml`.
     let (_, rest) = line.split_once("<<")?;
     let rest = rest.trim_start_matches(['-', '~', '"', '\'']);
     let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(rest.len());
-    let word = &rest[..end];
-    (word.len() > 1 && word.starts_with(|c: char| c.is_ascii_uppercase())).then(|| vec![word])
+    let delimiter = &rest[..end];
+    (delimiter.len() > 1 && delimiter.starts_with(|c: char| c.is_ascii_uppercase())).then(|| vec![delimiter])
 }
 
 #[cfg(test)]

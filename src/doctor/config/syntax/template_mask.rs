@@ -10,14 +10,15 @@ pub(crate) struct TemplateMask {
     pub(crate) offset: usize,
     /// The masked byte ranges in the original, sorted.
     ranges: Vec<Range<usize>>,
+    /// Whether some line holds only templates, such as `{{- if … }}`.
     pub(crate) has_branches: bool,
 }
 
 impl TemplateMask {
-    /// Masks the byte range `part` of `text`.
-    pub(crate) fn new(text: &str, part: Range<usize>) -> Self {
-        let start = part.start;
-        let slice = text.get(part).unwrap_or_default();
+    /// Masks the given byte range of `text`.
+    pub(crate) fn new(text: &str, byte_range: Range<usize>) -> Self {
+        let start = byte_range.start;
+        let slice = text.get(byte_range).unwrap_or_default();
         let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
         let offset = start + slice.len() - body.len();
         let mut mask =
@@ -71,14 +72,14 @@ impl TemplateMask {
         if value.len() > start + 2 && value[..start].ends_with(' ') {
             templates.push(start..value.len());
         }
-        let mut outside = String::new();
+        let mut literal_text = String::new();
         let mut cursor = 0;
         for template in &templates {
-            outside.push_str(&content[cursor..template.start]);
+            literal_text.push_str(&content[cursor..template.start]);
             cursor = template.end;
         }
-        outside.push_str(&content[cursor..]);
-        if !templates.is_empty() && outside.trim().is_empty() {
+        literal_text.push_str(&content[cursor..]);
+        if !templates.is_empty() && literal_text.trim().is_empty() {
             self.has_branches = true;
             self.push_blanks(content);
             return;

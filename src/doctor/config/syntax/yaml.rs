@@ -45,6 +45,7 @@ pub(crate) struct NodeRef {
 #[derive(Debug)]
 pub(crate) struct MapEntry {
     pub(crate) key: String,
+    /// The byte range of the key.
     pub(crate) span: Range<usize>,
     pub(crate) line: usize,
     pub(crate) is_template: bool,
@@ -107,11 +108,11 @@ pub(crate) struct Subtree<'a> {
 
 impl<'a> Subtree<'a> {
     /// The entry at a path such as `memberlist.join_members`.
-    pub(crate) fn at(self, path: &str) -> Option<&'a MapEntry> {
+    pub(crate) fn entry_at(self, path: &str) -> Option<&'a MapEntry> {
         match path.split_once('.') {
             Some((first, rest)) => {
                 let root = self.tree.get(self.root, first)?.value.node;
-                Subtree { root, ..self }.at(rest)
+                Subtree { root, ..self }.entry_at(rest)
             }
             None => self.tree.get(self.root, path),
         }
@@ -236,13 +237,13 @@ impl YamlTree {
         let node = &self.nodes[id];
         let children = node.entries().iter().map(|entry| (entry.value, entry.span.end));
         let items = node.items().iter().map(|item| (*item, 0));
-        let is_flow = matches!(
+        let has_exact_span = matches!(
             node.kind,
             NodeKind::Seq { is_flow: true, .. }
                 | NodeKind::Map { is_flow: true, .. }
                 | NodeKind::Scalar { .. }
         );
-        if is_flow {
+        if has_exact_span {
             return node.span.end;
         }
         let ends = children.chain(items).map(|(item, end)| {
@@ -265,6 +266,7 @@ struct TreeBuilder<'a> {
 
 struct OpenCollection {
     node: NodeId,
+    /// A key that still needs its value, as (key, span, line, whether it is a template).
     pending_key: Option<(String, Range<usize>, usize, bool)>,
 }
 

@@ -9,10 +9,11 @@ struct ValuesCase {
     /// `deploymentMode`; `None` uses the chart's default.
     mode: Option<&'static str>,
     store: &'static str,
-    /// The replica counts of the single binary, of each of write, read and backend, and of the ingesters.
-    single: Option<usize>,
-    scalable: Option<usize>,
-    ingesters: Option<usize>,
+    /// The replica count of the single binary.
+    single_replicas: Option<usize>,
+    /// The replica count of each of write, read and backend.
+    scalable_replicas: Option<usize>,
+    ingester_replicas: Option<usize>,
     factor: Option<usize>,
     has_minio: bool,
 }
@@ -33,17 +34,17 @@ const MODES: [Option<&str>; 9] = [
 impl ValuesCase {
     fn random(prng: &mut Prng) -> Self {
         let mut pick = |counts: &[Option<usize>]| counts[prng.index(counts.len())];
-        let single = pick(&[None, None, Some(0), Some(1), Some(2), Some(3)]);
-        let scalable = pick(&[None, Some(0), Some(0), Some(0), Some(1), Some(3)]);
-        let ingesters = pick(&[None, None, Some(0), Some(1), Some(3), Some(4)]);
+        let single_replicas = pick(&[None, None, Some(0), Some(1), Some(2), Some(3)]);
+        let scalable_replicas = pick(&[None, Some(0), Some(0), Some(0), Some(1), Some(3)]);
+        let ingester_replicas = pick(&[None, None, Some(0), Some(1), Some(3), Some(4)]);
         let factor = pick(&[None, None, Some(1), Some(2), Some(3)]);
         Self {
             chart_version: CHART_VERSIONS[prng.index(CHART_VERSIONS.len())],
             mode: MODES[prng.index(MODES.len())],
             store: ["s3", "s3", "gcs", "filesystem"][prng.index(4)],
-            single,
-            scalable,
-            ingesters,
+            single_replicas,
+            scalable_replicas,
+            ingester_replicas,
             factor,
             has_minio: prng.index(10) == 0,
         }
@@ -56,23 +57,23 @@ impl ValuesCase {
             self.chart_version, self.store
         );
         let mut add = |line: String| text.push_str(&(line + "\n"));
-        let replicas = |kind: &str, count: usize| format!("{kind}: {{replicas: {count}, maxUnavailable: 1}}");
+        let replicas = |component: &str, count: usize| format!("{component}: {{replicas: {count}, maxUnavailable: 1}}");
         if let Some(factor) = self.factor {
             add(format!("  commonConfig: {{replication_factor: {factor}}}"));
         }
         if let Some(mode) = self.mode {
             add(format!("deploymentMode: {mode}"));
         }
-        if let Some(count) = self.single {
+        if let Some(count) = self.single_replicas {
             add(format!("singleBinary: {{replicas: {count}}}"));
         }
-        for kind in ["write", "read", "backend"] {
-            self.scalable.iter().for_each(|count| add(replicas(kind, *count)));
+        for component in ["write", "read", "backend"] {
+            self.scalable_replicas.iter().for_each(|count| add(replicas(component, *count)));
         }
-        if let Some(count) = self.ingesters {
+        if let Some(count) = self.ingester_replicas {
             add(replicas("ingester", count));
-            for kind in ["distributor", "querier", "queryFrontend", "queryScheduler", "indexGateway"] {
-                add(replicas(kind, count.min(2)));
+            for component in ["distributor", "querier", "queryFrontend", "queryScheduler", "indexGateway"] {
+                add(replicas(component, count.min(2)));
             }
         }
         if self.has_minio {
@@ -83,8 +84,8 @@ impl ValuesCase {
 
     /// Returns the number of ingesters that run, or `None` if Helm rejects the values.
     fn deployed_ingesters(&self) -> Option<usize> {
-        let (single, scalable) = (self.single.unwrap_or(0), self.scalable.unwrap_or(3));
-        let ingesters = self.ingesters.unwrap_or(0);
+        let (single, scalable) = (self.single_replicas.unwrap_or(0), self.scalable_replicas.unwrap_or(3));
+        let ingesters = self.ingester_replicas.unwrap_or(0);
         let is_old = self.chart_version == "6.55.0";
         let mode = self.mode.unwrap_or(if is_old { "SimpleScalable" } else { "Monolithic" });
         let has_store = self.store != "filesystem";
@@ -97,7 +98,7 @@ impl ValuesCase {
             || self.chart_version == "12.0.0" && mode == "Microservices";
         let single_pods = if has_store { single.max(1) } else { 1 };
         let write_pods = if has_store { scalable } else { 0 };
-        // A third in each zone, rounded up.
+        // Each zone gets a third of the replicas, rounded up.
         let zoned_pods = if has_store { ingesters.div_ceil(3) * 3 } else { 0 };
         let count = match mode {
             "Monolithic" if is_old => 0,
@@ -115,7 +116,7 @@ impl ValuesCase {
 #[test]
 fn only_rejected_or_broken_values_need_action() {
     let mut prng = Prng::stream(1, "charts", 0);
-    let (mut working, mut broken) = (0, 0);
+    let (mut working_count, mut broken_count) = (0, 0);
     for _ in 0..300 {
         let values = ValuesCase::random(&mut prng);
         let text = values.to_yaml();
@@ -129,9 +130,9 @@ fn only_rejected_or_broken_values_need_action() {
         if let Some(count) = deployed {
             assert_eq!(report.topology.unwrap().ingesters, Some(count), "{text}");
         }
-        *if works { &mut working } else { &mut broken } += 1;
+        *if works { &mut working_count } else { &mut broken_count } += 1;
     }
-    assert!(working > 10 && broken > 10, "{working} and {broken}");
+    assert!(working_count > 10 && broken_count > 10, "{working_count} and {broken_count}");
 }
 
 #[test]
@@ -141,8 +142,8 @@ fn the_assumed_chart_version_is_reported_if_none_is_named() {
         let findings = examine(text).unwrap().findings;
         findings.into_iter().find(|finding| finding.rule == "CHART-RELEASE").map(|finding| finding.why)
     };
-    let why = version_note(text).unwrap();
-    assert!(why.starts_with("Before chart 12.0.0"), "{why}");
+    let explanation = version_note(text).unwrap();
+    assert!(explanation.starts_with("Before chart 12.0.0"), "{explanation}");
     for header in ["# helm.sh/chart: loki-6.24.0\n", "# helm upgrade loki grafana/loki --version 6.24.0\n"] {
         assert_eq!(version_note(&format!("{header}{text}")), None, "{header}");
     }

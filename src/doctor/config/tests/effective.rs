@@ -1,8 +1,10 @@
+//! Tests how effective values are derived from explicit settings, `common`, the Helm chart and defaults.
+
 use super::effective_text;
 use super::examples::VALID_CONFIG;
 use crate::doctor::config::{ValueOrigin, examine};
 
-fn origin(text: &str, key: &str) -> ValueOrigin {
+fn origin_of(text: &str, key: &str) -> ValueOrigin {
     examine(text).unwrap().get(key).unwrap().origin.clone()
 }
 
@@ -24,7 +26,7 @@ fn join_members_put_every_ring_into_memberlist() {
         assert_eq!(effective_text(&report, &format!("{key}.kvstore.store")), "memberlist");
     }
     let expected = ValueOrigin::Derived { from: "memberlist.join_members".into(), line: Some(4) };
-    assert_eq!(origin(VALID_CONFIG, "ruler.ring.kvstore.store"), expected);
+    assert_eq!(origin_of(VALID_CONFIG, "ruler.ring.kvstore.store"), expected);
     assert_eq!(effective_text(&report, "ingester.lifecycler.heartbeat_period"), "5s");
     assert_eq!(effective_text(&report, "compactor.compactor_ring.heartbeat_period"), "15s");
 }
@@ -39,11 +41,11 @@ fn any_key_in_common_ring_applies_the_whole_section() {
     assert_eq!(effective_text(&report, "ingester.lifecycler.availability_zone"), "a");
     let expected =
         ValueOrigin::Derived { from: "common.ring.instance_availability_zone".into(), line: Some(3) };
-    assert_eq!(origin(text, "ingester.lifecycler.availability_zone"), expected);
+    assert_eq!(origin_of(text, "ingester.lifecycler.availability_zone"), expected);
 }
 
 #[test]
-fn a_rings_own_settings_win() {
+fn ring_specific_settings_override_common_ring() {
     let text = "common:\n  ring:\n    heartbeat_period: 20s\n    kvstore: {store: etcd}\ningester:\n  lifecycler:\n    heartbeat_period: 7s\n    ring: {kvstore: {store: inmemory}}\n";
     let report = examine(text).unwrap();
     assert_eq!(effective_text(&report, "ingester.lifecycler.heartbeat_period"), "7s");
@@ -61,7 +63,7 @@ fn explicit_defaults_in_common_ring_have_no_effect() {
 }
 
 #[test]
-fn without_common_ring_and_members_rings_follow_the_ingesters() {
+fn rings_copy_the_ingester_ring_without_common_ring_or_join_members() {
     let text = "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: inmemory\n";
     let report = examine(text).unwrap();
     assert_eq!(effective_text(&report, "distributor.ring.kvstore.store"), "inmemory");
@@ -91,7 +93,7 @@ fn anchors_and_merge_keys_are_followed() {
 }
 
 #[test]
-fn the_charts_settings_appear_in_the_effective_values() {
+fn chart_settings_appear_in_the_effective_values() {
     let text = "deploymentMode: Distributed\ningester: {replicas: 4}\nloki:\n  commonConfig: {replication_factor: 3}\n";
     let report = examine(text).unwrap();
     assert_eq!(effective_text(&report, "ingester.replicas"), "6");
@@ -106,7 +108,7 @@ fn the_charts_settings_appear_in_the_effective_values() {
 }
 
 #[test]
-fn values_of_a_parent_chart_are_found_a_level_down() {
+fn subchart_values_are_found_in_a_parent_chart() {
     let text = "loki:\n  deploymentMode: SingleBinary\n  singleBinary:\n    replicas: 1\n  loki:\n    auth_enabled: false\n";
     let report = examine(text).unwrap();
     assert_eq!(effective_text(&report, "singleBinary.replicas"), "1");
@@ -124,7 +126,7 @@ fn only_requests_that_lack_a_quorum_are_reported_as_failing() {
         let finding = findings.into_iter().find(|finding| matches!(finding.rule, "RF-REPLICAS" | "RF-SLACK"));
         finding.map(|finding| finding.what + " " + &finding.why).unwrap()
     };
-    for (ingesters, factor, queries_fail, is_tight) in [
+    for (ingesters, factor, mentions_queries, has_no_spare) in [
         (1, 3, true, false),
         (1, 2, false, false),
         (2, 3, true, true),
@@ -134,7 +136,7 @@ fn only_requests_that_lack_a_quorum_are_reported_as_failing() {
         let message = message(ingesters, factor);
         assert_eq!(
             (message.contains("quer"), message.contains("losing")),
-            (queries_fail, is_tight),
+            (mentions_queries, has_no_spare),
             "{message}"
         );
     }

@@ -7,7 +7,7 @@ fn error_message(text: &str) -> String {
 }
 
 #[test]
-fn an_error_says_what_a_text_is_if_it_is_not_a_configuration() {
+fn errors_describe_input_that_is_not_a_configuration() {
     assert_eq!(examine("").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("# nothing\n---\n").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("  <!DOCTYPE html>").unwrap_err(), ConfigError::Html);
@@ -19,8 +19,8 @@ fn an_error_says_what_a_text_is_if_it_is_not_a_configuration() {
 
 #[test]
 fn a_syntax_error_is_reported_with_its_line() {
-    let tab = error_message("common:\n\treplication_factor: 3\n");
-    assert!(tab.starts_with("line 2: ") && tab.contains("2 spaces"), "{tab}");
+    let tab_error = error_message("common:\n\treplication_factor: 3\n");
+    assert!(tab_error.starts_with("line 2: ") && tab_error.contains("2 spaces"), "{tab_error}");
     assert!(
         error_message("common:\n  a: [1, 2\nmemberlist:\n").starts_with("line "),
         "{}",
@@ -45,8 +45,8 @@ fn errors_do_not_quote_values() {
 
 #[test]
 fn size_depth_and_node_count_are_bounded() {
-    let long = "a".repeat(MAX_BYTES + 1);
-    assert_eq!(examine(&long).unwrap_err(), ConfigError::TooLarge { bytes: MAX_BYTES + 1 });
+    let oversized = "a".repeat(MAX_BYTES + 1);
+    assert_eq!(examine(&oversized).unwrap_err(), ConfigError::TooLarge { bytes: MAX_BYTES + 1 });
     let deep = format!("common: {}", "[".repeat(MAX_DEPTH + 1));
     assert!(matches!(examine(&deep).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error_message(&deep));
     let nested = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
@@ -55,13 +55,13 @@ fn size_depth_and_node_count_are_bounded() {
         "{}",
         error_message(&nested)
     );
-    let many = format!("common: [{}]", "1,".repeat(MAX_NODES + 1));
-    assert!(matches!(examine(&many).unwrap_err(), ConfigError::TooMany { .. }));
-    let value = format!("common:\n  path_prefix: \"{}\"\n", "x".repeat(MAX_SCALAR_BYTES + 1));
+    let many_nodes = format!("common: [{}]", "1,".repeat(MAX_NODES + 1));
+    assert!(matches!(examine(&many_nodes).unwrap_err(), ConfigError::TooMany { .. }));
+    let long_value = format!("common:\n  path_prefix: \"{}\"\n", "x".repeat(MAX_SCALAR_BYTES + 1));
     assert!(
-        matches!(examine(&value).unwrap_err(), ConfigError::LongValue { line: 2, .. }),
+        matches!(examine(&long_value).unwrap_err(), ConfigError::LongValue { line: 2, .. }),
         "{}",
-        error_message(&value)
+        error_message(&long_value)
     );
 }
 
@@ -165,13 +165,13 @@ fn http_headers_are_skipped_and_line_numbers_kept() {
 fn mutated_examples_never_panic() {
     let examples = super::examples::EXAMPLES.iter().map(|(_, text)| *text);
     for (index, text) in examples.enumerate() {
-        for cut in (index % 7..text.len()).step_by(29).filter(|cut| text.is_char_boundary(*cut)) {
+        for offset in (index % 7..text.len()).step_by(29).filter(|cut| text.is_char_boundary(*cut)) {
             for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
-                if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..cut], &text[cut..])) {
-                    let _ = crate::doctor::config::scenario(&report);
+                if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..offset], &text[offset..])) {
+                    let _ = crate::doctor::config::build_scenario(&report);
                 }
             }
-            let _ = examine(&text[..cut]);
+            let _ = examine(&text[..offset]);
         }
     }
 }

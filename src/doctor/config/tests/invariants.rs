@@ -37,8 +37,8 @@ const RULES_WITHOUT_FIX: [&str; 22] = [
 fn apply_patch(text: &str, diff: &str) -> String {
     let lines: Vec<_> = text.split_inclusive('\n').collect();
     let (mut patched, mut cursor) = (String::new(), 0);
-    let mut rest = diff.split_inclusive('\n').skip(2).peekable();
-    while let Some(header) = rest.next() {
+    let mut diff_lines = diff.split_inclusive('\n').skip(2).peekable();
+    while let Some(header) = diff_lines.next() {
         if header.starts_with('\\') {
             continue;
         }
@@ -54,8 +54,8 @@ fn apply_patch(text: &str, diff: &str) -> String {
         patched.extend(lines[cursor..first].iter().copied());
         cursor = first;
         let (mut old_seen, mut new_seen) = (0, 0);
-        while let Some(line) = rest.next_if(|line| !line.starts_with("@@ ")) {
-            let lacks_newline = rest.peek().is_some_and(|next| next.starts_with('\\'));
+        while let Some(line) = diff_lines.next_if(|line| !line.starts_with("@@ ")) {
+            let lacks_newline = diff_lines.peek().is_some_and(|next| next.starts_with('\\'));
             let content = if lacks_newline { line[1..].trim_end_matches('\n') } else { &line[1..] };
             match line.as_bytes()[0] {
                 b'+' => patched.push_str(content),
@@ -99,12 +99,12 @@ fn every_rule_has_an_example_that_triggers_it() {
 }
 
 #[test]
-fn the_table_of_rules_has_every_name_in_the_code() {
+fn every_rule_name_in_the_code_is_in_rules_json() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/doctor/config");
     let files = ["", "edit", "helm", "rules", "source", "syntax"]
         .map(|name| std::fs::read_dir(format!("{folder}/{name}")).unwrap());
     let paths = files.into_iter().flatten().map(|file| file.unwrap().path());
-    let is_name = |text: &&str| {
+    let is_rule_name = |text: &&str| {
         let (id, _) = text.split_once('/').unwrap_or((text, ""));
         id.len() > 3 && id.contains('-') && id.bytes().all(|b| b.is_ascii_uppercase() || b == b'-')
     };
@@ -112,32 +112,32 @@ fn the_table_of_rules_has_every_name_in_the_code() {
     for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "rs")) {
         let source = std::fs::read_to_string(&path).unwrap();
         let code = source.split("#[cfg(test)]").next().unwrap_or_default();
-        let unknown = code.split('"').filter(is_name).find(|name| rule_names().all(|rule| rule != *name));
+        let unknown = code.split('"').filter(is_rule_name).find(|name| rule_names().all(|rule| rule != *name));
         assert_eq!(unknown, None, "{} names a rule that is not in rules.json", path.display());
     }
 }
 
 #[test]
 fn each_fix_resolves_its_finding_and_causes_no_other() {
-    let mut fixed = BTreeSet::new();
+    let mut fixed_rules = BTreeSet::new();
     for (rule, text) in EXAMPLES {
-        let before = triggered_rules(text, Severity::Look);
+        let rules_before = triggered_rules(text, Severity::Look);
         for finding in examine(text).unwrap().findings.iter().filter(|finding| finding.rule == *rule) {
             let Some(fix) = &finding.fix else { continue };
             let diff = fix.diff("config.yaml");
-            let after = apply_patch(text, &diff);
-            assert_eq!(after, fix.apply(text), "{diff}");
-            let remaining = triggered_rules(&after, Severity::Note);
-            assert!(!remaining.contains(rule), "{rule} is still there:\n{diff}\n{after}");
+            let patched = apply_patch(text, &diff);
+            assert_eq!(patched, fix.apply(text), "{diff}");
+            let remaining = triggered_rules(&patched, Severity::Note);
+            assert!(!remaining.contains(rule), "{rule} is still there:\n{diff}\n{patched}");
             // A warning about other chart versions isn't caused by the fix.
-            let is_new = |id: &&str| !before.contains(id) && *id != "CHART-RELEASE";
+            let is_new = |id: &&str| !rules_before.contains(id) && *id != "CHART-RELEASE";
             let new_rules: Vec<_> =
-                triggered_rules(&after, Severity::Look).into_iter().filter(is_new).collect();
-            assert!(new_rules.is_empty(), "{rule} leads to {new_rules:?}:\n{diff}\n{after}");
-            fixed.insert(*rule);
+                triggered_rules(&patched, Severity::Look).into_iter().filter(is_new).collect();
+            assert!(new_rules.is_empty(), "{rule} leads to {new_rules:?}:\n{diff}\n{patched}");
+            fixed_rules.insert(*rule);
         }
     }
-    let without_fix = EXAMPLES.iter().map(|(rule, _)| *rule).filter(|rule| !fixed.contains(rule));
+    let without_fix = EXAMPLES.iter().map(|(rule, _)| *rule).filter(|rule| !fixed_rules.contains(rule));
     assert_eq!(without_fix.into_iter().collect::<BTreeSet<_>>(), BTreeSet::from(RULES_WITHOUT_FIX));
 }
 
@@ -155,15 +155,15 @@ fn every_example_triggers_its_rule_with_crlf_and_a_bom() {
         assert!(triggered_rules(&text, Severity::Note).contains(rule), "{rule}");
         for finding in examine(&text).unwrap().findings.iter().filter(|finding| finding.rule == *rule) {
             let Some(fix) = &finding.fix else { continue };
-            let after = apply_patch(&text, &fix.diff("config.yaml"));
-            assert!(!triggered_rules(&after, Severity::Note).contains(rule), "{rule}\n{after}");
-            assert_eq!(after.matches('\n').count(), after.matches("\r\n").count(), "{rule}\n{after:?}");
+            let patched = apply_patch(&text, &fix.diff("config.yaml"));
+            assert!(!triggered_rules(&patched, Severity::Note).contains(rule), "{rule}\n{patched}");
+            assert_eq!(patched.matches('\n').count(), patched.matches("\r\n").count(), "{rule}\n{patched:?}");
         }
     }
 }
 
 #[test]
-fn a_template_silences_the_rules_that_would_need_its_value() {
+fn rules_skip_templated_values() {
     for text in [
         "common:\n  replication_factor: ${RF}\nmemberlist:\n  cluster_label: a\n  rejoin_interval: 1m\n  join_members: [\"dns+a:7946\"]\n",
         "memberlist:\n  cluster_label: {{ .Values.label }}\n  rejoin_interval: ${X}\n  join_members:\n    - ${MEMBERS}\n",
@@ -175,9 +175,9 @@ fn a_template_silences_the_rules_that_would_need_its_value() {
 }
 
 #[test]
-fn a_flag_on_a_command_line_silences_the_rules_of_its_key() {
-    let flagged = "write:\n  replicas: 3\n  extraArgs:\n    - -memberlist.cluster-label=prod\n";
-    assert!(!triggered_rules(flagged, Severity::Note).contains(&"LABEL-NONE"));
+fn rules_skip_keys_that_are_overridden_by_a_flag() {
+    let values_with_flag = "write:\n  replicas: 3\n  extraArgs:\n    - -memberlist.cluster-label=prod\n";
+    assert!(!triggered_rules(values_with_flag, Severity::Note).contains(&"LABEL-NONE"));
     assert!(triggered_rules("write:\n  replicas: 3\n", Severity::Note).contains(&"LABEL-NONE"));
 }
 

@@ -1,3 +1,5 @@
+//! Tests of the configuration checks, and their shared helpers.
+
 mod charts;
 mod effective;
 mod examples;

@@ -22,7 +22,7 @@ fn read_fixtures(name: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-fn the_files_that_loki_and_its_chart_ship_raise_no_alarm() {
+fn configs_shipped_with_loki_and_its_chart_have_no_false_positives() {
     for (name, text) in read_fixtures("shipped") {
         // The chart's rollout of zoned ingesters is a real problem, although these values don't mention it.
         let expected: &[&str] = if name.starts_with("chart-distributed") { &["ZONES-ROLLOUT"] } else { &[] };
@@ -85,13 +85,13 @@ fn an_explicit_default_is_never_a_finding() {
         if examine(&text).unwrap().flavour == ConfigFlavour::Helm {
             continue;
         }
-        let before = sorted_rules(&text);
+        let original_rules = sorted_rules(&text);
         let dump = dump_effective_config(&text);
         let dump_report = examine(&dump).unwrap();
         assert!(
             dump_report.effective.iter().all(crate::doctor::config::EffectiveValue::is_explicit),
             "{name}"
         );
-        assert_eq!(sorted_rules(&dump), before, "{name}\n{dump}");
+        assert_eq!(sorted_rules(&dump), original_rules, "{name}\n{dump}");
     }
 }

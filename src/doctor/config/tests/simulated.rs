@@ -1,26 +1,27 @@
-//! Runs configurations in the simulator.
+//! Tests the scenarios that are built from configurations, by running them in the simulator.
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::time::Instant;
 use crate::doctor::config::{Severity, examine, rules, scenario};
 use crate::doctor::finding::scenarios;
 use crate::sim::experiment::catalog;
-use crate::sim::{Simulation, Span, StoreKind, Target};
+use crate::sim::{Simulation, GoDuration, StoreKind, Target};
 
+/// Returns the number of ready pods after `seconds` of simulated time, and the total number of pods.
 fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
-    let simulated = scenario(&examine(text).unwrap()).unwrap();
-    let mut simulation = Simulation::from_scenario(&simulated.scenario).unwrap();
+    let config_scenario = build_scenario(&examine(text).unwrap()).unwrap();
+    let mut simulation = Simulation::from_scenario(&config_scenario.scenario).unwrap();
     simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
-    let pods = simulated.scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
-    let ready = (0..pods).filter(|pod| simulation.peek_ready(*pod as u32).0 == 200).count();
-    (ready, pods)
+    let pod_count = config_scenario.scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
+    let ready_count = (0..pod_count).filter(|pod| simulation.peek_ready(*pod as u32).0 == 200).count();
+    (ready_count, pod_count)
 }
 
 #[test]
 fn every_example_runs_or_is_rejected_with_a_reason() {
     for (rule, text) in EXAMPLES {
-        match scenario(&examine(text).unwrap()) {
-            Ok(simulated) => assert!(Simulation::from_scenario(&simulated.scenario).is_ok(), "{rule}"),
+        match build_scenario(&examine(text).unwrap()) {
+            Ok(config_scenario) => assert!(Simulation::from_scenario(&config_scenario.scenario).is_ok(), "{rule}"),
             Err(error) => assert!(!error.to_string().is_empty()),
         }
     }
@@ -51,10 +52,10 @@ fn the_reported_deadlock_happens_and_the_fix_resolves_it() {
 }
 
 #[test]
-fn the_charts_values_become_its_pods() {
+fn helm_values_are_converted_to_pod_groups() {
     let text = "deploymentMode: Distributed\ningester: {replicas: 3}\ndistributor: {replicas: 2}\nquerier: {replicas: 1}\n";
-    let simulated = scenario(&examine(text).unwrap()).unwrap();
-    let options = &simulated.scenario.options;
+    let config_scenario = build_scenario(&examine(text).unwrap()).unwrap();
+    let options = &config_scenario.scenario.options;
     let groups: Vec<_> =
         options.groups.iter().map(|group| (group.name.as_str(), group.target, group.count)).collect();
     assert_eq!(
@@ -76,25 +77,25 @@ fn the_charts_values_become_its_pods() {
 #[test]
 fn settings_are_copied_by_name() {
     let text = "common:\n  replication_factor: 5\n  ring:\n    heartbeat_period: 20s\n    heartbeat_timeout: 90s\n    kvstore: {store: etcd}\nmemberlist:\n  gossip_interval: 1s\n  notify_interval: 3s\n  join_members: [\"dns+a:7946\"]\ningester:\n  autoforget_unhealthy: true\n";
-    let simulated = scenario(&examine(text).unwrap()).unwrap();
-    let options = &simulated.scenario.options;
+    let config_scenario = build_scenario(&examine(text).unwrap()).unwrap();
+    let options = &config_scenario.scenario.options;
     assert_eq!((options.replication_factor, options.store), (5, StoreKind::Etcd));
-    assert_eq!(options.lifecycler.heartbeat_period, Span::secs(20));
-    assert_eq!(options.lifecycler.heartbeat_timeout, Span::secs(90));
-    assert_eq!(options.memberlist.gossip_interval, Span::secs(1));
+    assert_eq!(options.lifecycler.heartbeat_period, GoDuration::secs(20));
+    assert_eq!(options.lifecycler.heartbeat_timeout, GoDuration::secs(90));
+    assert_eq!(options.memberlist.gossip_interval, GoDuration::secs(1));
     assert!(options.ingester.autoforget_unhealthy);
     assert!(
-        simulated.left_out.iter().any(|text| text.contains("notify_interval")),
+        config_scenario.left_out.iter().any(|text| text.contains("notify_interval")),
         "{:?}",
-        simulated.left_out
+        config_scenario.left_out
     );
-    assert_eq!(options.groups[0].count, 5, "{:?}", simulated.assumed);
+    assert_eq!(options.groups[0].count, 5, "{:?}", config_scenario.assumed);
 }
 
 #[test]
 fn consecutive_join_addresses_become_pod_addresses() {
     let text = "memberlist:\n  join_members: [\"10.0.0.1:7946\", \"10.0.0.2:7946\", \"10.0.0.3:7946\"]\n";
-    let options = scenario(&examine(text).unwrap()).unwrap().scenario.options;
+    let options = build_scenario(&examine(text).unwrap()).unwrap().scenario.options;
     assert_eq!(options.groups[0].address, "10.0.0.1");
     assert_eq!(ready_pods_after(text, 90), (3, 3));
 }
@@ -102,5 +103,5 @@ fn consecutive_join_addresses_become_pod_addresses() {
 #[test]
 fn too_many_pods_are_rejected() {
     let text = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 20000}\n";
-    assert!(scenario(&examine(text).unwrap()).unwrap_err().to_string().contains("10000"));
+    assert!(build_scenario(&examine(text).unwrap()).unwrap_err().to_string().contains("10000"));
 }

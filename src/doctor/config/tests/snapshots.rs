@@ -56,9 +56,9 @@ fn configuration_texts_match_their_snapshots() {
     for text in REJECTED_INPUTS {
         record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
-    for simulated in reports.iter().filter_map(|report| scenario(report).ok()) {
-        simulated.assumed.into_iter().for_each(|text| record("assumed in simulations", format!("{text}\n")));
-        simulated
+    for config_scenario in reports.iter().filter_map(|report| build_scenario(report).ok()) {
+        config_scenario.assumed.into_iter().for_each(|text| record("assumed in simulations", format!("{text}\n")));
+        config_scenario
             .left_out
             .into_iter()
             .for_each(|text| record("left out of simulations", format!("{text}\n")));

@@ -9,11 +9,11 @@ fn examine_ok(text: &str) -> ConfigReport {
     examine(text).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
-/// Appends `text` to `head`, with each line indented by `spaces`.
-fn indent_under(head: &str, text: &str, spaces: usize) -> String {
+/// Appends `text` to `parent_yaml`, with each line indented by `spaces`.
+fn indent_under(parent_yaml: &str, text: &str, spaces: usize) -> String {
     let indent = " ".repeat(spaces);
     let lines = text.lines().map(|line| format!("{indent}{line}\n")).collect::<String>();
-    format!("{head}\n{lines}")
+    format!("{parent_yaml}\n{lines}")
 }
 
 const CONFIG: &str =
@@ -82,9 +82,9 @@ fn embedded_yaml_is_examined_and_fixed_in_place() {
             "{text}"
         );
         let line = text.lines().position(|line| line.contains("replication_factor")).unwrap() + 1;
-        let even = report.findings.iter().find(|finding| finding.rule == "RF-EVEN").unwrap();
-        assert_eq!(even.line, Some(line), "{text}");
-        let fixed = even.fix.as_ref().unwrap().apply(&text);
+        let even_factor_finding = report.findings.iter().find(|finding| finding.rule == "RF-EVEN").unwrap();
+        assert_eq!(even_factor_finding.line, Some(line), "{text}");
+        let fixed = even_factor_finding.fix.as_ref().unwrap().apply(&text);
         assert_eq!(fixed, text.replace("factor: 2", "factor: 3"));
     }
 }
@@ -109,8 +109,8 @@ fn encoded_configurations_are_read_without_fixes() {
 fn email_quoting_and_ellipses_are_ignored() {
     let quoted = CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
     let elided = format!("...\n{}...\n", CONFIG.replace("memberlist", "...\nmemberlist"));
-    let curly = CONFIG.replace("[\"", "[“").replace("\"]", "”]");
-    for text in [quoted, elided, curly] {
+    let curly_quoted = CONFIG.replace("[\"", "[“").replace("\"]", "”]");
+    for text in [quoted, elided, curly_quoted] {
         let report = examine_ok(&text);
         assert_eq!(effective_text(&report, FACTOR_KEY), "2", "{text}");
         assert_eq!(effective_text(&report, "memberlist.join_members"), "[dns+a:7946]", "{text}");
@@ -147,14 +147,14 @@ fn prose_around_a_configuration_is_ignored() {
 fn keys_are_checked_against_the_loki_version_in_the_text() {
     let rules =
         |text: &str| examine_ok(text).findings.into_iter().map(|finding| finding.rule).collect::<Vec<_>>();
-    let old = "ingester: {max_transfer_retries: 0}\ncommon: {replication_factor: 1}\n";
-    let new = "common: {replication_factor: 1, scratch_path: /tmp}\n";
+    let removed_key_config = "ingester: {max_transfer_retries: 0}\ncommon: {replication_factor: 1}\n";
+    let new_key_config = "common: {replication_factor: 1, scratch_path: /tmp}\n";
     let zero_timeout = "common: {replication_factor: 1}\ndistributor: {ring: {heartbeat_timeout: 0}}\n";
     for (image, text, rule, is_found) in [
-        ("3.4.2", old, "KEY-REMOVED", true),
-        ("2.9.8", old, "KEY-REMOVED", false),
-        ("3.5.0", new, "KEY-TOO-NEW", true),
-        ("3.6.0", new, "KEY-TOO-NEW", false),
+        ("3.4.2", removed_key_config, "KEY-REMOVED", true),
+        ("2.9.8", removed_key_config, "KEY-REMOVED", false),
+        ("3.5.0", new_key_config, "KEY-TOO-NEW", true),
+        ("3.6.0", new_key_config, "KEY-TOO-NEW", false),
     ] {
         let text = format!("# image: grafana/loki:{image}\n{text}");
         assert_eq!(rules(&text).contains(&rule), is_found, "{text}");
@@ -207,15 +207,15 @@ fn sibling_products_are_detected_by_their_keys() {
     }
     let chart = "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";
     assert_eq!(examine_ok(chart).flavour, ConfigFlavour::Sibling(Product::Mimir));
-    let old = "config:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n  limits: {reject_old_samples: true}\n  schema: {configs: []}\n";
-    assert_eq!(examine_ok(old).flavour, ConfigFlavour::Sibling(Product::Cortex));
-    assert_eq!(examine_ok(&old.replace("schema:", "schema_config:")).flavour, ConfigFlavour::Loki);
+    let old_cortex_values = "config:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n  limits: {reject_old_samples: true}\n  schema: {configs: []}\n";
+    assert_eq!(examine_ok(old_cortex_values).flavour, ConfigFlavour::Sibling(Product::Cortex));
+    assert_eq!(examine_ok(&old_cortex_values.replace("schema:", "schema_config:")).flavour, ConfigFlavour::Loki);
     let loki = "schema_config: {}\nstorage: {trace: {}}\ningester: {ring: {}}\n";
     assert_eq!(examine_ok(loki).flavour, ConfigFlavour::Loki);
 }
 
 #[test]
-fn legacy_charts_are_named_and_only_lokis_config_is_read() {
+fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
     let stack = "loki:\n  enabled: true\n  config:\n    auth_enabled: false\n    common: {replication_factor: 2}\npromtail: {enabled: true}\n";
     let report = examine_ok(stack);
     assert_eq!((effective_text(&report, FACTOR_KEY).as_str(), report.topology), ("2", None));

@@ -7,11 +7,12 @@ use super::groups::NO_PEER;
 use crate::base::text::format_short_list;
 use crate::doctor::logs::model::Incident;
 
-/// Further addresses with the same outcome are only counted.
+/// The maximum number of addresses that are listed for one kind of connection failure. The rest appear as a
+/// count.
 const MAX_LISTED_ADDRESSES: usize = 3;
 
 /// Substrings of an error, and the phrase that describes them for one address and for several.
-const OUTCOMES: [(&[&str], [&str; 2]); 4] = [
+const CONNECTION_FAILURES: [(&[&str], [&str; 2]); 4] = [
     (&["refused"], ["refuses connections", "refuse connections"]),
     (&["timeout", "timed out", "deadline"], ["isn’t responding", "aren’t responding"]),
     (&["no route to host", "unreachable"], ["can’t be reached", "can’t be reached"]),
@@ -21,10 +22,10 @@ const FALLBACK_PHRASES: [&str; 2] = ["fails", "fail"];
 
 /// Describes how each address of an incident responded: `10.0.0.7:7946 refuses connections, 10.0.0.8:7946
 /// isn't responding`.
-pub(crate) fn describe_outcomes(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
-    let mut by_outcome = BTreeMap::<usize, BTreeSet<String>>::new();
+pub(crate) fn describe_connection_failures(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+    let mut peers_by_failure = BTreeMap::<usize, BTreeSet<String>>::new();
     for group in &analysis.groups.all {
-        let entry = analysis.catalogue.canonical(group.key.entry as usize);
+        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
         let belongs_to_incident = analysis.catalogue.entries[entry].id == incident.id
             && !group.key.is_inner
@@ -32,13 +33,13 @@ pub(crate) fn describe_outcomes(analysis: &LogAnalysis<'_>, incident: &Incident)
             && incident.pods.iter().any(|incident_pod| incident_pod == pod);
         let Some(line) = group.evidence.last().filter(|_| belongs_to_incident) else { continue };
         let text = line.text.to_ascii_lowercase();
-        let outcome =
-            OUTCOMES.iter().position(|(needles, _)| needles.iter().any(|needle| text.contains(needle)));
+        let failure_index =
+            CONNECTION_FAILURES.iter().position(|(needles, _)| needles.iter().any(|needle| text.contains(needle)));
         let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-        by_outcome.entry(outcome.unwrap_or(OUTCOMES.len())).or_default().insert(peer);
+        peers_by_failure.entry(failure_index.unwrap_or(CONNECTION_FAILURES.len())).or_default().insert(peer);
     }
-    let clauses = by_outcome.into_iter().map(|(outcome, peers)| {
-        let phrases = OUTCOMES.get(outcome).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
+    let clauses = peers_by_failure.into_iter().map(|(failure_index, peers)| {
+        let phrases = CONNECTION_FAILURES.get(failure_index).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
         let peers: Vec<_> = peers.into_iter().collect();
         format!(
             "{} {}",

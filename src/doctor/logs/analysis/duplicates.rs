@@ -7,6 +7,7 @@ const MAX_REMEMBERED_LINES: usize = 1 << 16;
 /// A hash table with linear probing, keyed by a hash of a line's time and text.
 #[derive(Debug, Default)]
 pub(crate) struct DuplicateDetector {
+    /// Each occupied slot holds a line's hash and the index of the process that logged it first.
     slots: Vec<Option<(u64, u32)>>,
     count: usize,
     /// A line is only remembered if its hash has none of these bits set.
@@ -30,11 +31,11 @@ impl DuplicateDetector {
             return Occurrence::NotSampled;
         }
         if self.count * 2 >= self.slots.len() {
-            self.grow_or_thin();
+            self.grow_or_downsample();
         }
         let slot = self.find_slot(hash);
-        if let Some((_, other)) = self.slots[slot] {
-            return Occurrence::SeenIn(other);
+        if let Some((_, first_process)) = self.slots[slot] {
+            return Occurrence::SeenIn(first_process);
         }
         self.slots[slot] = Some((hash, process));
         self.count += 1;
@@ -53,16 +54,16 @@ impl DuplicateDetector {
     }
 
     /// Doubles the table or, at its maximum size, halves the sample.
-    fn grow_or_thin(&mut self) {
+    fn grow_or_downsample(&mut self) {
         let length = (self.slots.len() * 2).clamp(64, 2 * MAX_REMEMBERED_LINES);
         if length == self.slots.len() {
             self.sample_mask = self.sample_mask << 1 | 1;
         }
         let old_slots = std::mem::replace(&mut self.slots, vec![None; length]);
         self.count = 0;
-        for line in old_slots.into_iter().flatten().filter(|(hash, _)| hash & self.sample_mask == 0) {
-            let slot = self.find_slot(line.0);
-            self.slots[slot] = Some(line);
+        for slot_entry in old_slots.into_iter().flatten().filter(|(hash, _)| hash & self.sample_mask == 0) {
+            let slot = self.find_slot(slot_entry.0);
+            self.slots[slot] = Some(slot_entry);
             self.count += 1;
         }
     }

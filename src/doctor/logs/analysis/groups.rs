@@ -1,5 +1,5 @@
-//! Groups lines that have the same entry, the same run of a process and the same peer, and are less than 2
-//! minutes apart.
+//! Groups log lines that match the same catalogue entry, come from the same run of a process, are about the
+//! same peer, and are less than 2 minutes apart.
 //!
 //! Rules are evaluated per group. If there are too many groups, old ones are evicted: first those that a
 //! later group repeats, then those that are routine.
@@ -17,12 +17,12 @@ const MAX_GROUPS: usize = 16_384;
 
 const MAX_PEERS: usize = 4_096;
 
-/// Applies to all groups together.
+/// The maximum number of evidence lines in all groups together.
 const MAX_EVIDENCE_LINES: usize = 6_000;
 
 const MAX_NAME_BYTES: usize = 120;
 
-/// Stands for no peer, or for a peer beyond the limit.
+/// The peer ID for lines that aren't about a peer, or whose peer was evicted.
 pub(crate) const NO_PEER: u32 = 0;
 
 /// Returns how many items may stay: up to the limit, or three quarters of it once the limit is reached.
@@ -35,37 +35,38 @@ const fn retention_budget(used: usize, limit: usize) -> usize {
 pub(crate) struct GroupKey {
     pub(crate) process: u32,
     pub(crate) run: u32,
+    /// The index of the catalogue entry that the lines match.
     pub(crate) entry: u32,
     /// A bit for each rule whose per-line conditions match.
     pub(crate) rule_bits: u32,
     /// The ID of the peer that the lines are about.
     pub(crate) peer: u32,
-    /// Whether the entry matched the error inside another entry's lines.
+    /// Whether the catalogue entry matched an error nested in a line, rather than the line's own message.
     pub(crate) is_inner: bool,
 }
 
-/// Lines that get one verdict together.
+/// Log lines that are evaluated together and get one verdict.
 #[derive(Debug, Clone)]
 pub(crate) struct LineGroup {
     /// Unique among all groups, including evicted ones.
     pub(crate) id: u32,
     pub(crate) key: GroupKey,
     pub(crate) count: u64,
-    pub(crate) first: Option<LogTime>,
-    pub(crate) last: Option<LogTime>,
+    pub(crate) first_time: Option<LogTime>,
+    pub(crate) last_time: Option<LogTime>,
     /// Position of the first line among all lines.
     pub(crate) first_position: u64,
     /// Position of the last line among all lines.
     pub(crate) last_position: u64,
     /// The first line and, if there are more, the last.
     pub(crate) evidence: Vec<EvidenceLine>,
-    /// The entries that match the errors in these lines, each with its count.
-    pub(crate) inner: Vec<(u32, u64)>,
+    /// The catalogue entries that match the errors nested in these lines, each with its count.
+    pub(crate) inner_entries: Vec<(u32, u64)>,
 }
 
 #[derive(Debug)]
 pub(crate) struct LineGroups {
-    /// Sorted by ID.
+    /// All groups, sorted by ID.
     pub(crate) all: Vec<LineGroup>,
     /// Indexes into `all`.
     by_key: BTreeMap<GroupKey, Vec<u32>>,
@@ -125,30 +126,30 @@ impl LineGroups {
         key: GroupKey,
         time: Option<LogTime>,
         position: u64,
-        inner: impl Iterator<Item = u32>,
+        inner_entries: impl Iterator<Item = u32>,
         write_evidence: impl FnOnce(&mut EvidenceLine),
     ) -> u32 {
         let indexes = self.by_key.entry(key).or_default();
-        let fits = |group: &LineGroup| match (time, group.first, group.last) {
+        let is_within_gap = |group: &LineGroup| match (time, group.first_time, group.last_time) {
             (Some(time), Some(first), Some(last)) => {
                 time >= first.plus_secs(-GROUP_GAP_SECS) && time <= last.plus_secs(GROUP_GAP_SECS)
             }
             _ => true,
         };
         // The latest group nearly always fits. A few older ones are checked for logs that are not in order.
-        let existing = indexes.iter().rev().take(8).copied().find(|index| fits(&self.all[*index as usize]));
+        let existing = indexes.iter().rev().take(8).copied().find(|index| is_within_gap(&self.all[*index as usize]));
         let group_index = existing.unwrap_or_else(|| {
             indexes.push(self.all.len() as u32);
             self.all.push(LineGroup {
                 id: self.next_id,
                 key,
                 count: 0,
-                first: time,
-                last: time,
+                first_time: time,
+                last_time: time,
                 first_position: position,
                 last_position: position,
                 evidence: Vec::new(),
-                inner: Vec::new(),
+                inner_entries: Vec::new(),
             });
             self.next_id += 1;
             self.all.len() as u32 - 1
@@ -156,53 +157,53 @@ impl LineGroups {
         let group = &mut self.all[group_index as usize];
         group.count += 1;
         group.last_position = position;
-        (group.first, group.last) = (earliest(group.first, time), group.last.max(time));
+        (group.first_time, group.last_time) = (earliest(group.first_time, time), group.last_time.max(time));
         if group.evidence.len() < 2 {
             self.evidence_count += 1;
             group.evidence.push(EvidenceLine::default());
         }
         group.evidence.last_mut().map(write_evidence);
-        for entry in inner {
-            match group.inner.iter().position(|(existing, _)| *existing == entry) {
-                Some(index) => group.inner[index].1 += 1,
-                None if group.inner.len() < 8 => group.inner.push((entry, 1)),
+        for entry in inner_entries {
+            match group.inner_entries.iter().position(|(existing, _)| *existing == entry) {
+                Some(index) => group.inner_entries[index].1 += 1,
+                None if group.inner_entries.len() < 8 => group.inner_entries.push((entry, 1)),
                 None => {}
             }
         }
         group.id
     }
 
-    /// Frees space where a limit is reached. Groups in the older half go first: those that a later group of
-    /// the same process repeats, then those that are routine.
+    /// Evicts groups to get below the limits. Groups in the older half go first: those that a later group of
+    /// the same process repeats, then those whose catalogue entry is routine.
     pub(crate) fn evict(&mut self, is_routine: impl Fn(u32) -> bool) {
         let mut order: Vec<_> = (0..self.all.len()).collect();
-        let all = &self.all;
-        order.sort_by_key(|index| Reverse((all[*index].last, all[*index].last_position)));
+        let groups = &self.all;
+        order.sort_by_key(|index| Reverse((groups[*index].last_time, groups[*index].last_position)));
         let mut seen = BTreeSet::new();
-        let mut priority = vec![(false, false, false); all.len()];
+        let mut priority = vec![(false, false, false); groups.len()];
         for (rank, index) in order.iter().enumerate() {
-            let GroupKey { process, entry, peer, is_inner, .. } = all[*index].key;
+            let GroupKey { process, entry, peer, is_inner, .. } = groups[*index].key;
             let is_latest = seen.insert((process, entry, peer, is_inner));
-            priority[*index] = (rank < all.len() / 2, is_latest, !is_routine(entry));
+            priority[*index] = (rank < groups.len() / 2, is_latest, !is_routine(entry));
         }
         order.sort_by_key(|index| Reverse(priority[*index]));
         let max_peers = retention_budget(self.peers.len(), MAX_PEERS);
         let max_evidence = retention_budget(self.evidence_count, MAX_EVIDENCE_LINES);
-        let (mut peers, mut evidence) = (BTreeSet::from([NO_PEER]), 0);
-        let mut keep = vec![false; all.len()];
-        for index in order.into_iter().take(retention_budget(all.len(), MAX_GROUPS)) {
+        let (mut kept_peers, mut kept_evidence_count) = (BTreeSet::from([NO_PEER]), 0);
+        let mut keep = vec![false; groups.len()];
+        for index in order.into_iter().take(retention_budget(groups.len(), MAX_GROUPS)) {
             let group = &mut self.all[index];
-            if peers.contains(&group.key.peer) || peers.len() < max_peers {
-                peers.insert(group.key.peer);
+            if kept_peers.contains(&group.key.peer) || kept_peers.len() < max_peers {
+                kept_peers.insert(group.key.peer);
                 keep[index] = true;
-                evidence += group.evidence.len();
-                if evidence > max_evidence {
-                    evidence -= group.evidence.len();
+                kept_evidence_count += group.evidence.len();
+                if kept_evidence_count > max_evidence {
+                    kept_evidence_count -= group.evidence.len();
                     group.evidence.clear();
                 }
             }
         }
-        let new_ids = self.retain_peers(&peers);
+        let new_ids = self.retain_peers(&kept_peers);
         self.retain(|index, group| {
             group.key.peer = new_ids.get(&group.key.peer).copied().unwrap_or(NO_PEER);
             keep[index]
@@ -216,7 +217,7 @@ impl LineGroups {
             index += 1;
             let is_kept = keep(index - 1, group);
             if !is_kept && !group.key.is_inner {
-                *evicted = (evicted.0 + group.count, evicted.1.max(group.last));
+                *evicted = (evicted.0 + group.count, evicted.1.max(group.last_time));
             }
             is_kept
         });
@@ -238,28 +239,28 @@ impl LineGroups {
     pub(crate) fn merge_adjacent_spans(&mut self) {
         for indexes in self.by_key.values().filter(|indexes| indexes.len() > 1) {
             let mut indexes = indexes.clone();
-            indexes.sort_by_key(|index| self.all[*index as usize].first);
+            indexes.sort_by_key(|index| self.all[*index as usize].first_time);
             let is_adjacent = |a: &u32, b: &u32| {
                 let (a, b) = (&self.all[*a as usize], &self.all[*b as usize]);
-                a.last.map(|last| last.plus_secs(GROUP_GAP_SECS)) >= b.first
+                a.last_time.map(|last| last.plus_secs(GROUP_GAP_SECS)) >= b.first_time
             };
             let chains: Vec<_> = indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec).collect();
             for chain in chains {
                 let groups = || chain.iter().map(|index| &self.all[*index as usize]);
-                let first = groups().filter_map(|group| group.first).min();
-                let last = groups().filter_map(|group| group.last).max();
+                let first = groups().filter_map(|group| group.first_time).min();
+                let last = groups().filter_map(|group| group.last_time).max();
                 let first_position = groups().map(|group| group.first_position).min().unwrap_or_default();
                 let last_position = groups().map(|group| group.last_position).max().unwrap_or_default();
                 for index in &chain {
                     let group = &mut self.all[*index as usize];
-                    (group.first, group.last) = (first, last);
+                    (group.first_time, group.last_time) = (first, last);
                     (group.first_position, group.last_position) = (first_position, last_position);
                 }
             }
         }
     }
 
-    /// Returns the groups of an entry in one process, or only in one of its runs.
+    /// Returns the groups of a catalogue entry in one process, or only in one of its runs.
     pub(crate) fn for_entry(
         &self,
         process: u32,

@@ -1,45 +1,46 @@
 //! Records what a process logs about itself: names, addresses, rings, join list and version.
 
-use super::process::{LogProcess, RunFacts, host, strip_random_suffix};
+use super::process::{LogProcess, RunFacts, host_of, strip_random_suffix};
 use crate::doctor::logs::catalogue::LifecycleMark;
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::truncate;
 
 const MAX_NAME_BYTES: usize = 120;
 
-/// Per process.
+/// The maximum number of addresses that are recorded per process.
 const MAX_ADDRESSES: usize = 4;
 
-/// Records the facts in a recognised line of a run. Returns the version, if the line has one.
+/// Records what a recognised log line reveals about the process that wrote it. Returns Loki's version, if the
+/// line has one.
 pub(crate) fn record_identity(
     process: &mut LogProcess,
     run: u32,
     mark: Option<LifecycleMark>,
-    fields: &Fields<'_>,
+    fields: &LogFields<'_>,
 ) -> Option<String> {
     let is_usable = |name: &&str| !name.is_empty() && name.len() <= MAX_NAME_BYTES;
     let facts = &mut process.run_mut(run)?.facts;
-    // Alloy calls its seeds "peers".
+    // Grafana Alloy logs its join list as "peers".
     if let Some(seeds) = fields.get("join_members").or_else(|| fields.get("peers")) {
-        let hosts = seeds.split(',').map(host).filter(is_usable);
+        let hosts = seeds.split(',').map(host_of).filter(is_usable);
         hosts.for_each(|host| RunFacts::push_unique(&mut facts.seeds, host.to_owned()));
     }
     if let Some(reached) = fields.get("reached_nodes").and_then(|nodes| nodes.parse().ok()) {
-        facts.reached = reached;
+        facts.reached_seed_count = reached;
     }
-    facts.unregistered |= fields.msg == "instance removed from the KV store"
+    facts.is_unregistered |= fields.msg == "instance removed from the KV store"
         && fields.get("ring").is_none_or(|ring| ring == "ingester");
     if !matches!(mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
         return None;
     }
     let ring = fields.get("ring").filter(is_usable);
     if let (Some(ring), Some(id)) = (ring, fields.get("instance").filter(is_usable)) {
-        RunFacts::push_unique(&mut facts.ids, (ring.to_owned(), id.to_owned()));
+        RunFacts::push_unique(&mut facts.ring_ids, (ring.to_owned(), id.to_owned()));
     }
     if let Some(label) = fields.get("cluster_label").filter(|label| label.len() <= MAX_NAME_BYTES) {
-        facts.label = Some(label.to_owned());
+        facts.cluster_label = Some(label.to_owned());
         if let Some(node) = fields.get("node").filter(is_usable) {
-            facts.node = Some(node.to_owned());
+            facts.node_name = Some(node.to_owned());
             let node = strip_random_suffix(node);
             // An export without pod labels mixes the lines of several pods, so several names appear.
             process.is_mixed |= process.logged_name.as_deref().is_some_and(|existing| existing != node);
@@ -52,10 +53,10 @@ pub(crate) fn record_identity(
         process.logged_name = Some(instance.to_owned());
     }
     for name in ["grpc", "http", "advertiseAddr"] {
-        let address = fields.get(name).map_or("", host);
+        let address = fields.get(name).map_or("", host_of);
         let is_unspecific = matches!(address, "" | "0.0.0.0" | "::" | "localhost");
-        let existing = process.addresses.iter().any(|existing| existing == address);
-        if !is_unspecific && !existing && process.addresses.len() < MAX_ADDRESSES {
+        let is_known = process.addresses.iter().any(|existing| existing == address);
+        if !is_unspecific && !is_known && process.addresses.len() < MAX_ADDRESSES {
             process.addresses.push(truncate(address, MAX_NAME_BYTES));
         }
     }

@@ -1,4 +1,5 @@
-//! Records a single line: which process wrote it and when, what it says, and whether it is a duplicate.
+//! Records a single log line in the analysis: which process wrote it and when, which catalogue entries it
+//! matches, and whether it is a duplicate.
 
 use serde_json::{Map, Value};
 use xxhash_rust::xxh64::xxh64;
@@ -16,16 +17,16 @@ use crate::doctor::logs::catalogue::message::{ClassifiedLine, EntryMatch};
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::parse::envelope;
 use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::{shorten, truncate};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
 const MAX_VERSIONS: usize = 16;
 
-/// Limits the map from addresses to member names.
+/// The maximum size of the map from addresses to member names.
 const MAX_ALIASES: usize = 4_096;
 
-/// Evidence keeps this many characters of a line, plus the important parts of the rest.
+/// An evidence line keeps this many characters of its log line, plus the important parts of the rest.
 const MAX_EVIDENCE_CHARS: usize = 400;
 
 /// Shortens the values of a JSON line instead of its text, so that it can still be parsed.
@@ -43,41 +44,41 @@ fn shorten_json(object: &Map<String, Value>) -> String {
 }
 
 impl LogAnalysis<'_> {
-    pub(crate) fn record_line(&mut self, unwrapped: &UnwrappedLine, fields: &Fields<'_>, number: u64) {
+    pub(crate) fn record_line(&mut self, unwrapped: &UnwrappedLine, fields: &LogFields<'_>, line_number: u64) {
         let catalogue = self.catalogue;
         let time = fields.time.or(unwrapped.time);
-        let (message, hash, is_new) = self.messages.classify(catalogue, fields);
-        if matches!(message.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
+        let (classified, hash, is_new) = self.message_cache.classify(catalogue, fields);
+        if matches!(classified.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
             self.flush_routine_lines();
         }
         self.record_time(time);
         self.detect_platform(unwrapped, is_new.then_some(fields));
         let process = self.process_index(unwrapped.pod.as_deref());
         let is_duplicate = self.check_duplicate(process, time, hash);
-        let writer = &mut self.processes[process as usize];
-        let is_boot = message.mark == Some(LifecycleMark::Boot) && fields.get("cluster_label").is_some();
-        let is_start = fields.get("node").is_some_and(|node| is_boot && writer.is_new_start(node));
-        let mark = if is_start { Some(LifecycleMark::Start) } else { message.mark };
-        let run = writer.record_line(time, mark);
-        let entry = message.matches.first().map(|counted| counted.entry);
+        let source_process = &mut self.processes[process as usize];
+        let is_boot = classified.mark == Some(LifecycleMark::Boot) && fields.get("cluster_label").is_some();
+        let is_start = fields.get("node").is_some_and(|node| is_boot && source_process.is_new_start(node));
+        let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
+        let run = source_process.record_line(time, mark);
+        let entry = classified.matches.first().map(|entry_match| entry_match.entry);
         if entry.is_some() {
-            let version = record_identity(writer, run, mark, fields);
+            let version = record_identity(source_process, run, mark, fields);
             let versions = &mut self.totals.versions;
-            let new = version.filter(|new| versions.len() < MAX_VERSIONS && !versions.contains(new));
-            versions.extend(new);
+            let new_version = version.filter(|new| versions.len() < MAX_VERSIONS && !versions.contains(new));
+            versions.extend(new_version);
         }
-        self.record_exit((process, run), message.may_explain_exit, fields);
+        self.record_exit((process, run), classified.may_explain_exit, fields);
         let is_warn_or_above = fields.level >= Level::Warn;
-        let mut observed = ObservedLine { file: self.file, line: number, entry, group: None };
+        let mut observed = ObservedLine { file: self.file_index, line: line_number, entry, group: None };
         if is_duplicate {
             self.totals.left_out.repeated += u64::from(is_warn_or_above || entry.is_some());
         } else {
-            self.record_members((process, run), time, &message);
+            self.record_members((process, run), time, &classified);
             self.totals.errors += u64::from(fields.level == Level::Error);
             self.totals.warnings += u64::from(fields.level == Level::Warn);
-            let file = self.totals.files.get(self.file as usize).map_or("", String::as_str);
+            let file = self.totals.files.get(self.file_index as usize).map_or("", String::as_str);
             let write_evidence = |evidence: &mut EvidenceLine| {
-                evidence.line = number;
+                evidence.line = line_number;
                 evidence.text = match &unwrapped.body {
                     LineBody::Text(text) => shorten(text, MAX_EVIDENCE_CHARS),
                     LineBody::Json(object) => shorten_json(object),
@@ -87,22 +88,22 @@ impl LogAnalysis<'_> {
                 }
             };
             self.totals.matched += u64::from(entry.is_some());
-            for (index, EntryMatch { entry, rule_bits: traits, peer, is_inner }) in
-                message.matches.iter().enumerate()
+            for (index, EntryMatch { entry, rule_bits: rule_bits, peer, is_inner }) in
+                classified.matches.iter().enumerate()
             {
                 if self.groups.is_full() {
                     self.groups.evict(|entry| catalogue.is_routine(entry as usize));
                 }
                 let peer = self.groups.intern_peer(peer);
                 let key =
-                    GroupKey { process, run, entry: *entry, rule_bits: *traits, peer, is_inner: *is_inner };
-                let inner = message.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
+                    GroupKey { process, run, entry: *entry, rule_bits: *rule_bits, peer, is_inner: *is_inner };
+                let inner = classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
                 let group =
-                    self.groups.add_line(key, time, self.totals.lines + number, inner, write_evidence);
+                    self.groups.add_line(key, time, self.totals.lines + line_number, inner, write_evidence);
                 observed.group.get_or_insert(group);
             }
             if is_warn_or_above && entry.is_none() {
-                self.unknown.record(fields, || {
+                self.unknown_lines.record(fields, || {
                     let mut evidence = EvidenceLine::default();
                     write_evidence(&mut evidence);
                     evidence
@@ -120,7 +121,7 @@ impl LogAnalysis<'_> {
         let process = &self.processes[process_index as usize];
         let Some(time) = time else { return process.last_was_duplicate };
         let hash = xxh64(&time.0.to_le_bytes(), hash);
-        let mut occurrence = self.repeats.check_and_insert(hash, process_index);
+        let mut occurrence = self.duplicates.check_and_insert(hash, process_index);
         // Two pods may log the same line at the same time.
         if let Occurrence::SeenIn(other) = occurrence
             && let other = &self.processes[other as usize]
@@ -128,7 +129,7 @@ impl LogAnalysis<'_> {
             && other.is_pod
             && process.name != other.name
         {
-            occurrence = self.repeats.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
+            occurrence = self.duplicates.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
         }
         let original_process = match occurrence {
             Occurrence::New => None,
@@ -144,7 +145,7 @@ impl LogAnalysis<'_> {
                 self.processes[overlap.other_process as usize]
                     .runs
                     .last()
-                    .is_some_and(|run| run.last >= Some(time)),
+                    .is_some_and(|run| run.last_time >= Some(time)),
             );
         }
         let process = &mut self.processes[process_index as usize];
@@ -156,12 +157,12 @@ impl LogAnalysis<'_> {
     }
 
     /// Records what a line says about requests and members, whether or not its message is known.
-    fn record_members(&mut self, run: (u32, u32), time: Option<LogTime>, message: &ClassifiedLine) {
-        self.signs.record(run, time, &message.facts);
-        if let Some(name) = &message.declared_dead {
-            self.signs.record_declared_dead(name);
+    fn record_members(&mut self, run: (u32, u32), time: Option<LogTime>, classified: &ClassifiedLine) {
+        self.observations.record(run, time, &classified.facts);
+        if let Some(name) = &classified.declared_dead {
+            self.observations.record_declared_dead(name);
         }
-        if let Some((host, name)) = &message.alias {
+        if let Some((host, name)) = &classified.alias {
             if self.aliases.len() >= MAX_ALIASES {
                 // Addresses change with each restart, so the latest ones matter most.
                 self.aliases.clear();
@@ -171,23 +172,23 @@ impl LogAnalysis<'_> {
     }
 
     /// Records what a line says about the exit of its process.
-    fn record_exit(&mut self, (process, run): (u32, u32), may_explain_exit: bool, fields: &Fields<'_>) {
+    fn record_exit(&mut self, (process, run): (u32, u32), may_explain_exit: bool, fields: &LogFields<'_>) {
         if may_explain_exit {
             let error = fields.errors().next().unwrap_or(&fields.msg);
             let has_separate_error =
                 error.starts_with("error initialising module: ") && !self.previous_line.is_empty();
-            let previous = || match envelope::unwrap_line(&self.previous_line).body {
+            let previous_line_text = || match envelope::unwrap_line(&self.previous_line).body {
                 LineBody::Text(text) => text,
                 LineBody::Json(_) => String::new(),
             };
-            let error = if has_separate_error { &format!("{}\n{error}", previous()) } else { error };
+            let error = if has_separate_error { &format!("{}\n{error}", previous_line_text()) } else { error };
             let root_error = RootError::extract(error, fields.get("module"));
             if let Some((reason, run)) = root_error.zip(self.processes[process as usize].run_mut(run)) {
                 RunFacts::push_unique(&mut run.facts.exit_errors, reason);
             }
         }
         if fields.msg.starts_with("panic: ") || fields.msg.starts_with("goroutine ") {
-            self.trace = Some(StackTrace::new((process, run)));
+            self.stack_trace = Some(StackTrace::new((process, run)));
         }
     }
 }

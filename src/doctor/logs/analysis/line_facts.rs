@@ -3,18 +3,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::process::{host, strip_random_suffix};
+use super::process::{host_of, strip_random_suffix};
 use super::unknown::evict_if_full;
 use crate::base::logfmt::Level;
 use crate::doctor::logs::catalogue::FailureEffect;
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::truncate;
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
 /// After this long without a failure, the next one begins a new window.
 pub(crate) const WINDOW_GAP_SECS: i64 = 120;
 
-/// `MAX_WINDOWS` applies per process and effect.
+/// The maximum number of failure windows per process and effect. It also limits the store outages, and the
+/// suffixes per dead member.
 const MAX_WINDOWS: usize = 32;
 const MAX_ADDRESSES: usize = 1_024;
 
@@ -25,8 +26,8 @@ const MAX_ADDRESSES_PER_LINE: usize = 32;
 /// A period of repeated failures.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FailureWindow {
-    pub(crate) first: LogTime,
-    pub(crate) last: LogTime,
+    pub(crate) first_time: LogTime,
+    pub(crate) last_time: LogTime,
     pub(crate) count: u64,
 }
 
@@ -46,26 +47,27 @@ pub(crate) enum MissingReplicas {
     EmptyRing,
     /// The replicas are unhealthy, but their addresses were cut off.
     Unhealthy,
-    /// The message doesn't say. Only in later Loki versions does this mean that none is unhealthy.
+    /// The message doesn't list unhealthy instances. Only in later Loki versions does this mean that there
+    /// are none.
     Unspecified,
 }
 
 /// An instance that a ring reports as unhealthy.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct UnhealthyInstance {
-    pub(crate) first: Option<LogTime>,
-    pub(crate) last: Option<LogTime>,
+    pub(crate) first_time: Option<LogTime>,
+    pub(crate) last_time: Option<LogTime>,
     /// The run that reported the instance first.
     pub(crate) run: u32,
     /// Whether the instance is in the ingesters' ring, rather than in another component's.
     pub(crate) in_ingester_ring: bool,
 }
 
-/// A key-value store of the rings that isn't responding.
+/// An outage of the key-value store that holds the rings.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct StoreOutage {
-    pub(crate) first: Option<LogTime>,
-    pub(crate) last: Option<LogTime>,
+    pub(crate) first_time: Option<LogTime>,
+    pub(crate) last_time: Option<LogTime>,
     pub(crate) count: u64,
     /// The error in the first line.
     pub(crate) error: String,
@@ -73,6 +75,7 @@ pub(crate) struct StoreOutage {
     pub(crate) process: u32,
 }
 
+/// The `LineFacts` of all lines, aggregated.
 #[derive(Debug, Default)]
 pub(crate) struct LogObservations {
     /// Keyed by process and effect.
@@ -102,7 +105,7 @@ pub(crate) struct LineFacts {
     /// The user request that failed, if the line is about one.
     failed_request: Option<FailureEffect>,
     /// The address of a store that isn't responding, and the error.
-    store: Option<(String, String)>,
+    store_error: Option<(String, String)>,
     /// The hosts that a ring reports as unhealthy.
     unhealthy_hosts: Vec<String>,
     /// Whether those hosts are in the ingesters' ring.
@@ -112,25 +115,25 @@ pub(crate) struct LineFacts {
 
 impl LineFacts {
     /// Extracts the facts from a line. `effect` is that of the catalogue entry that matched the line, if any.
-    pub(crate) fn from_line(effect: Option<FailureEffect>, fields: &Fields<'_>) -> Self {
+    pub(crate) fn from_line(effect: Option<FailureEffect>, fields: &LogFields<'_>) -> Self {
         let request = parse_failed_request(&fields.msg);
         let texts = || std::iter::once(fields.msg.as_ref()).chain(fields.errors());
         let store = texts().find_map(store_address).or_else(|| store_name(fields));
         let error = fields.errors().next().unwrap_or(&fields.msg);
-        let rest = texts().find_map(|text| text.split_once("- unhealthy instances").map(|(_, rest)| rest));
-        let list = rest.and_then(|rest| rest.strip_prefix(':')).map(str::trim_start);
-        let list = list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
+        let after_unhealthy = texts().find_map(|text| text.split_once("- unhealthy instances").map(|(_, rest)| rest));
+        let address_list = after_unhealthy.and_then(|rest| rest.strip_prefix(':')).map(str::trim_start);
+        let address_list = address_list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
         let is_push = request.or(effect) == Some(FailureEffect::PushesFail);
-        let quorum = texts().find_map(parse_quorum).filter(|_| is_push && list.is_none());
+        let quorum = texts().find_map(parse_quorum).filter(|_| is_push && address_list.is_none());
         Self {
             effect: request.or(effect),
             // A query may also fail because of its own content, so for queries only ring errors count.
             failed_request: request
                 .filter(|request| *request == FailureEffect::PushesFail || Some(*request) == effect),
-            store: store.map(|store| (store.to_owned(), truncate(error, MAX_ERROR_CHARS))),
-            unhealthy_hosts: list.map_or_else(Vec::new, parse_hosts),
+            store_error: store.map(|store| (store.to_owned(), truncate(error, MAX_ERROR_CHARS))),
+            unhealthy_hosts: address_list.map_or_else(Vec::new, parse_hosts),
             in_ingester_ring: is_push || effect == Some(FailureEffect::QueriesFail),
-            quorum: quorum.map(|quorum| match rest {
+            quorum: quorum.map(|quorum| match after_unhealthy {
                 Some(_) => MissedQuorum { missing: MissingReplicas::Unhealthy, ..quorum },
                 None => quorum,
             }),
@@ -139,7 +142,7 @@ impl LineFacts {
     }
 
     /// Detects a failed query in the line that queriers log for each query, which has a status but no error.
-    pub(crate) fn from_query_log(fields: &Fields<'_>) -> Self {
+    pub(crate) fn from_query_log(fields: &LogFields<'_>) -> Self {
         let is_failed_query = fields.get("status") == Some("500") && fields.get("query_type").is_some();
         Self { is_failed_query, ..Self::default() }
     }
@@ -160,7 +163,7 @@ impl LogObservations {
                 (*first, *last) = ((*first).min(time), (*last).max(time))
             }
         }
-        if let Some((store, error)) = &facts.store {
+        if let Some((store, error)) = &facts.store_error {
             self.record_store_error(process, time, store, error);
         }
         if !facts.unhealthy_hosts.is_empty() {
@@ -190,7 +193,7 @@ impl LogObservations {
         for ((old_process, effect), windows) in std::mem::take(&mut self.failure_windows) {
             let existing = self.failure_windows.entry((map_process(old_process), effect)).or_default();
             existing.extend(windows);
-            existing.sort_by_key(|window| window.first);
+            existing.sort_by_key(|window| window.first_time);
             existing.dedup_by(|next, window| window.try_merge(next, WINDOW_GAP_SECS));
         }
         for ((old_process, host), instance) in std::mem::take(&mut self.unhealthy) {
@@ -200,8 +203,8 @@ impl LogObservations {
                 .entry((map_process(old_process), host))
                 .or_insert(UnhealthyInstance { run, ..instance });
             existing.run = existing.run.min(run);
-            existing.first = earliest(existing.first, instance.first);
-            existing.last = existing.last.max(instance.last);
+            existing.first_time = earliest(existing.first_time, instance.first_time);
+            existing.last_time = existing.last_time.max(instance.last_time);
             existing.in_ingester_ring |= instance.in_ingester_ring;
         }
         for (old_process, (quorum, time)) in std::mem::take(&mut self.missed_quorums) {
@@ -212,14 +215,14 @@ impl LogObservations {
 
     fn record_store_error(&mut self, process: u32, time: Option<LogTime>, address: &str, error: &str) {
         if !self.store_outages.contains_key(address) {
-            evict_if_full(&mut self.store_outages, MAX_WINDOWS, |store| store.last);
+            evict_if_full(&mut self.store_outages, MAX_WINDOWS, |store| store.last_time);
         }
         let store = self.store_outages.entry(address.to_owned()).or_default();
         if store.count == 0 {
             error.clone_into(&mut store.error);
         }
-        store.first = earliest(store.first, time);
-        store.last = store.last.max(time);
+        store.first_time = earliest(store.first_time, time);
+        store.last_time = store.last_time.max(time);
         store.count += 1;
         store.process = process;
     }
@@ -253,13 +256,13 @@ impl LogObservations {
             return;
         };
         let windows = self.failure_windows.entry((process, effect)).or_default();
-        let new = FailureWindow { first: time, last: time, count: 1 };
-        if !windows.iter_mut().rev().any(|window| window.try_merge(&new, WINDOW_GAP_SECS)) {
-            windows.push(new);
+        let new_window = FailureWindow { first_time: time, last_time: time, count: 1 };
+        if !windows.iter_mut().rev().any(|window| window.try_merge(&new_window, WINDOW_GAP_SECS)) {
+            windows.push(new_window);
         }
         if windows.len() > MAX_WINDOWS {
             // Merges the two oldest windows.
-            windows.sort_by_key(|window| window.first);
+            windows.sort_by_key(|window| window.first_time);
             let second = windows.remove(1);
             windows[0].try_merge(&second, i64::MAX);
         }
@@ -269,14 +272,14 @@ impl LogObservations {
         for host in &facts.unhealthy_hosts {
             let key = (process, host.clone());
             if !self.unhealthy.contains_key(&key) {
-                evict_if_full(&mut self.unhealthy, MAX_ADDRESSES, |instance| instance.last);
+                evict_if_full(&mut self.unhealthy, MAX_ADDRESSES, |instance| instance.last_time);
             }
             let instance = self
                 .unhealthy
                 .entry(key)
                 .or_insert(UnhealthyInstance { run, ..UnhealthyInstance::default() });
-            instance.first = earliest(instance.first, time);
-            instance.last = instance.last.max(time);
+            instance.first_time = earliest(instance.first_time, time);
+            instance.last_time = instance.last_time.max(time);
             instance.in_ingester_ring |= facts.in_ingester_ring;
         }
     }
@@ -286,18 +289,18 @@ impl LogObservations {
 fn parse_hosts(list: &str) -> Vec<String> {
     let end = list.find(|c: char| c.is_whitespace() || "\"\\;".contains(c)).unwrap_or(list.len());
     let addresses = list[..end].split(',').filter(|address| !address.is_empty());
-    addresses.take(MAX_ADDRESSES_PER_LINE).map(|address| host(address).to_owned()).collect()
+    addresses.take(MAX_ADDRESSES_PER_LINE).map(|address| host_of(address).to_owned()).collect()
 }
 
 impl FailureWindow {
     /// Merges another window into this one, unless the gap between them exceeds `max_gap_secs`. Returns
     /// whether it did.
     fn try_merge(&mut self, other: &Self, max_gap_secs: i64) -> bool {
-        let is_near = other.first <= self.last.plus_secs(max_gap_secs)
-            && self.first <= other.last.plus_secs(max_gap_secs);
+        let is_near = other.first_time <= self.last_time.plus_secs(max_gap_secs)
+            && self.first_time <= other.last_time.plus_secs(max_gap_secs);
         if is_near {
-            self.first = self.first.min(other.first);
-            self.last = self.last.max(other.last);
+            self.first_time = self.first_time.min(other.first_time);
+            self.last_time = self.last_time.max(other.last_time);
             self.count += other.count;
         }
         is_near
@@ -316,7 +319,7 @@ fn store_address(text: &str) -> Option<&str> {
 }
 
 /// Names the store that failed to read or write a ring, for errors that don't include its address.
-fn store_name(fields: &Fields<'_>) -> Option<&'static str> {
+fn store_name(fields: &LogFields<'_>) -> Option<&'static str> {
     let is_ring = fields.get("key").is_some_and(|key| key.starts_with("collectors/"));
     // A value that can't be decoded, or a request that wasn't sent, says nothing about the store.
     let is_client_side = ["error decoding", "error serialising", "error while rate-limiting"]
@@ -333,14 +336,14 @@ fn store_name(fields: &Fields<'_>) -> Option<&'static str> {
 
 /// If a line reports an HTTP request with a server error, returns whether it was a push or a query.
 fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
-    let head = &msg[..msg.floor_char_boundary(2_000)];
+    let msg_start = &msg[..msg.floor_char_boundary(2_000)];
     let status_start =
-        [" (500) ", " (502) ", " (503) ", " (504) "].iter().find_map(|status| head.find(status))?;
+        [" (500) ", " (502) ", " (503) ", " (504) "].iter().find_map(|status| msg_start.find(status))?;
     // The client or the process itself gave up.
-    if head[status_start..].contains("context canceled") {
+    if msg_start[status_start..].contains("context canceled") {
         return None;
     }
-    let path = &head[..status_start];
+    let path = &msg_start[..status_start];
     if path.contains("/api/v1/push") || path.contains("/api/prom/push") {
         Some(FailureEffect::PushesFail)
     } else if path.contains("/api/v1/") || path.contains("/api/prom/") {
@@ -352,7 +355,7 @@ fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
 
 /// Parses `at least 2 live replicas required, could only find 1`.
 fn parse_quorum(text: &str) -> Option<MissedQuorum> {
-    let number = |text: &str| text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
+    let leading_number = |text: &str| text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
     if text.contains("empty ring") {
         return Some(MissedQuorum {
             required: 1,
@@ -365,8 +368,8 @@ fn parse_quorum(text: &str) -> Option<MissedQuorum> {
     let (_, found) = rest.split_once("could only find ")?;
     let is_zone_aware = rest.contains("availability zones");
     Some(MissedQuorum {
-        required: number(rest)?,
-        found: number(found)?,
+        required: leading_number(rest)?,
+        found: leading_number(found)?,
         is_zone_aware,
         missing: MissingReplicas::Unspecified,
     })
@@ -376,16 +379,16 @@ fn parse_quorum(text: &str) -> Option<MissedQuorum> {
 mod tests {
     use super::*;
 
-    fn observe(line: &str, effect: Option<FailureEffect>) -> LogObservations {
+    fn observations_from(line: &str, effect: Option<FailureEffect>) -> LogObservations {
         let mut observations = LogObservations::default();
-        let fields = Fields::parse(line);
+        let fields = LogFields::parse(line);
         observations.record((0, 0), fields.time, &LineFacts::from_line(effect, &fields));
         observations
     }
 
     #[test]
-    fn a_server_error_is_a_failed_request_whatever_the_reason() {
-        for (rest, effect) in [
+    fn any_5xx_on_a_push_or_query_counts_as_a_failure() {
+        for (msg, effect) in [
             ("POST /loki/api/v1/push (500) 1ms Response: what\\n", Some(FailureEffect::PushesFail)),
             (
                 "GET /loki/api/v1/query_range?query=x (500) 1ms Response: what\\n",
@@ -395,11 +398,11 @@ mod tests {
             ("POST /loki/api/v1/push (204) 1ms", None),
             ("GET /ready (503) 1ms", None),
         ] {
-            let observations = observe(&format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{rest}\""), None);
+            let observations = observations_from(&format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{msg}\""), None);
             assert_eq!(
                 observations.failure_windows.keys().next().map(|(_, effect)| *effect),
                 effect,
-                "{rest}"
+                "{msg}"
             );
         }
     }
@@ -417,7 +420,7 @@ mod tests {
 
     #[test]
     fn unhealthy_instances_are_read_from_the_end_of_the_error() {
-        let observations = observe(
+        let observations = observations_from(
             "level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find \
              1 - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095\\n\"",
             Some(FailureEffect::PushesFail),
@@ -425,7 +428,7 @@ mod tests {
         let hosts: Vec<_> = observations.unhealthy.keys().map(|(_, host)| host.as_str()).collect();
         assert_eq!(hosts, ["10.0.0.2", "10.0.0.3"]);
         assert!(observations.missed_quorums.is_empty());
-        let without_list = observe(
+        let without_list = observations_from(
             "msg=x err=\"at least 2 live replicas required, could only find 1\"",
             Some(FailureEffect::PushesFail),
         );
@@ -436,7 +439,7 @@ mod tests {
             missing: MissingReplicas::Unspecified,
         };
         assert_eq!(without_list.missed_quorums[&0].0, quorum);
-        let truncated = observe(
+        let truncated = observations_from(
             "msg=x err=\"at least 2 live replicas required, could only find 1 - unhealthy instances:\"",
             Some(FailureEffect::PushesFail),
         );

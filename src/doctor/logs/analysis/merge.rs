@@ -1,6 +1,6 @@
-//! Merges the parts of each process. A pod's lines may come in several files, some of them twice, and often
-//! newest first. Afterwards, the runs of each process are in chronological order, and run numbers are
-//! indexes.
+//! Merges the `LogProcess` records that belong to the same real process. A pod's lines may come in several
+//! files, some of them twice, and often newest first. Afterwards, the runs of each process are in
+//! chronological order, and run numbers are indexes.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +14,10 @@ const START_TOLERANCE_SECS: i64 = 10;
 /// Maps (process, run number) before the merge to (process, run index) after it.
 type RunMapping = BTreeMap<(u32, u32), (u32, u32)>;
 
-/// Merges processes that are the same, and sorts their runs.
-pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
+/// Merges the records that belong to the same process, and sorts their runs.
+pub(crate) fn merge_processes(analysis: &mut LogAnalysis<'_>) {
     let roots = find_roots(&analysis.processes);
-    let backwards: Vec<_> = analysis.processes.iter().map(LogProcess::is_newest_first).collect();
+    let is_newest_first: Vec<_> = analysis.processes.iter().map(LogProcess::is_newest_first).collect();
     let mut parts_by_root = BTreeMap::<usize, Vec<(u32, LogProcess)>>::new();
     for (process, old_index) in std::mem::take(&mut analysis.processes).into_iter().zip(0_u32..) {
         parts_by_root.entry(roots[old_index as usize]).or_default().push((old_index, process));
@@ -33,13 +33,13 @@ pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
         }
         analysis.processes.push(process);
     }
-    analysis.signs.renumber(
+    analysis.observations.renumber(
         |process| new_indexes[process as usize],
         |run| run_mapping.get(&run).map(|mapped| mapped.1),
     );
     analysis.groups.retain(|_, group| {
         let key = &mut group.key;
-        if backwards[key.process as usize] {
+        if is_newest_first[key.process as usize] {
             let (first, last) = (group.first_position, group.last_position);
             (group.first_position, group.last_position) = (u64::MAX - last, u64::MAX - first);
             group.evidence.reverse();
@@ -53,17 +53,17 @@ pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
     }
 }
 
-/// Returns, for each process, the index of the first process that is the same one.
+/// Returns, for each record, the index of the first record of the same process.
 fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
     let mut roots: Vec<_> = (0..processes.len()).collect();
     let mut by_name = BTreeMap::new();
     for (index, process) in processes.iter().enumerate() {
-        let copied = process
+        let significant_overlaps = process
             .overlaps
             .iter()
-            .filter(|copy| copy.is_conclusive || copy.shared_lines > copy.unshared_lines);
-        let same_name = *by_name.entry(process.name.as_str()).or_insert(index);
-        for other in copied.map(|copy| copy.other_process as usize).chain([same_name]) {
+            .filter(|overlap| overlap.is_conclusive || overlap.shared_lines > overlap.unshared_lines);
+        let same_name_index = *by_name.entry(process.name.as_str()).or_insert(index);
+        for other in significant_overlaps.map(|overlap| overlap.other_process as usize).chain([same_name_index]) {
             let (a, b) = (roots[index], roots[other]);
             if a != b && !are_distinct(&processes[other], process) {
                 roots.iter_mut().filter(|root| **root == a.max(b)).for_each(|root| *root = a.min(b));
@@ -79,7 +79,7 @@ fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
     let share_address = a.addresses.iter().any(|address| b.addresses.contains(address));
     let have_addresses = !a.addresses.is_empty() && !b.addresses.is_empty();
     let run_concurrently = || {
-        let overlap = |a: &ProcessRun, b: &ProcessRun| a.first < b.last && b.first < a.last;
+        let overlap = |a: &ProcessRun, b: &ProcessRun| a.first_time < b.last_time && b.first_time < a.last_time;
         a.runs.iter().any(|a| b.runs.iter().any(|b| overlap(a, b)))
     };
     a.is_mixed != b.is_mixed
@@ -89,19 +89,19 @@ fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
 
 /// Merges several parts into one process.
 fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut RunMapping) -> LogProcess {
-    let repeats_itself = |(old_index, process): &(u32, LogProcess)| {
-        process.overlaps.iter().any(|copy| copy.other_process == *old_index)
+    let overlaps_itself = |(old_index, process): &(u32, LogProcess)| {
+        process.overlaps.iter().any(|overlap| overlap.other_process == *old_index)
     };
-    let has_parts = parts.len() > 1 || parts.iter().any(repeats_itself);
+    let has_parts = parts.len() > 1 || parts.iter().any(overlaps_itself);
     let is_ordered = !has_parts && !parts.iter().any(|(_, process)| process.is_newest_first());
-    let (mut merged, mut runs, mut end) = (None::<LogProcess>, Vec::new(), None);
+    let (mut merged, mut runs, mut latest_line) = (None::<LogProcess>, Vec::new(), None);
     for (old_index, mut process) in parts {
-        let is_backwards = process.is_newest_first();
+        let is_newest_first = process.is_newest_first();
         for mut run in std::mem::take(&mut process.runs) {
-            if is_backwards {
+            if is_newest_first {
                 run.facts.exit_errors.reverse();
             }
-            end = end.max(run.last.map(|last| (last, process.file)));
+            latest_line = latest_line.max(run.last_time.map(|last| (last, process.file_index)));
             runs.push(((old_index, run.number), run));
         }
         match &mut merged {
@@ -110,10 +110,10 @@ fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut 
         }
     }
     if !is_ordered {
-        runs.sort_by_key(|(_, run)| (run.first.is_none(), run.first));
+        runs.sort_by_key(|(_, run)| (run.first_time.is_none(), run.first_time));
     }
     let mut merged = merged.unwrap_or_default();
-    merged.file = end.map_or(merged.file, |(_, file)| file);
+    merged.file_index = latest_line.map_or(merged.file_index, |(_, file)| file);
     for (key, run) in runs {
         match merged.runs.last_mut().filter(|last| has_parts && is_same_run(last, &run)) {
             Some(last) => last.absorb(run),
@@ -128,14 +128,14 @@ fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut 
 
 /// Whether two parts belong to the same run. `a` must begin before `b`.
 fn is_same_run(a: &ProcessRun, b: &ProcessRun) -> bool {
-    let overlap = a.last.zip(b.first).is_none_or(|(end, begin)| begin <= end);
-    match (a.start, b.start) {
-        (Some(start), Some(other)) if a.started && b.started => start == other,
-        (Some(start), Some(other)) => overlap && other.seconds_since(start).abs() <= START_TOLERANCE_SECS,
+    let do_overlap = a.last_time.zip(b.first_time).is_none_or(|(end, begin)| begin <= end);
+    match (a.started_at, b.started_at) {
+        (Some(start), Some(other)) if a.has_start_line && b.has_start_line => start == other,
+        (Some(start), Some(other)) => do_overlap && other.seconds_since(start).abs() <= START_TOLERANCE_SECS,
         (None, Some(start)) => {
-            overlap && a.first.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
+            do_overlap && a.first_time.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
         }
-        (_, None) => !b.started && (overlap || !a.has_logged_exit()),
+        (_, None) => !b.has_start_line && (do_overlap || !a.has_logged_exit()),
     }
 }
 
@@ -153,29 +153,29 @@ impl LogProcess {
 
 impl ProcessRun {
     fn absorb(&mut self, part: Self) {
-        self.last = self.last.max(part.last);
+        self.last_time = self.last_time.max(part.last_time);
         for (time, other) in [
-            (&mut self.first, part.first),
-            (&mut self.start, part.start),
-            (&mut self.up, part.up),
-            (&mut self.joined, part.joined),
-            (&mut self.stopping, part.stopping),
-            (&mut self.stopped, part.stopped),
-            (&mut self.crashed, part.crashed),
+            (&mut self.first_time, part.first_time),
+            (&mut self.started_at, part.started_at),
+            (&mut self.up_at, part.up_at),
+            (&mut self.joined_at, part.joined_at),
+            (&mut self.stopping_at, part.stopping_at),
+            (&mut self.stopped_at, part.stopped_at),
+            (&mut self.crashed_at, part.crashed_at),
         ] {
             *time = earliest(*time, other);
         }
-        self.started |= part.started;
-        self.failed |= part.failed;
-        let (facts, others) = (&mut self.facts, part.facts);
-        facts.node = facts.node.take().or(others.node);
-        facts.label = facts.label.take().or(others.label);
-        facts.panic_function = facts.panic_function.take().or(others.panic_function);
-        facts.reached = facts.reached.max(others.reached);
-        facts.unregistered |= others.unregistered;
-        others.ids.into_iter().for_each(|id| RunFacts::push_unique(&mut facts.ids, id));
-        others.seeds.into_iter().for_each(|seed| RunFacts::push_unique(&mut facts.seeds, seed));
-        others
+        self.has_start_line |= part.has_start_line;
+        self.has_crashed |= part.has_crashed;
+        let (facts, other_facts) = (&mut self.facts, part.facts);
+        facts.node_name = facts.node_name.take().or(other_facts.node_name);
+        facts.cluster_label = facts.cluster_label.take().or(other_facts.cluster_label);
+        facts.panic_function = facts.panic_function.take().or(other_facts.panic_function);
+        facts.reached_seed_count = facts.reached_seed_count.max(other_facts.reached_seed_count);
+        facts.is_unregistered |= other_facts.is_unregistered;
+        other_facts.ring_ids.into_iter().for_each(|id| RunFacts::push_unique(&mut facts.ring_ids, id));
+        other_facts.seeds.into_iter().for_each(|seed| RunFacts::push_unique(&mut facts.seeds, seed));
+        other_facts
             .exit_errors
             .into_iter()
             .for_each(|reason| RunFacts::push_unique(&mut facts.exit_errors, reason));

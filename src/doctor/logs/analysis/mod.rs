@@ -1,4 +1,5 @@
-//! Collects the facts in the logs: processes, groups of lines and unknown lines. Verdicts come later.
+//! The first stage of log analysis, which collects the facts: processes, groups of lines and unknown lines. A
+//! later stage turns them into verdicts.
 
 pub(super) mod addresses;
 mod duplicates;
@@ -20,7 +21,7 @@ use std::collections::BTreeMap;
 use duplicates::DuplicateDetector;
 use groups::{LineGroup, LineGroups};
 use line_facts::LogObservations;
-use process::{LogProcess, host, strip_random_suffix};
+use process::{LogProcess, host_of, strip_random_suffix};
 use routine::RoutineLines;
 use stack_trace::StackTrace;
 use unknown::UnknownLineCounter;
@@ -38,7 +39,7 @@ use super::timestamp::{LogTime, earliest};
 use crate::base::redact::redact;
 use crate::cluster::platform::unmark_commands;
 
-/// Applies to all files together. Any further processes are merged into one.
+/// The maximum number of processes in all files together. Any further processes are merged into one.
 const MAX_PROCESSES: usize = 4_096;
 const OVERFLOW_PROCESS_NAME: &str = "other pods";
 
@@ -50,16 +51,16 @@ const MAX_FILE_NAMES: usize = 10_000;
 const MAX_WRAPPED_PIECES: usize = 12;
 const MAX_JOINED_BYTES: usize = 16 << 10;
 
-/// A longer line isn't kept as context for the next one.
+/// Lines longer than this aren't kept as context for the next line.
 const MAX_PREVIOUS_LINE_BYTES: usize = 400;
 
-/// A shorter line can't hold a timestamp.
+/// Lines shorter than this are ignored, because they can't hold a timestamp.
 const MIN_LINE_BYTES: usize = 10;
 
 /// After this many complete lines, a file is treated as not wrapped by a terminal.
 const WRAP_RESET_LINES: u32 = 64;
 
-/// A recognised line, or an unknown one at warn or above.
+/// A line that matches the catalogue, or an unknown line at level warn or above.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ObservedLine {
     /// Index of the file in [`LogTotals::files`].
@@ -75,11 +76,11 @@ pub struct ObservedLine {
 /// A callback that is invoked for each `ObservedLine`.
 pub(super) type LineObserver<'o> = Box<dyn FnMut(ObservedLine) + 'o>;
 
-/// A line that looks incomplete, and the pieces after it.
+/// A line that looks incomplete, and the following lines that continue it.
 #[derive(Debug)]
 struct PendingLine {
     pieces: Vec<String>,
-    number: u64,
+    line_number: u64,
 }
 
 impl PendingLine {
@@ -92,7 +93,7 @@ impl PendingLine {
         let mut text = String::new();
         for (index, piece) in self.pieces.iter().enumerate() {
             text.push_str(piece);
-            if self.pieces.get(index + 1).is_some_and(|next| root_error::is_trace(next.trim_start())) {
+            if self.pieces.get(index + 1).is_some_and(|next| root_error::is_trace_line(next.trim_start())) {
                 text.push('\n');
             } else if width(piece) < widest {
                 text.push(' ');
@@ -102,6 +103,7 @@ impl PendingLine {
     }
 }
 
+/// The state of the analysis of all logs. It is updated line by line.
 pub(super) struct LogAnalysis<'o> {
     pub(super) catalogue: &'static Catalogue,
     /// The processes that wrote the logs.
@@ -111,35 +113,36 @@ pub(super) struct LogAnalysis<'o> {
     pub(super) hosts: BTreeMap<String, u32>,
     pub(super) groups: LineGroups,
     /// Failed requests, and instances that rings report as unhealthy.
-    pub(super) signs: LogObservations,
+    pub(super) observations: LogObservations,
     /// Member names by host, from lines that have both.
     pub(super) aliases: BTreeMap<String, String>,
     /// The latest time in each file.
-    file_ends: Vec<Option<LogTime>>,
+    file_end_times: Vec<Option<LogTime>>,
     /// The stack trace that is being read.
-    pub(super) trace: Option<StackTrace>,
+    pub(super) stack_trace: Option<StackTrace>,
     /// Warnings and errors that are not in the catalogue.
-    pub(super) unknown: UnknownLineCounter,
+    pub(super) unknown_lines: UnknownLineCounter,
     pub(super) totals: LogTotals,
-    /// Columns of the current file, if it is a table.
+    /// The columns of the current file, if it is a CSV export.
     columns: Option<CsvColumns>,
-    /// The processes in the current file.
-    by_name: BTreeMap<String, u32>,
+    /// Process indexes by name, for the current file.
+    process_by_name: BTreeMap<String, u32>,
     /// The process that wrote the previous line, and therefore probably the next one.
     last_process: Option<u32>,
     pending: Option<PendingLine>,
     /// The previous line, if it has no fields. An error may be logged on its own line before the line about
     /// the module that it stopped.
     pub(super) previous_line: String,
-    /// Lines of which only the time matters.
-    pub(super) routine: RoutineLines,
+    /// Unrecognised lines below level warn, of which only the timestamp matters.
+    pub(super) routine_lines: RoutineLines,
     /// Detects lines that appear in the input again, so that they count once.
-    pub(super) repeats: DuplicateDetector,
-    /// Caches the results for recent lines.
-    pub(super) messages: MessageCache,
+    pub(super) duplicates: DuplicateDetector,
+    /// Caches the classification of recent lines.
+    pub(super) message_cache: MessageCache,
     /// If a terminal wrapped this file, the number of lines since the last wrapped one.
     lines_since_wrap: Option<u32>,
-    pub(super) file: u32,
+    /// The index of the current file.
+    pub(super) file_index: u32,
     pub(super) observer: Option<LineObserver<'o>>,
 }
 
@@ -151,22 +154,22 @@ impl<'o> LogAnalysis<'o> {
             pods: BTreeMap::new(),
             hosts: BTreeMap::new(),
             groups: LineGroups::default(),
-            signs: LogObservations::default(),
+            observations: LogObservations::default(),
             aliases: BTreeMap::new(),
-            file_ends: Vec::new(),
-            trace: None,
-            unknown: UnknownLineCounter::default(),
+            file_end_times: Vec::new(),
+            stack_trace: None,
+            unknown_lines: UnknownLineCounter::default(),
             totals: LogTotals::default(),
             columns: None,
-            by_name: BTreeMap::new(),
+            process_by_name: BTreeMap::new(),
             last_process: None,
             pending: None,
             previous_line: String::new(),
-            routine: RoutineLines::default(),
-            repeats: DuplicateDetector::default(),
-            messages: MessageCache::default(),
+            routine_lines: RoutineLines::default(),
+            duplicates: DuplicateDetector::default(),
+            message_cache: MessageCache::default(),
             lines_since_wrap: None,
-            file: 0,
+            file_index: 0,
             observer,
         }
     }
@@ -176,9 +179,9 @@ impl<'o> LogAnalysis<'o> {
         if self.totals.files.len() < MAX_FILE_NAMES {
             self.totals.files.push(truncate(&unmark_commands(name), 200));
         }
-        self.file = self.totals.files.len() as u32 - 1;
+        self.file_index = self.totals.files.len() as u32 - 1;
         self.last_process = None;
-        self.by_name.clear();
+        self.process_by_name.clear();
     }
 
     pub(super) fn end_file(&mut self) {
@@ -186,12 +189,12 @@ impl<'o> LogAnalysis<'o> {
         self.flush_routine_lines();
         self.columns = None;
         self.lines_since_wrap = None;
-        self.trace = None;
+        self.stack_trace = None;
     }
 
     /// Returns the name of the pod with this address or memberlist name, or else the peer's own name.
     pub(super) fn pod_of_peer(&self, peer: &str) -> String {
-        let host = host(peer);
+        let host = host_of(peer);
         match self.hosts.get(host) {
             Some(process) => self.processes[*process as usize].display_name().to_owned(),
             None => self.aliases.get(host).cloned().unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
@@ -202,53 +205,53 @@ impl<'o> LogAnalysis<'o> {
     /// nothing has no failures, so this may be the end of its file.
     pub(super) fn observed_until(&self, process: u32) -> Option<LogTime> {
         let process = self.processes.get(process as usize)?;
-        let run = process.runs.iter().max_by_key(|run| run.last)?;
+        let run = process.runs.iter().max_by_key(|run| run.last_time)?;
         if run.has_logged_exit() {
-            run.last
+            run.last_time
         } else {
-            run.last.max(self.file_ends.get(process.file as usize).copied().flatten())
+            run.last_time.max(self.file_end_times.get(process.file_index as usize).copied().flatten())
         }
     }
 
-    /// Whether the process was shutting down when it logged these lines. It loses its connections then, and
-    /// no other process is at fault.
+    /// Whether the process was shutting down when it logged these lines. If so, lost connections are
+    /// expected, and no other process is at fault.
     pub(super) fn is_stopping(&self, group: &LineGroup) -> bool {
         let run = self.processes[group.key.process as usize].runs.get(group.key.run as usize);
-        run.and_then(|run| run.stopping).is_some_and(|stop| group.first >= Some(stop.plus_secs(-1)))
+        run.and_then(|run| run.stopping_at).is_some_and(|stop| group.first_time >= Some(stop.plus_secs(-1)))
     }
 
-    /// Returns the groups of all entries with a role, in all processes.
+    /// Returns the groups of all catalogue entries with `role`, in all processes.
     pub(super) fn groups_with_role(&self, role: EntryRole) -> impl Iterator<Item = &LineGroup> {
-        let entries = self.catalogue.with_role(role).filter_map(|id| self.catalogue.index(id));
+        let entries = self.catalogue.ids_with_role(role).filter_map(|id| self.catalogue.index_of(id));
         entries
             .flat_map(|entry| self.groups.all.iter().filter(move |group| group.key.entry as usize == entry))
     }
 
-    /// Returns the groups of all entries with a role in one process, or only in one of its runs.
+    /// Returns the groups of all catalogue entries with `role` in one process, or only in one of its runs.
     pub(super) fn process_groups_with_role(
         &self,
         process: u32,
         run: Option<u32>,
         role: EntryRole,
     ) -> impl Iterator<Item = &LineGroup> {
-        self.catalogue.with_role(role).flat_map(move |id| self.groups_of_entry(process, run, id))
+        self.catalogue.ids_with_role(role).flat_map(move |id| self.groups_of_entry(process, run, id))
     }
 
-    /// Returns the groups of one entry in one process, or only in one of its runs.
+    /// Returns the groups of one catalogue entry in one process, or only in one of its runs.
     pub(super) fn groups_of_entry<'s>(
         &'s self,
         process: u32,
         run: Option<u32>,
         id: &str,
     ) -> impl Iterator<Item = &'s LineGroup> + use<'s, 'o> {
-        let entry = self.catalogue.index(id);
+        let entry = self.catalogue.index_of(id);
         entry.into_iter().flat_map(move |entry| self.groups.for_entry(process, run, entry as u32))
     }
 
-    /// Returns when the log stream that contains this pod's lines ends. Other pods' lines may come after its
-    /// last one.
+    /// Returns the latest timestamp in the files that contain this pod's lines. It may be later than the
+    /// pod's own last line, because other pods can share the file.
     pub(super) fn stream_end(&self, pod: &str) -> Option<LogTime> {
-        self.processes_of_pod(pod).filter_map(|process| *self.file_ends.get(process.file as usize)?).max()
+        self.processes_of_pod(pod).filter_map(|process| *self.file_end_times.get(process.file_index as usize)?).max()
     }
 
     pub(super) fn processes_of_pod(&self, pod: &str) -> impl Iterator<Item = &LogProcess> {
@@ -259,22 +262,22 @@ impl<'o> LogAnalysis<'o> {
     /// Returns the index of the process for `pod`, or for the current file if the line names no pod. Creates
     /// the process if it is new.
     pub(super) fn process_index(&mut self, pod: Option<&str>) -> u32 {
-        let file = self.totals.files.get(self.file as usize).map_or("", String::as_str);
+        let file = self.totals.files.get(self.file_index as usize).map_or("", String::as_str);
         let name = pod.unwrap_or(file);
         let name = &name[..name.floor_char_boundary(MAX_NAME_BYTES)];
         if let Some(index) = self.last_process.filter(|index| self.processes[*index as usize].name == name) {
             return index;
         }
         let is_overflow = self.processes.len() >= MAX_PROCESSES - 1;
-        let existing = self.by_name.get(name).copied();
+        let existing = self.process_by_name.get(name).copied();
         let existing =
             existing.or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
         let index = existing.unwrap_or_else(|| {
             let index = self.processes.len() as u32;
             let name = if is_overflow { OVERFLOW_PROCESS_NAME } else { name };
-            self.by_name.insert(name.to_owned(), index);
+            self.process_by_name.insert(name.to_owned(), index);
             let is_pod = pod.is_some() && !is_overflow;
-            let mut process = LogProcess::new(name.to_owned(), is_pod, self.file);
+            let mut process = LogProcess::new(name.to_owned(), is_pod, self.file_index);
             process.is_mixed = is_overflow;
             self.processes.push(process);
             self.totals.left_out.pods |= is_overflow;
@@ -300,16 +303,16 @@ impl<'o> LogAnalysis<'o> {
     fn flush_pending(&mut self) {
         let Some(pending) = self.pending.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
-        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).line.is_none() {
-            // Otherwise, the line may have been wrapped at word boundaries.
-            let spaced = pending.pieces.join(" ");
+        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).primary.is_none() {
+            // The joined line isn't recognised, so try again as if it had been wrapped at word boundaries.
+            let word_wrapped = pending.pieces.join(" ");
             // A space inside a URL would hide its password from `redact`.
-            let redacted = |text: &str| text.len().abs_diff(redact(text).len());
-            if redacted(&spaced) == redacted(&pending.join_hard_wrapped()) {
-                unwrapped = envelope::unwrap_line(&spaced);
+            let redacted_len = |text: &str| text.len().abs_diff(redact(text).len());
+            if redacted_len(&word_wrapped) == redacted_len(&pending.join_hard_wrapped()) {
+                unwrapped = envelope::unwrap_line(&word_wrapped);
             }
         }
-        self.record_line(&unwrapped, &unwrapped.body.fields(), pending.number);
+        self.record_line(&unwrapped, &unwrapped.body.fields(), pending.line_number);
     }
 
     /// Records only the timestamp of a line.
@@ -327,7 +330,7 @@ impl<'o> LogAnalysis<'o> {
     /// Records the timestamps of the deferred routine lines. This must happen before a run or a file begins
     /// or ends.
     pub(super) fn flush_routine_lines(&mut self) {
-        for line in self.routine.flush() {
+        for line in self.routine_lines.flush() {
             self.read_timestamp(&line);
         }
     }
@@ -340,38 +343,38 @@ impl<'o> LogAnalysis<'o> {
         if time.is_some() {
             self.totals.first = earliest(self.totals.first, time);
             self.totals.last = self.totals.last.max(time);
-            let file = self.file as usize;
-            self.file_ends.resize(self.file_ends.len().max(file + 1), None);
-            self.file_ends[file] = self.file_ends[file].max(time);
+            let file = self.file_index as usize;
+            self.file_end_times.resize(self.file_end_times.len().max(file + 1), None);
+            self.file_end_times[file] = self.file_end_times[file].max(time);
         }
     }
 
     /// Consumes a line of the stack trace after a panic. Returns whether the line was part of the trace.
     fn try_read_frame(&mut self, text: &str) -> bool {
-        let Some(trace) = &mut self.trace else { return false };
+        let Some(trace) = &mut self.stack_trace else { return false };
         let (process, run) = trace.process_and_run;
         if !trace.advance() || text.contains("level=") || text.contains("\"level\"") {
-            self.trace = None;
+            self.stack_trace = None;
             return false;
         }
         if let Some(function) = stack_trace::loki_function(text) {
             if let Some(run) = self.processes[process as usize].run_mut(run) {
                 run.facts.panic_function = Some(function.to_owned());
             }
-            self.trace = None;
+            self.stack_trace = None;
         }
         true
     }
 }
 
 impl LineSink for LogAnalysis<'_> {
-    fn line(&mut self, bytes: &[u8], number: u64, reason: ParseReason) -> bool {
+    fn line(&mut self, bytes: &[u8], line_number: u64, reason: ParseReason) -> bool {
         let text = std::str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
-        if let Some(previous) = self.routine.undated_line(number - 1) {
+        if let Some(previous) = self.routine_lines.undated_line(line_number - 1) {
             let previous = String::from_utf8_lossy(previous).into_owned();
             self.set_previous_line(&previous);
         }
-        let wants_next = self.handle_line(&text, number, reason);
+        let wants_next = self.handle_line(&text, line_number, reason);
         self.detect_program(&text, reason);
         self.set_previous_line(&text);
         wants_next
@@ -380,8 +383,8 @@ impl LineSink for LogAnalysis<'_> {
     fn fragment(&mut self, text: &str) -> bool {
         let unwrapped = envelope::unwrap_line(text);
         let mut fields = unwrapped.body.fields();
-        if recognise(self.catalogue, &fields).line.is_none() {
-            fields.fragment_of = fragment::entry(self.catalogue, &fields);
+        if recognise(self.catalogue, &fields).primary.is_none() {
+            fields.fragment_of = fragment::match_fragment(self.catalogue, &fields);
         }
         if fields.fragment_of.is_some() {
             self.record_line(&unwrapped, &fields, 1);
@@ -389,8 +392,8 @@ impl LineSink for LogAnalysis<'_> {
         fields.fragment_of.is_some()
     }
 
-    fn routine(&mut self, bytes: &[u8], number: u64) {
-        if number == 1 && self.try_read_table_header(&String::from_utf8_lossy(bytes))
+    fn routine(&mut self, bytes: &[u8], line_number: u64) {
+        if line_number == 1 && self.try_read_table_header(&String::from_utf8_lossy(bytes))
             || bytes.len() < MIN_LINE_BYTES
         {
             return;
@@ -399,18 +402,18 @@ impl LineSink for LogAnalysis<'_> {
             Some(columns) => columns.sender_hash(&String::from_utf8_lossy(bytes)),
             None => routine::sender_hash(bytes),
         };
-        let (deferred, is_due) = self.routine.push(sender, bytes, number);
+        let (deferred, must_parse_now) = self.routine_lines.push(sender, bytes, line_number);
         if let Some(deferred) = deferred {
             self.read_timestamp(&deferred);
         }
-        if is_due {
+        if must_parse_now {
             self.read_timestamp(bytes);
         }
     }
 }
 
 impl LogAnalysis<'_> {
-    /// Tries to detect which program wrote a line, until one of the process's lines reveals it.
+    /// Tries to detect which application wrote a line, unless an earlier line of the process has revealed it.
     fn detect_program(&mut self, text: &str, reason: ParseReason) {
         let process =
             self.last_process.filter(|_| reason == ParseReason::Candidate).map(|index| index as usize);
@@ -434,17 +437,17 @@ impl LogAnalysis<'_> {
         self.columns.is_some()
     }
 
-    fn handle_line(&mut self, text: &str, number: u64, reason: ParseReason) -> bool {
-        if number == 1 && self.try_read_table_header(text) {
+    fn handle_line(&mut self, text: &str, line_number: u64, reason: ParseReason) -> bool {
+        if line_number == 1 && self.try_read_table_header(text) {
             return false;
         }
         if self.columns.is_some() {
             let unwrapped = self.strip_wrappers(text);
-            self.record_line(&unwrapped, &unwrapped.body.fields(), number);
+            self.record_line(&unwrapped, &unwrapped.body.fields(), line_number);
             return false;
         }
-        if self.trace.is_some() && self.try_read_frame(text) {
-            return self.trace.is_some();
+        if self.stack_trace.is_some() && self.try_read_frame(text) {
+            return self.stack_trace.is_some();
         }
         if self.try_append_piece(text) {
             return true;
@@ -463,10 +466,10 @@ impl LogAnalysis<'_> {
         let fields = unwrapped.body.fields();
         let is_complete = self.lines_since_wrap.is_none() && !fields.is_incomplete;
         if is_complete || text.len() >= MAX_JOINED_BYTES {
-            self.record_line(&unwrapped, &fields, number);
-            return self.lines_since_wrap.is_some() || self.trace.is_some();
+            self.record_line(&unwrapped, &fields, line_number);
+            return self.lines_since_wrap.is_some() || self.stack_trace.is_some();
         }
-        self.pending = Some(PendingLine { pieces: vec![text.to_owned()], number });
+        self.pending = Some(PendingLine { pieces: vec![text.to_owned()], line_number });
         true
     }
 }

@@ -6,13 +6,13 @@ use super::root_error::RootError;
 use crate::doctor::logs::catalogue::LifecycleMark;
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// Per process. In a longer crash loop, the oldest runs are dropped.
+/// The maximum number of runs per process. In a longer crash loop, the oldest runs are dropped.
 const MAX_RUNS: usize = 500;
 
 /// Limits how many processes one process may share duplicate lines with.
 const MAX_OVERLAPS: usize = 8;
 
-/// All startup lines come within this time.
+/// A process logs all of its startup lines within this time.
 const STARTUP_SECS: i64 = 60;
 
 /// Some lines, such as warnings about the configuration, may come this long before the line that announces
@@ -32,9 +32,9 @@ pub(crate) struct LogProcess {
     /// The name used in sentences: `logged_name` if there is one, otherwise `name` without directories. It is
     /// set after all lines are read.
     pub(crate) display_name: String,
-    /// The program that the process runs, if its lines reveal it.
+    /// The application that the process runs, such as Alloy or Promtail, if its lines reveal it.
     pub(crate) program: Option<&'static str>,
-    /// How many lines were searched for the program's name.
+    /// How many lines were searched for the application's name.
     pub(crate) program_checks: u8,
     /// Whether `name` comes from line prefixes, not from a file.
     pub(crate) is_pod: bool,
@@ -43,18 +43,18 @@ pub(crate) struct LogProcess {
     /// Whether several pods wrote these lines, and they can't be told apart.
     pub(crate) is_mixed: bool,
     /// The index of the file with the process's last line.
-    pub(crate) file: u32,
+    pub(crate) file_index: u32,
     /// Never empty after the first line. In chronological order once all lines are read.
     pub(crate) runs: Vec<ProcessRun>,
     /// The number of runs so far, including dropped ones.
-    runs_begun: u32,
+    total_run_count: u32,
     /// Whether the next line belongs to another run, because a log in reverse order has reached a start.
-    run_ended: bool,
+    is_run_finished: bool,
     /// The time of the line that was read last.
     pub(crate) last_read_time: Option<LogTime>,
-    /// How much more often the time went backwards from one line to the next than forwards.
+    /// How often the time went backwards from one line to the next, minus how often it went forwards.
     reverse_score: i64,
-    /// The processes that logged some of this one's lines earlier in the input, which shows that they are the
+    /// The records that have some of the same lines earlier in the input, which suggests that they are the
     /// same process.
     pub(crate) overlaps: Vec<LineOverlap>,
     /// Whether the last line with a timestamp was a duplicate.
@@ -77,26 +77,24 @@ pub(crate) struct LineOverlap {
 pub(crate) struct ProcessRun {
     /// Identifies the run within its process while lines are being read.
     pub(crate) number: u32,
-    /// The earliest timestamp.
-    pub(crate) first: Option<LogTime>,
-    /// The latest timestamp.
-    pub(crate) last: Option<LogTime>,
+    pub(crate) first_time: Option<LogTime>,
+    pub(crate) last_time: Option<LogTime>,
     /// When the run started, if that was logged.
-    pub(crate) start: Option<LogTime>,
+    pub(crate) started_at: Option<LogTime>,
     /// Whether a start was logged, even without a timestamp.
-    pub(crate) started: bool,
+    pub(crate) has_start_line: bool,
     /// When all modules were running.
-    pub(crate) up: Option<LogTime>,
+    pub(crate) up_at: Option<LogTime>,
     /// When the process first joined the cluster.
-    pub(crate) joined: Option<LogTime>,
+    pub(crate) joined_at: Option<LogTime>,
     /// When the process began to shut down.
-    pub(crate) stopping: Option<LogTime>,
+    pub(crate) stopping_at: Option<LogTime>,
     /// When the shutdown was complete.
-    pub(crate) stopped: Option<LogTime>,
+    pub(crate) stopped_at: Option<LogTime>,
     /// When the process exited because of an error.
-    pub(crate) crashed: Option<LogTime>,
+    pub(crate) crashed_at: Option<LogTime>,
     /// Whether the process exited because of an error, even if that line has no timestamp.
-    pub(crate) failed: bool,
+    pub(crate) has_crashed: bool,
     pub(crate) facts: RunFacts,
 }
 
@@ -104,21 +102,21 @@ pub(crate) struct ProcessRun {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RunFacts {
     /// The memberlist name, with the random suffix that changes on each start.
-    pub(crate) node: Option<String>,
+    pub(crate) node_name: Option<String>,
     /// The `cluster_label`; empty if none is set.
-    pub(crate) label: Option<String>,
+    pub(crate) cluster_label: Option<String>,
     /// (ring, instance ID) for each ring that the process is in.
-    pub(crate) ids: Vec<(String, String)>,
+    pub(crate) ring_ids: Vec<(String, String)>,
     /// The hosts in the join list.
     pub(crate) seeds: Vec<String>,
     /// How many addresses of the join list responded.
-    pub(crate) reached: usize,
+    pub(crate) reached_seed_count: usize,
     /// The innermost errors that the process exits with.
     pub(crate) exit_errors: Vec<RootError>,
     /// The first of Loki's own functions in the stack trace of a panic.
     pub(crate) panic_function: Option<String>,
     /// Whether the process has removed its entry from the ingesters' ring.
-    pub(crate) unregistered: bool,
+    pub(crate) is_unregistered: bool,
 }
 
 impl RunFacts {
@@ -133,23 +131,23 @@ impl RunFacts {
 impl ProcessRun {
     /// Whether the log shows how the run ended: with a shutdown or with an error.
     pub(crate) const fn has_logged_exit(&self) -> bool {
-        self.stopping.is_some() || self.stopped.is_some() || self.failed
+        self.stopping_at.is_some() || self.stopped_at.is_some() || self.has_crashed
     }
 }
 
 impl LogProcess {
-    pub(crate) fn new(name: String, is_pod: bool, file: u32) -> Self {
-        Self { name, is_pod, file, ..Self::default() }
+    pub(crate) fn new(name: String, is_pod: bool, file_index: u32) -> Self {
+        Self { name, is_pod, file_index, ..Self::default() }
     }
 
     /// Begins a run. If there are too many, the oldest is dropped.
     fn begin_run(&mut self, start: Option<LogTime>) {
         if self.runs.len() >= MAX_RUNS {
-            let oldest = self.runs.iter().enumerate().min_by_key(|(_, run)| run.first);
+            let oldest = self.runs.iter().enumerate().min_by_key(|(_, run)| run.first_time);
             self.runs.remove(oldest.map_or(0, |(index, _)| index));
         }
-        self.runs.push(ProcessRun { number: self.runs_begun, start, ..ProcessRun::default() });
-        self.runs_begun += 1;
+        self.runs.push(ProcessRun { number: self.total_run_count, started_at: start, ..ProcessRun::default() });
+        self.total_run_count += 1;
     }
 
     /// Returns the run with this number, unless it was dropped.
@@ -178,12 +176,12 @@ impl LogProcess {
         }
     }
 
-    /// Records a line and its mark. Returns the number of its run.
+    /// Records a line's timestamp and lifecycle mark. Returns the number of its run.
     pub(crate) fn record_line(&mut self, time: Option<LogTime>, mark: Option<LifecycleMark>) -> u32 {
-        if self.runs.is_empty() || self.run_ended {
+        if self.runs.is_empty() || self.is_run_finished {
             self.begin_run(None);
         }
-        self.run_ended = false;
+        self.is_run_finished = false;
         if time.is_some() {
             let order = self.last_read_time.map_or(Ordering::Equal, |latest| Some(latest).cmp(&time));
             self.reverse_score += order as i64;
@@ -194,25 +192,25 @@ impl LogProcess {
             Some(LifecycleMark::Boot) => self.handle_boot(time),
             _ => {}
         }
-        let last = self.runs.len() - 1;
-        let run = &mut self.runs[last];
+        let last_index = self.runs.len() - 1;
+        let run = &mut self.runs[last_index];
         // No line of a run can precede its start, so an older line was saved twice, or the log was assembled
         // from pieces.
-        let is_older = run.started
-            && run.start.zip(time).is_some_and(|(start, time)| time < start.plus_secs(-PRE_START_SECS));
-        let covers_time = |run: &ProcessRun| run.first <= time && time <= run.last;
-        let index = self.runs.iter().rposition(covers_time).filter(|_| is_older).unwrap_or(last);
+        let is_older = run.has_start_line
+            && run.started_at.zip(time).is_some_and(|(start, time)| time < start.plus_secs(-PRE_START_SECS));
+        let covers_time = |run: &ProcessRun| run.first_time <= time && time <= run.last_time;
+        let index = self.runs.iter().rposition(covers_time).filter(|_| is_older).unwrap_or(last_index);
         let run = &mut self.runs[index];
-        run.failed |= mark == Some(LifecycleMark::Crashed);
+        run.has_crashed |= mark == Some(LifecycleMark::Crashed);
         if let Some(time) = time {
-            run.first = run.first.filter(|first| is_older || *first < time).or(Some(time));
-            run.last = run.last.max(Some(time));
+            run.first_time = run.first_time.filter(|first| is_older || *first < time).or(Some(time));
+            run.last_time = run.last_time.max(Some(time));
             let slot = match mark {
-                Some(LifecycleMark::Up) => Some(&mut run.up),
-                Some(LifecycleMark::Joined) => Some(&mut run.joined),
-                Some(LifecycleMark::Stopping) => Some(&mut run.stopping),
-                Some(LifecycleMark::Stopped) => Some(&mut run.stopped),
-                Some(LifecycleMark::Crashed) => Some(&mut run.crashed),
+                Some(LifecycleMark::Up) => Some(&mut run.up_at),
+                Some(LifecycleMark::Joined) => Some(&mut run.joined_at),
+                Some(LifecycleMark::Stopping) => Some(&mut run.stopping_at),
+                Some(LifecycleMark::Stopped) => Some(&mut run.stopped_at),
+                Some(LifecycleMark::Crashed) => Some(&mut run.crashed_at),
                 _ => None,
             };
             if let Some(slot) = slot {
@@ -222,46 +220,47 @@ impl LogProcess {
         run.number
     }
 
-    /// Handles the first line of a process.
+    /// Handles the line with which a process announces its start.
     fn handle_start(&mut self, time: Option<LogTime>) {
         let Some(run) = self.runs.last_mut() else { return };
-        let is_reversed = time.zip(run.first).is_some_and(|(time, first)| time < first) && !run.started;
-        let is_pre_start = !run.started
+        let is_reversed = time.zip(run.first_time).is_some_and(|(time, first)| time < first) && !run.has_start_line;
+        let is_pre_start = !run.has_start_line
             && !run.has_logged_exit()
-            && run.up.or(run.joined).is_none()
-            && time.zip(run.first).is_some_and(|(time, first)| time <= first.plus_secs(PRE_START_SECS));
-        let is_new = (run.first.is_some() || run.started) && !is_reversed && !is_pre_start;
+            && run.up_at.or(run.joined_at).is_none()
+            && time.zip(run.first_time).is_some_and(|(time, first)| time <= first.plus_secs(PRE_START_SECS));
+        let is_new = (run.first_time.is_some() || run.has_start_line) && !is_reversed && !is_pre_start;
         // Other startup lines may come before the start line.
-        let just_began = run.start.zip(time).is_some_and(|(start, time)| {
+        let just_began = run.started_at.zip(time).is_some_and(|(start, time)| {
             (time.0 - start.0).abs() < STARTUP_SECS * crate::doctor::logs::timestamp::NANOS_PER_SEC / 6
         });
-        if is_new && !(just_began && !run.has_logged_exit() && !run.started) {
+        if is_new && !(just_began && !run.has_logged_exit() && !run.has_start_line) {
             self.begin_run(None);
         }
-        self.run_ended = is_reversed;
+        self.is_run_finished = is_reversed;
         if let Some(run) = self.runs.last_mut() {
-            run.start = time.or(run.start);
-            run.started = true;
+            run.started_at = time.or(run.started_at);
+            run.has_start_line = true;
         }
     }
 
     /// Handles a line that is only logged during startup.
     fn handle_boot(&mut self, time: Option<LogTime>) {
         let (Some(run), Some(time)) = (self.runs.last_mut(), time) else { return };
-        match (run.start, run.first) {
+        match (run.started_at, run.first_time) {
             (Some(start), _) if time.seconds_since(start) < 5 * STARTUP_SECS => {}
             (Some(_), _) if !run.has_logged_exit() => {}
-            (None, None) => run.start = Some(time),
+            (None, None) => run.started_at = Some(time),
             (None, Some(first)) if time.seconds_since(first).abs() < STARTUP_SECS => {
-                run.start = Some(first.min(time));
+                run.started_at = Some(first.min(time));
             }
             _ => self.begin_run(Some(time)),
         }
     }
 
-    /// Whether the memberlist name `node` shows that this is a new process of the same pod.
+    /// Whether the memberlist name `node` shows that the pod has restarted: only its random suffix has
+    /// changed.
     pub(crate) fn is_new_start(&self, node: &str) -> bool {
-        let previous = self.runs.last().and_then(|run| run.facts.node.as_deref());
+        let previous = self.runs.last().and_then(|run| run.facts.node_name.as_deref());
         previous.is_some_and(|previous| {
             previous != node && strip_random_suffix(previous) == strip_random_suffix(node)
         })
@@ -288,7 +287,7 @@ pub(crate) fn strip_random_suffix(name: &str) -> &str {
 }
 
 /// Returns the host of `host:port`, without brackets. An IPv6 address without a port is returned whole.
-pub(crate) fn host(address: &str) -> &str {
+pub(crate) fn host_of(address: &str) -> &str {
     if let Some(inside) = address.strip_prefix('[') {
         return inside.split(']').next().unwrap_or_default();
     }
@@ -302,12 +301,12 @@ pub(crate) fn host(address: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn at(seconds: i64) -> Option<LogTime> {
+    fn time_at(seconds: i64) -> Option<LogTime> {
         Some(LogTime(1_700_000_000 * crate::doctor::logs::timestamp::NANOS_PER_SEC).plus_secs(seconds))
     }
 
     #[test]
-    fn a_start_begins_a_run_forwards_and_backwards() {
+    fn start_lines_split_runs_in_either_line_order() {
         let mut forwards = LogProcess::default();
         let marks = [
             (0, Some(LifecycleMark::Start)),
@@ -316,14 +315,14 @@ mod tests {
             (100, Some(LifecycleMark::Start)),
             (105, None),
         ];
-        let runs = marks.map(|(seconds, mark)| forwards.record_line(at(seconds), mark));
+        let runs = marks.map(|(seconds, mark)| forwards.record_line(time_at(seconds), mark));
         assert_eq!(runs, [0, 0, 0, 1, 1]);
         let mut backwards = LogProcess::default();
         let mut reversed = marks;
         reversed.reverse();
-        let runs = reversed.map(|(seconds, mark)| backwards.record_line(at(seconds), mark));
+        let runs = reversed.map(|(seconds, mark)| backwards.record_line(time_at(seconds), mark));
         assert_eq!(runs, [0, 0, 1, 1, 1]);
-        assert_eq!(backwards.runs[1].start, at(0));
+        assert_eq!(backwards.runs[1].started_at, time_at(0));
         assert!(backwards.is_newest_first() && !forwards.is_newest_first());
     }
 
@@ -336,13 +335,13 @@ mod tests {
         for lines in [forwards, backwards] {
             let mut process = LogProcess::default();
             for (seconds, mark) in lines {
-                process.record_line(at(seconds), Some(mark));
+                process.record_line(time_at(seconds), Some(mark));
             }
-            let mut starts: Vec<_> = process.runs.iter().filter_map(|run| run.start).collect();
+            let mut starts: Vec<_> = process.runs.iter().filter_map(|run| run.started_at).collect();
             starts.sort();
-            assert_eq!((starts.len(), starts.last().copied()), (MAX_RUNS, at(899 * 60)));
+            assert_eq!((starts.len(), starts.last().copied()), (MAX_RUNS, time_at(899 * 60)));
             // The run that was read last may be an older one.
-            assert_eq!(starts.get(1).copied(), at(401 * 60));
+            assert_eq!(starts.get(1).copied(), time_at(401 * 60));
         }
     }
 
@@ -350,8 +349,8 @@ mod tests {
     fn lines_just_before_a_start_belong_to_its_run() {
         let run_count = |warning_at: i64| {
             let mut process = LogProcess::default();
-            process.record_line(at(warning_at), None);
-            process.record_line(at(10), Some(LifecycleMark::Start));
+            process.record_line(time_at(warning_at), None);
+            process.record_line(time_at(10), Some(LifecycleMark::Start));
             process.runs.len()
         };
         assert_eq!((run_count(9), run_count(2)), (1, 2));
@@ -360,12 +359,12 @@ mod tests {
     #[test]
     fn boot_lines_begin_a_run_without_a_start_line() {
         let mut process = LogProcess::default();
-        process.record_line(at(3), Some(LifecycleMark::Boot));
-        assert_eq!(process.runs[0].start, at(3));
-        process.record_line(at(900), None);
-        process.record_line(at(901), Some(LifecycleMark::Crashed));
-        process.record_line(at(990), Some(LifecycleMark::Boot));
-        assert_eq!((process.runs.len(), process.runs[1].start), (2, at(990)));
+        process.record_line(time_at(3), Some(LifecycleMark::Boot));
+        assert_eq!(process.runs[0].started_at, time_at(3));
+        process.record_line(time_at(900), None);
+        process.record_line(time_at(901), Some(LifecycleMark::Crashed));
+        process.record_line(time_at(990), Some(LifecycleMark::Boot));
+        assert_eq!((process.runs.len(), process.runs[1].started_at), (2, time_at(990)));
     }
 
     #[test]
@@ -378,7 +377,7 @@ mod tests {
         for (address, expected) in
             [("10.0.0.1:9095", "10.0.0.1"), ("[::1]:7946", "::1"), ("::1", "::1"), ("a.svc:7946", "a.svc")]
         {
-            assert_eq!(host(address), expected);
+            assert_eq!(host_of(address), expected);
         }
     }
 }

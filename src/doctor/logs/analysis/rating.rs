@@ -1,4 +1,5 @@
-//! Rates a group of lines: by the first matching rule of its entry, or else by the entry's own verdict.
+//! Rates a group of log lines: by the first matching rule of its catalogue entry, or else by the entry's
+//! default verdict.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ pub(crate) struct GroupRating {
 }
 
 impl GroupRating {
-    /// The verdict shown to readers.
+    /// The verdict that is shown to the user.
     pub(crate) fn verdict(self) -> Urgency {
         self.rating.into()
     }
@@ -32,7 +33,7 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     match rules.find(|(rule_index, rule)| rule_holds(analysis, group, *rule_index, rule)) {
         Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule: Some(rule_index) },
         None => GroupRating {
-            rating: analysis.catalogue.entries[analysis.catalogue.canonical(entry)].verdict,
+            rating: analysis.catalogue.entries[analysis.catalogue.canonical_index(entry)].verdict,
             rule: None,
         },
     }
@@ -42,45 +43,45 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
     if group.key.rule_bits & (1 << rule_index) == 0 {
         return false;
     }
-    let when = &rule.when;
+    let condition = &rule.when;
     let process = &analysis.processes[group.key.process as usize];
     let run = process.runs.get(group.key.run as usize);
-    let (first, last) = (group.first, group.last);
-    let span = first.zip(last).map_or(0, |(first, last)| last.0 - first.0);
+    let (first, last) = (group.first_time, group.last_time);
+    let duration_nanos = first.zip(last).map_or(0, |(first, last)| last.0 - first.0);
 
-    let comes_before = |other: &LineGroup| match (first, other.first, other.last) {
+    let comes_before = |other: &LineGroup| match (first, other.first_time, other.last_time) {
         (Some(first), Some(other_first), Some(other_last)) => {
-            other_first <= first && other_last >= first.plus_secs(-when.within)
+            other_first <= first && other_last >= first.plus_secs(-condition.within)
         }
         _ => other.first_position < group.first_position,
     };
     let is_still_seen = |other: &LineGroup| {
-        first.zip(other.last).is_some_and(|(first, other_last)| other_last >= first.plus_secs(when.within))
+        first.zip(other.last_time).is_some_and(|(first, other_last)| other_last >= first.plus_secs(condition.within))
     };
 
-    is_followed(analysis, group, when)
-        && (when.preceded_by.is_empty()
-            || any_related_group(analysis, group, &when.preceded_by, &comes_before))
-        && (when.still_seen.is_empty()
-            || any_related_group(analysis, group, &when.still_seen, &is_still_seen))
-        && when.at_start.is_none_or(|seconds| is_just_after(run.and_then(|run| run.start), group, seconds))
-        && when.after_start.is_none_or(|seconds| is_long_after_start(run, first, seconds))
-        && (!when.timeless || first.is_none())
-        && (!when.joined || run.is_some_and(|run| run.facts.reached > 1))
-        && (!when.ended || has_ended(process, run, last))
-        && (!when.queries_fail
-            || analysis.signs.failure_windows.contains_key(&(group.key.process, FailureEffect::QueriesFail)))
-        && when.at_stop.is_none_or(|seconds| {
-            is_just_after(run.and_then(|run| run.stopping.or(run.stopped)), group, seconds)
+    is_followed_as_required(analysis, group, condition)
+        && (condition.preceded_by.is_empty()
+            || any_related_group(analysis, group, &condition.preceded_by, &comes_before))
+        && (condition.still_seen.is_empty()
+            || any_related_group(analysis, group, &condition.still_seen, &is_still_seen))
+        && condition.at_start.is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
+        && condition.after_start.is_none_or(|seconds| is_long_after_start(run, first, seconds))
+        && (!condition.timeless || first.is_none())
+        && (!condition.joined || run.is_some_and(|run| run.facts.reached_seed_count > 1))
+        && (!condition.ended || has_ended(process, run, last))
+        && (!condition.queries_fail
+            || analysis.observations.failure_windows.contains_key(&(group.key.process, FailureEffect::QueriesFail)))
+        && condition.at_stop.is_none_or(|seconds| {
+            is_just_after(run.and_then(|run| run.stopping_at.or(run.stopped_at)), group, seconds)
         })
-        && when.quiet_after.is_none_or(|seconds| is_quiet(analysis, group, run, seconds))
-        && (!when.not_again || !is_logged_again(analysis, group))
-        && when.lasts.is_none_or(|seconds| span >= seconds * NANOS_PER_SEC)
-        && when.lasts_at_most.is_none_or(|seconds| span <= seconds * NANOS_PER_SEC)
-        && when.repeats.is_none_or(|times| is_frequent(analysis, group, times, when.within))
-        && when.peers.is_none_or(|peers| peer_count(analysis, group) >= peers)
-        && when.pods.is_none_or(|pods| matching_pod_count(analysis, group, rule_index, when) >= pods)
-        && when.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
+        && condition.quiet_after.is_none_or(|seconds| is_quiet(analysis, group, run, seconds))
+        && (!condition.not_again || !is_logged_again(analysis, group))
+        && condition.lasts.is_none_or(|seconds| duration_nanos >= seconds * NANOS_PER_SEC)
+        && condition.lasts_at_most.is_none_or(|seconds| duration_nanos <= seconds * NANOS_PER_SEC)
+        && condition.repeats.is_none_or(|times| is_frequent(analysis, group, times, condition.within))
+        && condition.peers.is_none_or(|peers| peer_count(analysis, group) >= peers)
+        && condition.pods.is_none_or(|pods| matching_pod_count(analysis, group, rule_index, condition) >= pods)
+        && condition.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
 }
 
 /// Whether the same run has a group of one of the entries `ids` for which `predicate` is true.
@@ -93,37 +94,37 @@ fn any_related_group(
     ids.iter().any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
 }
 
-fn is_followed(analysis: &LogAnalysis<'_>, group: &LineGroup, when: &RuleCondition) -> bool {
-    let comes_after = |other: &LineGroup| match (group.last, other.first, other.last) {
+fn is_followed_as_required(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
+    let comes_after = |other: &LineGroup| match (group.last_time, other.first_time, other.last_time) {
         (Some(last), Some(other_first), Some(other_last)) => {
             other_last >= last
-                && other_first <= last.plus_secs(when.within)
+                && other_first <= last.plus_secs(condition.within)
                 && (other_last > last || other.last_position >= group.last_position)
         }
         _ => other.last_position > group.last_position,
     };
-    when.followed_by.is_empty() || any_related_group(analysis, group, &when.followed_by, &comes_after)
+    condition.followed_by.is_empty() || any_related_group(analysis, group, &condition.followed_by, &comes_after)
 }
 
 /// Whether all of the group's lines are within `seconds` after `begin`.
 fn is_just_after(begin: Option<LogTime>, group: &LineGroup, seconds: i64) -> bool {
-    let span = begin.zip(group.first.zip(group.last));
-    span.is_some_and(|(begin, (first, last))| {
+    let times = begin.zip(group.first_time.zip(group.last_time));
+    times.is_some_and(|(begin, (first, last))| {
         first >= begin.plus_secs(-2) && last <= begin.plus_secs(seconds)
     })
 }
 
 fn has_ended(process: &LogProcess, run: Option<&ProcessRun>, since: Option<LogTime>) -> bool {
-    let is_later = |other: &ProcessRun| other.started && since.is_some() && other.start > since;
-    run.is_some_and(|run| run.stopping.or(run.stopped).is_some()) || process.runs.iter().any(is_later)
+    let is_later = |other: &ProcessRun| other.has_start_line && since.is_some() && other.started_at > since;
+    run.is_some_and(|run| run.stopping_at.or(run.stopped_at).is_some()) || process.runs.iter().any(is_later)
 }
 
 fn is_long_after_start(run: Option<&ProcessRun>, first: Option<LogTime>, seconds: i64) -> bool {
-    let start = run.and_then(|run| run.start.or(run.up));
+    let start = run.and_then(|run| run.started_at.or(run.up_at));
     start.zip(first).is_some_and(|(start, first)| first >= start.plus_secs(seconds))
 }
 
-/// Returns all groups of the same entry in the same run.
+/// Returns all groups of the same catalogue entry in the same run.
 fn same_entry_groups<'a>(
     analysis: &'a LogAnalysis<'_>,
     group: &LineGroup,
@@ -131,14 +132,15 @@ fn same_entry_groups<'a>(
     analysis.groups.for_entry(group.key.process, Some(group.key.run), group.key.entry)
 }
 
-/// Whether the run continues for `seconds` without another such group about the same peer.
+/// Whether the run continues for `seconds` after the group without another group of the same catalogue entry
+/// about the same peer.
 fn is_quiet(analysis: &LogAnalysis<'_>, group: &LineGroup, run: Option<&ProcessRun>, seconds: i64) -> bool {
-    let Some(last) = group.last else { return false };
-    let keeps_running = run.and_then(|run| run.last).is_some_and(|end| end >= last.plus_secs(seconds));
+    let Some(last) = group.last_time else { return false };
+    let keeps_running = run.and_then(|run| run.last_time).is_some_and(|end| end >= last.plus_secs(seconds));
     let is_repeat = |other: &LineGroup| {
         other.key.peer == group.key.peer
             && other
-                .first
+                .first_time
                 .is_some_and(|other_first| other_first > last && other_first <= last.plus_secs(seconds))
     };
     keeps_running && !same_entry_groups(analysis, group).any(is_repeat)
@@ -146,23 +148,23 @@ fn is_quiet(analysis: &LogAnalysis<'_>, group: &LineGroup, run: Option<&ProcessR
 
 fn is_logged_again(analysis: &LogAnalysis<'_>, group: &LineGroup) -> bool {
     same_entry_groups(analysis, group)
-        .any(|other| other.last_position > group.last_position && other.last >= group.last)
+        .any(|other| other.last_position > group.last_position && other.last_time >= group.last_time)
 }
 
-/// Whether there are at least `times` lines about the same peer, and on average that many per `within`
-/// seconds.
-fn is_frequent(analysis: &LogAnalysis<'_>, group: &LineGroup, times: u64, within: i64) -> bool {
+/// Whether there are at least `min_count` lines about the same peer, and on average that many per
+/// `window_secs`.
+fn is_frequent(analysis: &LogAnalysis<'_>, group: &LineGroup, min_count: u64, window_secs: i64) -> bool {
     let same_peer = || same_entry_groups(analysis, group).filter(|other| other.key.peer == group.key.peer);
     let count = same_peer().map(|group| group.count).sum::<u64>();
-    let first = same_peer().filter_map(|group| group.first).min();
-    let span = same_peer()
-        .filter_map(|group| group.last)
+    let first = same_peer().filter_map(|group| group.first_time).min();
+    let duration_nanos = same_peer()
+        .filter_map(|group| group.last_time)
         .max()
         .zip(first)
         .map_or(0, |(last, first)| last.0 - first.0);
-    count >= times
-        && (within == 0
-            || i128::from(span) * i128::from(times) <= i128::from(within * NANOS_PER_SEC) * i128::from(count))
+    count >= min_count
+        && (window_secs == 0
+            || i128::from(duration_nanos) * i128::from(min_count) <= i128::from(window_secs * NANOS_PER_SEC) * i128::from(count))
 }
 
 fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
@@ -171,18 +173,18 @@ fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
     peers.into_iter().collect::<BTreeSet<_>>().len()
 }
 
-/// Counts the pods that log the entry followed by the expected lines. Returns 0 unless every line of the
-/// entry matches the rule.
+/// Counts the pods that log the group's catalogue entry, followed by the lines that `condition` expects.
+/// Returns 0 unless every line of that entry matches the rule.
 fn matching_pod_count(
     analysis: &LogAnalysis<'_>,
     group: &LineGroup,
     rule_index: usize,
-    when: &RuleCondition,
+    condition: &RuleCondition,
 ) -> usize {
     let groups = analysis.groups.all.iter().filter(|other| other.key.entry == group.key.entry);
-    let pod = |other: &LineGroup| analysis.processes[other.key.process as usize].display_name();
+    let pod_name = |other: &LineGroup| analysis.processes[other.key.process as usize].display_name();
     if groups.clone().all(|other| other.key.rule_bits & (1 << rule_index) != 0) {
-        groups.filter(|other| is_followed(analysis, other, when)).map(pod).collect::<BTreeSet<_>>().len()
+        groups.filter(|other| is_followed_as_required(analysis, other, condition)).map(pod_name).collect::<BTreeSet<_>>().len()
     } else {
         0
     }
@@ -190,10 +192,10 @@ fn matching_pod_count(
 
 /// Whether a process with the peer's name starts within `seconds` after the group began.
 fn peer_came_back(analysis: &LogAnalysis<'_>, group: &LineGroup, seconds: i64) -> bool {
-    let Some(first) = group.first.filter(|_| group.key.peer != NO_PEER) else { return false };
+    let Some(first) = group.first_time.filter(|_| group.key.peer != NO_PEER) else { return false };
     let name = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
     analysis.processes_of_pod(strip_random_suffix(&name)).any(|process| {
-        let starts = process.runs.iter().filter_map(|run| run.start);
+        let starts = process.runs.iter().filter_map(|run| run.started_at);
         starts.into_iter().any(|start| start >= first.plus_secs(-5) && start <= first.plus_secs(seconds))
     })
 }

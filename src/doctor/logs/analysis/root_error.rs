@@ -1,5 +1,5 @@
-//! Extracts the innermost error. Modules and services wrap each other's errors, and only the innermost one
-//! says what happened.
+//! Extracts the innermost error from a log line. Modules and services wrap each other's errors, and only the
+//! innermost one names the cause.
 
 use crate::doctor::logs::report::quote::{shorten, truncate};
 
@@ -70,7 +70,7 @@ impl RootError {
 }
 
 /// Whether a line belongs to an error's stack trace, including the line above it that names the module.
-pub(crate) fn is_trace(line: &str) -> bool {
+pub(crate) fn is_trace_line(line: &str) -> bool {
     line.starts_with("error initialising module: ") || is_stack_frame(line)
 }
 
@@ -81,8 +81,8 @@ fn is_stack_frame(line: &str) -> bool {
 }
 
 fn strip_wrappers(error: &str) -> &str {
-    let after = |wrapper: &&str| error.rfind(*wrapper).map(|offset| offset + wrapper.len());
-    let mut text = &error[WRAPPERS.iter().filter_map(after).max().unwrap_or(0)..];
+    let end_of_wrapper = |wrapper: &&str| error.rfind(*wrapper).map(|offset| offset + wrapper.len());
+    let mut text = &error[WRAPPERS.iter().filter_map(end_of_wrapper).max().unwrap_or(0)..];
     let find_start = |prefix: &&str| {
         text.match_indices(*prefix)
             .map(|(offset, _)| offset)
@@ -104,11 +104,11 @@ mod tests {
     use super::*;
 
     fn root_error(error: &str) -> Option<String> {
-        RootError::extract(error, None).map(|reason| reason.text)
+        RootError::extract(error, None).map(|root| root.text)
     }
 
     #[test]
-    fn the_innermost_error_is_the_reason() {
+    fn the_innermost_error_is_extracted() {
         for (error, expected) in [
             (
                 "invalid service state: Failed, expected: Running, failure: not healthy, 0 terminated, 1 failed: \
@@ -133,7 +133,7 @@ mod tests {
         }
         let compactor =
             RootError::extract("mkdir : x\nerror initialising module: compactor\nmain.main\n", None);
-        assert_eq!(compactor.and_then(|reason| reason.module).as_deref(), Some("compactor"));
+        assert_eq!(compactor.and_then(|root| root.module).as_deref(), Some("compactor"));
     }
 
     #[test]

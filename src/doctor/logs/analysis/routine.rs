@@ -1,5 +1,6 @@
-//! Handles lines without a known message. Only their timestamps matter, because they show how long a process
-//! lives. The first and the last line of each sender are enough for that, so nearly all others are skipped.
+//! Handles routine lines, which match no known message. Only their timestamps matter, because they show how
+//! long a process lives. The first and the last line of each sender (the pod in a line's prefix or labels)
+//! are enough for that, so nearly all others are skipped.
 
 use std::mem::take;
 
@@ -11,7 +12,7 @@ use crate::doctor::logs::parse::envelope::{MAX_PREFIX_BYTES, POD_LABELS};
 /// Each slot holds the last line of one sender. If two senders share a slot, more of their lines are parsed.
 const SLOT_COUNT: usize = 1_024;
 
-/// A longer line is parsed immediately instead of being deferred.
+/// Lines longer than this are parsed immediately instead of being deferred.
 const MAX_DEFERRED_BYTES: usize = 4 << 10;
 
 /// Every n-th line of a sender is parsed immediately, for logs that are in no order at all.
@@ -48,13 +49,13 @@ struct SenderSlot {
 impl RoutineLines {
     /// Accepts a line. Returns a deferred line if that has to be parsed first, and whether this line has to
     /// be parsed immediately.
-    pub(crate) fn push(&mut self, sender: u64, line: &[u8], number: u64) -> (Option<Vec<u8>>, bool) {
+    pub(crate) fn push(&mut self, sender: u64, line: &[u8], line_number: u64) -> (Option<Vec<u8>>, bool) {
         if self.slots.is_empty() {
             self.slots.resize(SLOT_COUNT, SenderSlot { generation: u32::MAX, ..SenderSlot::default() });
         }
         let date = find_datetime(line);
         if date.is_none() {
-            self.last_undated.0 = number;
+            self.last_undated.0 = line_number;
             self.last_undated.1.clear();
             self.last_undated.1.extend_from_slice(&line[..line.len().min(MAX_DEFERRED_BYTES)]);
         }
@@ -67,17 +68,17 @@ impl RoutineLines {
         // When the time goes backwards, the previous line ended a section of the log.
         let deferred = (slot.is_deferred && (is_first || date < slot.date)).then(|| take(&mut slot.line));
         slot.lines_seen = if is_first { 0 } else { slot.lines_seen.wrapping_add(1) };
-        let is_due = slot.lines_seen.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
+        let must_parse_now = slot.lines_seen.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
         (slot.sender, slot.generation, slot.date, slot.is_deferred) =
-            (sender, self.generation, date, !is_due);
-        if !is_due {
+            (sender, self.generation, date, !must_parse_now);
+        if !must_parse_now {
             slot.line.clear();
             slot.line.extend_from_slice(line);
             if !std::mem::replace(&mut slot.is_listed, true) {
                 self.pending_slots.push(index);
             }
         }
-        (deferred, is_due)
+        (deferred, must_parse_now)
     }
 
     /// Returns all deferred lines.
@@ -94,17 +95,17 @@ impl RoutineLines {
     }
 
     /// Returns the line with this number, if it is the latest line without a date.
-    pub(crate) fn undated_line(&self, number: u64) -> Option<&[u8]> {
-        (number > 0 && self.last_undated.0 == number).then_some(&self.last_undated.1)
+    pub(crate) fn undated_line(&self, line_number: u64) -> Option<&[u8]> {
+        (line_number > 0 && self.last_undated.0 == line_number).then_some(&self.last_undated.1)
     }
 }
 
 /// Returns a hash that is the same for lines with the same pod in their wrapper or prefix. One pod may have
 /// several hashes.
 pub(crate) fn sender_hash(line: &[u8]) -> u64 {
-    let head = &line[..line.len().min(MAX_PREFIX_BYTES)];
+    let prefix = &line[..line.len().min(MAX_PREFIX_BYTES)];
     let (mut hash, mut word_count) = (0, 0);
-    for word in head.split(|byte| b" \t|".contains(byte)) {
+    for word in prefix.split(|byte| b" \t|".contains(byte)) {
         let is_time = || word.iter().all(|byte| byte.is_ascii_digit() || b":.,+-/TZ".contains(byte));
         match word {
             [b'{', ..] => return hash_pod_labels(line, hash),
@@ -148,9 +149,9 @@ fn next_quoted(line: &[u8], from: usize) -> Option<(&[u8], usize)> {
 
 /// Finds a date and time such as `2026-11-22T10:15:37` near the start of a line, where most lines have it.
 fn find_datetime(line: &[u8]) -> Option<[u8; 19]> {
-    let head = &line[..line.len().min(MAX_PREFIX_BYTES)];
-    memchr_iter(b'-', head).find_map(|dash| {
-        let text = head.get(dash.checked_sub(4)?..dash + 15)?;
+    let prefix = &line[..line.len().min(MAX_PREFIX_BYTES)];
+    memchr_iter(b'-', prefix).find_map(|dash| {
+        let text = prefix.get(dash.checked_sub(4)?..dash + 15)?;
         let is_date = text[0].is_ascii_digit() && text[7] == b'-' && text[13] == b':' && text[16] == b':';
         is_date.then(|| text.try_into().ok())?
     })
@@ -189,9 +190,9 @@ mod tests {
         let (mut routine, mut parsed) = (RoutineLines::default(), Vec::new());
         for number in 0..1_000_u64 {
             let line = format!("2026-11-22T10:{:02}:{:02} {}", number / 60, number % 60, number % 2);
-            let (deferred, is_due) = routine.push(number % 2, line.as_bytes(), number);
+            let (deferred, must_parse_now) = routine.push(number % 2, line.as_bytes(), number);
             parsed.extend(deferred);
-            parsed.extend(is_due.then(|| line.into_bytes()));
+            parsed.extend(must_parse_now.then(|| line.into_bytes()));
         }
         parsed.extend(routine.flush());
         let has = |line: &str| parsed.iter().any(|parsed_line| parsed_line == line.as_bytes());

@@ -12,18 +12,18 @@ const MAX_FUNCTION_NAME_BYTES: usize = 160;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct StackTrace {
     pub(crate) process_and_run: (u32, u32),
-    lines: u32,
+    line_count: u32,
 }
 
 impl StackTrace {
     pub(crate) const fn new(process_and_run: (u32, u32)) -> Self {
-        Self { process_and_run, lines: 0 }
+        Self { process_and_run, line_count: 0 }
     }
 
     /// Counts another line. Returns whether the trace is still within `MAX_TRACE_LINES`.
     pub(crate) const fn advance(&mut self) -> bool {
-        self.lines += 1;
-        self.lines < MAX_TRACE_LINES
+        self.line_count += 1;
+        self.line_count < MAX_TRACE_LINES
     }
 }
 
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lokis_function_is_found_in_any_wrapper() {
+    fn loki_function_is_found_with_and_without_a_line_prefix() {
         for line in [
             "github.com/grafana/loki/v3/pkg/compactor.(*Compactor).loop(0xc000, {0x1, 0x2})",
             "loki-1  | github.com/grafana/loki/v3/pkg/compactor.(*Compactor).loop(0xc000)",

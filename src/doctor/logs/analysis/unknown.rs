@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::doctor::logs::model::{EvidenceLine, UnknownLine};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::shorten;
 
 /// If there are more kinds than this, the rarer half is dropped.
@@ -22,7 +22,7 @@ pub(crate) struct UnknownLineCounter {
 }
 
 impl UnknownLineCounter {
-    pub(crate) fn record(&mut self, fields: &Fields<'_>, evidence: impl FnOnce() -> EvidenceLine) {
+    pub(crate) fn record(&mut self, fields: &LogFields<'_>, evidence: impl FnOnce() -> EvidenceLine) {
         self.total += 1;
         let error = fields.errors().next().unwrap_or_default();
         let key = format!("{:?} {} {}", fields.level, normalize(&fields.msg), normalize(error));
@@ -47,8 +47,8 @@ impl UnknownLineCounter {
             b.count.cmp(&a.count).then_with(|| a.level.cmp(&b.level)).then_with(|| a.text.cmp(&b.text))
         });
         lines.truncate(MAX_REPORTED_KINDS);
-        let others = self.total - lines.iter().map(|line| line.count).sum::<u64>();
-        (lines, others)
+        let unreported_count = self.total - lines.iter().map(|line| line.count).sum::<u64>();
+        (lines, unreported_count)
     }
 }
 
@@ -101,10 +101,10 @@ mod tests {
             "level=warn msg=\"took 41s at 10.9.0.1:81\"",
             "level=error msg=other",
         ] {
-            unknown.record(&Fields::parse(line), evidence);
+            unknown.record(&LogFields::parse(line), evidence);
         }
-        let (lines, others) = unknown.finish();
-        assert_eq!(others, 0);
+        let (lines, unreported_count) = unknown.finish();
+        assert_eq!(unreported_count, 0);
         assert_eq!(
             lines.iter().map(|line| (line.count, line.level.as_str())).collect::<Vec<_>>(),
             [(2, "warn"), (1, "error")]
@@ -123,12 +123,12 @@ mod tests {
             word
         };
         for n in 0..50_000 {
-            unknown.record(&Fields::parse(&format!("level=warn msg={}", word(n))), evidence);
-            unknown.record(&Fields::parse("level=error msg=\"the frequent one\""), evidence);
+            unknown.record(&LogFields::parse(&format!("level=warn msg={}", word(n))), evidence);
+            unknown.record(&LogFields::parse("level=error msg=\"the frequent one\""), evidence);
             assert!(unknown.by_kind.len() <= MAX_KINDS);
         }
-        let (lines, others) = unknown.finish();
+        let (lines, unreported_count) = unknown.finish();
         assert_eq!((lines[0].text.as_str(), lines[0].count), ("the frequent one", 50_000));
-        assert_eq!(lines.iter().map(|line| line.count).sum::<u64>() + others, 100_000);
+        assert_eq!(lines.iter().map(|line| line.count).sum::<u64>() + unreported_count, 100_000);
     }
 }

@@ -53,7 +53,7 @@ impl Matcher {
     pub fn new<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Self {
         let mut literals: Vec<_> = patterns
             .map(|pattern| {
-                let anchor = pattern.anchor();
+                let anchor = pattern.required_literal();
                 &anchor[..anchor.len().min(MAX_LITERAL_BYTES)]
             })
             .collect();

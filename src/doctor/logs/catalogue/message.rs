@@ -9,15 +9,16 @@ use super::recognise::{CatalogueHit, recognise};
 use super::{Catalogue, LifecycleMark, Rating};
 use crate::base::logfmt::Level;
 use crate::doctor::logs::analysis::line_facts::LineFacts;
-use crate::doctor::logs::analysis::process::{host, strip_random_suffix};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::analysis::process::{host_of, strip_random_suffix};
+use crate::doctor::logs::parse::fields::LogFields;
 
 const CACHE_SLOTS: usize = 512;
 
 /// Everything that can be derived from a line without its timestamp.
 #[derive(Debug)]
 pub(crate) struct ClassifiedLine {
-    /// The entry that the line is counted under, followed by the entries that match its errors.
+    /// The catalogue entry that the line is counted under, followed by the entries that match the errors
+    /// nested in it.
     pub(crate) matches: Vec<EntryMatch>,
     /// What the line says about the lifecycle of the process that logs it.
     pub(crate) mark: Option<LifecycleMark>,
@@ -38,7 +39,7 @@ pub(crate) struct EntryMatch {
     pub(crate) rule_bits: u32,
     /// The member that the line is about.
     pub(crate) peer: String,
-    /// Whether the entry only matched as the reason for another one.
+    /// Whether the entry only matched an error nested in a line that is counted under another entry.
     pub(crate) is_inner: bool,
 }
 
@@ -51,32 +52,32 @@ impl MessageCache {
     pub(crate) fn classify(
         &mut self,
         catalogue: &'static Catalogue,
-        fields: &Fields<'_>,
+        fields: &LogFields<'_>,
     ) -> (Rc<ClassifiedLine>, u64, bool) {
         let seed = xxh64(fields.msg.as_bytes(), fields.level as u64);
-        let pairs = fields.pairs.iter().filter(|(name, _)| !Fields::is_time_key(name));
+        let pairs = fields.pairs.iter().filter(|(name, _)| !LogFields::is_time_key(name));
         let hash =
             pairs.fold(seed, |hash, (name, value)| xxh64(value.as_bytes(), xxh64(name.as_bytes(), hash)));
         self.0.resize(CACHE_SLOTS, None);
         let slot = &mut self.0[hash as usize % CACHE_SLOTS];
-        if let Some((cached_hash, message)) = slot
+        if let Some((cached_hash, classified)) = slot
             && *cached_hash == hash
         {
-            return (Rc::clone(message), hash, false);
+            return (Rc::clone(classified), hash, false);
         }
-        let message = Rc::new(ClassifiedLine::classify(catalogue, fields));
-        *slot = Some((hash, Rc::clone(&message)));
-        (message, hash, true)
+        let classified = Rc::new(ClassifiedLine::classify(catalogue, fields));
+        *slot = Some((hash, Rc::clone(&classified)));
+        (classified, hash, true)
     }
 }
 
 impl ClassifiedLine {
-    fn classify(catalogue: &'static Catalogue, fields: &Fields<'_>) -> Self {
+    fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
         let recognised = recognise(catalogue, fields);
-        let hits = || recognised.line.iter().chain(&recognised.inner);
+        let hits = || recognised.primary.iter().chain(&recognised.inner);
         let entry = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry];
         let is_known = hits().next().is_some();
-        let mut message = Self {
+        let mut classified = Self {
             matches: Vec::new(),
             mark: hits().find_map(|hit| entry(hit).mark),
             may_explain_exit: hits().any(|hit| {
@@ -87,47 +88,47 @@ impl ClassifiedLine {
             alias: None,
         };
         if !is_known && fields.level < Level::Warn {
-            return message;
+            return classified;
         }
         // The pattern ingester has its own ring, which neither pushes nor queries need.
         let is_about_patterns = ["component", "method"]
             .iter()
             .any(|name| fields.get(name).is_some_and(|value| value.to_ascii_lowercase().contains("pattern")));
-        let effect = recognised.line.as_ref().filter(|_| !is_about_patterns);
-        message.facts = LineFacts::from_line(effect.and_then(|hit| catalogue.effect(hit.entry)), fields);
-        let mut dead = hits().filter(|hit| entry(hit).mark == Some(LifecycleMark::PeerFailed));
-        message.declared_dead = dead.find_map(CatalogueHit::peer).map(str::to_owned);
-        // Only lines about a state exchange have both the member's name and its address.
+        let effect_hit = recognised.primary.as_ref().filter(|_| !is_about_patterns);
+        classified.facts = LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry)), fields);
+        let mut peer_failed_hits = hits().filter(|hit| entry(hit).mark == Some(LifecycleMark::PeerFailed));
+        classified.declared_dead = peer_failed_hits.find_map(CatalogueHit::peer).map(str::to_owned);
+        // Only lines about a memberlist push/pull have both the member's name and its address.
         if let Some(peer) = hits().find_map(CatalogueHit::peer).filter(|peer| !peer.contains(':'))
             && let Some((_, address)) = fields.msg.split_once("dial tcp ")
         {
-            let address = host(address.split(": ").next().unwrap_or_default());
-            message.alias = Some((address.to_owned(), strip_random_suffix(peer).to_owned()));
+            let address = host_of(address.split(": ").next().unwrap_or_default());
+            classified.alias = Some((address.to_owned(), strip_random_suffix(peer).to_owned()));
         }
-        let Some(hit) = &recognised.line else { return message };
+        let Some(hit) = &recognised.primary else { return classified };
         let inner = &recognised.inner;
-        message.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner, false));
-        // If a line reports the consequence of another failure, its error is that failure. Otherwise the
-        // error is just the reason.
+        classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner, false));
+        // If a line reports the consequence of another failure, its nested error is that failure, and counts
+        // as a match of its own. Otherwise the nested error only explains the line.
         let rating = |hit: &CatalogueHit<'_>| entry(hit).verdict;
         let is_secondary = rating(hit) == Rating::Secondary;
         let is_mild = matches!(rating(hit), Rating::Harmless | Rating::Look | Rating::Wait);
-        let root = inner.iter().position(|inner| {
+        let root_cause_index = inner.iter().position(|inner| {
             is_secondary && rating(inner) != Rating::Secondary
                 || is_mild && catalogue.is_decisive(inner.entry)
         });
         let inner_matches = inner.iter().enumerate();
         let inner_matches = inner_matches
-            .map(|(index, hit)| EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root));
-        message.matches.extend(inner_matches);
-        message
+            .map(|(index, hit)| EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root_cause_index));
+        classified.matches.extend(inner_matches);
+        classified
     }
 }
 
 impl EntryMatch {
     fn from_hit(
         catalogue: &Catalogue,
-        fields: &Fields<'_>,
+        fields: &LogFields<'_>,
         hit: &CatalogueHit<'_>,
         inner: &[CatalogueHit<'_>],
         is_inner: bool,

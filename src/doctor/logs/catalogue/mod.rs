@@ -1,5 +1,5 @@
-//! The known log messages, from `catalogue.json`, which can be extended without writing Rust.
-//! docs/extending.md explains its fields.
+//! The catalogue of known log messages, with the rules that rate them. It is loaded from `catalogue.json`,
+//! which can be extended without writing Rust; docs/extending.md explains its fields.
 
 pub(super) mod fragment;
 pub(super) mod matcher;
@@ -34,11 +34,15 @@ pub struct Catalogue {
     pub matcher: Matcher,
     index_by_id: BTreeMap<String, usize>,
     shared_rules: BTreeMap<String, Vec<RatingRule>>,
+    /// The failure that an entry reports, by entry index.
     effects: BTreeMap<usize, FailureEffect>,
+    /// The IDs of the entries that have each role.
     roles: BTreeMap<EntryRole, Vec<String>>,
+    /// Maps a prefix of config rule IDs to the IDs of the incidents that those rules explain.
     explained_by_config_rule: BTreeMap<String, Vec<String>>,
-    /// For each entry, the index of the entry that it is counted with.
-    canonical: Vec<usize>,
+    /// For each entry, the index of its canonical entry: its own index, unless it is another wording of a
+    /// message.
+    canonical_indexes: Vec<usize>,
 }
 
 #[derive(Deserialize)]
@@ -46,10 +50,12 @@ pub struct Catalogue {
 struct CatalogueFile {
     #[serde(rename = "_about")]
     _about: String,
+    /// Shared lists of rating rules, by name.
     judges: BTreeMap<String, Vec<RatingRule>>,
     effects: BTreeMap<FailureEffect, Vec<String>>,
     #[serde(default)]
     roles: BTreeMap<EntryRole, Vec<String>>,
+    /// Maps a prefix of config rule IDs to the IDs of the incidents that those rules explain.
     #[serde(default)]
     configs: BTreeMap<String, Vec<String>>,
     entries: Vec<CatalogueEntry>,
@@ -66,7 +72,7 @@ pub enum FailureEffect {
     NotReady,
     /// A process in the ring or in memberlist cannot be reached.
     NoAnswer,
-    /// A ring has no instance for a job.
+    /// A ring has no instance that could do the requested work.
     NobodyFound,
 }
 
@@ -75,7 +81,7 @@ pub enum FailureEffect {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EntryRole {
-    /// The condition ends once all ingesters are in one ring.
+    /// Reports a problem that ends once all ingesters have joined one ring.
     UntilJoined,
     /// Reports a name in the join list that has no address.
     Unresolved,
@@ -85,9 +91,10 @@ pub enum EntryRole {
     Client,
     /// Names an address that refused a connection.
     RefusedConnection,
-    /// Only says that requests fail.
+    /// Reports only that requests fail, not why.
     Request,
-    /// Harmless until the next restart or change: token files, leftover ring entries, settings.
+    /// Reports something that is harmless until the next restart or change: token files, leftover ring
+    /// entries, settings.
     Later,
     /// Logged by a member that was suspected or declared dead, which proves that it was alive.
     Refutes,
@@ -129,16 +136,16 @@ pub struct CatalogueEntry {
     /// The part of a structured line to search.
     #[serde(default, rename = "in")]
     pub part: LinePart,
-    /// A structured line must have one of these fields; `name~part` also requires its value to contain
-    /// `part`. Distinguishes messages with the same text.
+    /// Required fields: a structured line must have at least one of them. `name~part` also requires the value
+    /// to contain `part`. This distinguishes messages with the same text.
     #[serde(default)]
     pub needs: Vec<String>,
-    /// A structured line must have none of these fields.
+    /// Forbidden fields: a structured line must have none of them.
     #[serde(default)]
     pub lacks: Vec<String>,
-    /// The part of Loki that logs the message.
+    /// The component of Loki that logs the message.
     pub from: String,
-    /// The log level, or where else the message appears.
+    /// The log level, or where the message appears if it isn't logged.
     pub level: String,
     /// What the message means, in a few words.
     pub title: String,
@@ -157,13 +164,13 @@ pub struct CatalogueEntry {
     /// For `wait`: until when, or what to wait for.
     #[serde(default)]
     pub until: String,
-    /// Whether the rings' state shows when the wait is over.
+    /// Whether the state of the rings shows when the wait is over.
     #[serde(default)]
     pub waits_for_rings: bool,
     /// What to check; empty if there is nothing.
     #[serde(default)]
     pub check: String,
-    /// Whether the rings' state answers `check`.
+    /// Whether the question in `check` can be answered from the state of the rings.
     #[serde(default)]
     pub asks_rings: bool,
     /// What to do after the check; empty if there is nothing.
@@ -172,27 +179,29 @@ pub struct CatalogueEntry {
     /// A sentence on what not to do.
     #[serde(default)]
     pub avoid: Option<String>,
-    /// The name of a shared list of rules, which apply after the entry's own.
+    /// The name of a shared list of rating rules, which apply after the entry's own.
     #[serde(default)]
     pub judge: Option<String>,
-    /// The first matching rule decides.
+    /// The entry's own rating rules. The first one that matches decides the verdict.
     #[serde(default)]
     pub rules: Vec<RatingRule>,
-    /// The ID of the entry that this one is another wording of. The two are counted together.
+    /// If this entry is another wording of a message, the ID of the canonical entry. The two are counted
+    /// together.
     #[serde(default)]
     pub same_as: Option<String>,
-    /// Entries that cause this one if they are close in time.
+    /// The IDs of entries that count as the cause of this one if they are logged close in time.
     #[serde(default)]
     pub follows_from: Vec<String>,
     /// Captures or fields that hold the name of the other node. The first one found is used.
     #[serde(default)]
     pub peer: Vec<String>,
-    /// Fields that a headline quotes; the first one found is used. `~text` is whatever follows that text in a
-    /// plain line, `^` is the line's first word, and `@` describes how each address in the line responded.
+    /// The fields to quote in a headline; the first one that exists is used. `~text` is whatever follows that
+    /// text in a plain line, `^` is the line's first word, and `@` describes how connections to each address
+    /// in the line failed.
     #[serde(default)]
     pub quote: Vec<String>,
-    /// Whether the line's error gives the cause. If so, the headline quotes the error, and its meaning
-    /// decides what to do first.
+    /// Whether the line's error field gives the cause. If so, the headline quotes the error, and the first
+    /// step comes from the error's entry in `meanings.json`.
     #[serde(default)]
     pub by_error: bool,
     /// The phrase for this message when a headline names it as the reason for something else.
@@ -296,7 +305,7 @@ pub struct RatingRule {
     /// Replaces the entry's `check`.
     #[serde(default)]
     pub check: Option<String>,
-    /// Whether the rings' state answers this rule's `check`.
+    /// Whether the question in this rule's `check` can be answered from the state of the rings.
     #[serde(default)]
     pub asks_rings: bool,
     /// Replaces the entry's `fix` and `avoid`.
@@ -305,11 +314,11 @@ pub struct RatingRule {
 }
 
 impl RatingRule {
-    /// Whether the rule's per-line conditions (`with` and `inner`) hold. The results become the bits of a
-    /// group key's `traits`.
+    /// Whether the rule's per-line conditions (`with` and `inner`) hold. The results become the `rule_bits`
+    /// of a group key.
     pub(super) fn matches_line<'f>(
         &self,
-        value: impl Fn(&str) -> Option<&'f str>,
+        field_value: impl Fn(&str) -> Option<&'f str>,
         has_inner: impl Fn(&str) -> bool,
     ) -> bool {
         let RuleCondition { with, inner: inner_ids, .. } = &self.when;
@@ -322,24 +331,26 @@ impl RatingRule {
                 (_, Some(threshold)) => duration::parse(value).ok() > duration::parse(threshold).ok(),
                 _ => alternative.eq_ignore_ascii_case(value),
             };
-            value(name)
+            field_value(name)
                 .is_some_and(|value| allowed.split('|').any(|alternative| is_match(value, alternative)))
         });
         values_match && (inner_ids.is_empty() || inner_ids.iter().any(|id| has_inner(id)))
     }
 }
 
-/// Conditions on a group: lines of one process about one peer, less than 2 minutes apart.
+/// The conditions of a rating rule. They apply to a group: the lines of one process about one peer, less than
+/// 2 minutes apart.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RuleCondition {
-    /// The process logs one of these within `within` seconds after the last line.
+    /// The process logs one of these catalogue entries within `within` seconds after the group's last line.
     pub followed_by: Vec<String>,
-    /// The process logged one of these within `within` seconds before the first line.
+    /// The process logged one of these catalogue entries within `within` seconds before the group's first
+    /// line.
     pub preceded_by: Vec<String>,
-    /// The process still logs one of these `within` seconds after the first line.
+    /// The process still logs one of these catalogue entries `within` seconds after the group's first line.
     pub still_seen: Vec<String>,
-    /// Seconds for the conditions above.
+    /// The time window in seconds for `followed_by`, `preceded_by`, `still_seen` and `repeats`.
     pub within: i64,
     /// All lines are within this many seconds after the process started.
     pub at_start: Option<i64>,
@@ -371,12 +382,12 @@ pub struct RuleCondition {
     /// A process with the peer's name starts within this many seconds after the first line.
     pub peer_back: Option<i64>,
     /// No line has a timestamp, so the message was pasted on its own. Such a message is assumed not to be
-    /// from the first minute.
+    /// from the first minute after a start.
     pub timeless: bool,
     /// A capture or field has this value. `a|b` allows either value, `~a` any value that contains `a`, and
     /// `>5m` any longer duration.
     pub with: BTreeMap<String, String>,
-    /// The error in the line is one of these entries.
+    /// The error nested in the line matches one of these catalogue entries.
     pub inner: Vec<String>,
 }
 
@@ -404,12 +415,12 @@ impl Catalogue {
 
     /// Parses and checks a catalogue.
     pub fn parse(json: &str) -> Result<Self, CatalogueError> {
-        let CatalogueFile { judges, effects: ids_by_effect, roles, configs, entries, .. } =
+        let CatalogueFile { judges: shared_rules, effects: ids_by_effect, roles, configs: explained_by_config_rule, entries, .. } =
             serde_json::from_str(json)?;
-        let (mut ids, mut patterns) = (BTreeMap::new(), Vec::new());
+        let (mut index_by_id, mut patterns) = (BTreeMap::new(), Vec::new());
         for (index, entry) in entries.iter().enumerate() {
             let invalid = |message: String| CatalogueError::Entry { id: entry.id.clone(), what: message };
-            if ids.insert(entry.id.clone(), index).is_some() {
+            if index_by_id.insert(entry.id.clone(), index).is_some() {
                 return Err(invalid("the id is taken".to_owned()));
             }
             if entry.patterns.is_empty() {
@@ -425,52 +436,53 @@ impl Catalogue {
         let mut effects = BTreeMap::new();
         for (effect, id) in ids_by_effect.iter().flat_map(|(effect, ids)| ids.iter().map(|id| (*effect, id)))
         {
-            let entry = ids.get(id).copied();
+            let entry = index_by_id.get(id).copied();
             let unknown = || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
             effects.insert(entry.ok_or_else(unknown)?, effect);
         }
-        if let Some(id) = roles.values().flatten().find(|id| !ids.contains_key(*id)) {
+        if let Some(id) = roles.values().flatten().find(|id| !index_by_id.contains_key(*id)) {
             return Err(CatalogueError::Entry { id: id.clone(), what: "roles name it".to_owned() });
         }
-        let canonical = entries.iter().enumerate().map(|(index, entry)| {
-            entry.same_as.as_ref().and_then(|id| ids.get(id)).copied().unwrap_or(index)
+        let canonical_indexes = entries.iter().enumerate().map(|(index, entry)| {
+            entry.same_as.as_ref().and_then(|id| index_by_id.get(id)).copied().unwrap_or(index)
         });
-        let canonical = canonical.collect();
+        let canonical_indexes = canonical_indexes.collect();
         let catalogue = Self {
             entries,
             patterns,
             matcher,
-            index_by_id: ids,
-            shared_rules: judges,
+            index_by_id: index_by_id,
+            shared_rules: shared_rules,
             effects,
             roles,
-            explained_by_config_rule: configs,
-            canonical,
+            explained_by_config_rule: explained_by_config_rule,
+            canonical_indexes,
         };
         catalogue.validate()?;
         Ok(catalogue)
     }
 
     /// Returns the index of the entry with this ID.
-    pub fn index(&self, id: &str) -> Option<usize> {
+    pub fn index_of(&self, id: &str) -> Option<usize> {
         self.index_by_id.get(id).copied()
     }
 
-    /// Whether this entry, as the error inside a milder line, overrides that line's verdict, because it never
-    /// clears on its own.
+    /// Whether this entry overrides the verdict of a less severe line in which it appears as the nested
+    /// error. That applies to errors that never clear on their own.
     pub fn is_decisive(&self, entry: usize) -> bool {
         const MIN_DECISIVE_WEIGHT: u8 = 80;
         self.entries[entry].weight >= MIN_DECISIVE_WEIGHT && self.effect(entry).is_none()
     }
 
-    /// Returns the entry that `entry` is counted with: itself, unless it is another wording.
-    pub fn canonical(&self, entry: usize) -> usize {
-        self.canonical[entry]
+    /// Returns the index of the entry under which `entry` is counted: its own, unless it is another wording
+    /// of a message.
+    pub fn canonical_index(&self, entry: usize) -> usize {
+        self.canonical_indexes[entry]
     }
 
-    /// Whether an entry is always harmless and nothing depends on it.
+    /// Whether an entry is always harmless, and has no lifecycle mark, effect or rules.
     pub(super) fn is_routine(&self, entry: usize) -> bool {
-        let canonical_entry = &self.entries[self.canonical(entry)];
+        let canonical_entry = &self.entries[self.canonical_index(entry)];
         let is_harmless = canonical_entry.verdict == Rating::Harmless;
         is_harmless
             && canonical_entry.mark.is_none()
@@ -480,16 +492,16 @@ impl Catalogue {
 
     /// Returns the failure that an entry reports, if its cause is always elsewhere.
     pub fn effect(&self, entry: usize) -> Option<FailureEffect> {
-        self.effects.get(&self.canonical(entry)).copied()
+        self.effects.get(&self.canonical_index(entry)).copied()
     }
 
     /// Returns the IDs of the entries with a role.
-    pub(super) fn with_role(&self, role: EntryRole) -> impl Iterator<Item = &str> {
+    pub(super) fn ids_with_role(&self, role: EntryRole) -> impl Iterator<Item = &str> {
         self.roles.get(&role).into_iter().flatten().map(String::as_str)
     }
 
     pub fn has_role(&self, id: &str, role: EntryRole) -> bool {
-        self.with_role(role).any(|candidate| candidate == id)
+        self.ids_with_role(role).any(|candidate| candidate == id)
     }
 
     /// Whether a finding of the configuration rule `rule` explains the incident `id`.
@@ -500,7 +512,7 @@ impl Catalogue {
 
     /// Returns an entry's own rules, followed by its shared ones.
     pub fn rules(&self, entry: usize) -> impl Iterator<Item = &RatingRule> {
-        let entry = &self.entries[self.canonical(entry)];
+        let entry = &self.entries[self.canonical_index(entry)];
         let shared = entry.judge.as_deref().and_then(|name| self.shared_rules.get(name));
         entry.rules.iter().chain(shared.into_iter().flatten())
     }
@@ -520,7 +532,7 @@ impl Catalogue {
             if let Some((name, _)) = texts.iter().find(|(_, text)| text.trim().is_empty()) {
                 return invalid(format!("{name} is empty"));
             }
-            let canonical_entry = &self.entries[self.canonical(index)];
+            let canonical_entry = &self.entries[self.canonical_index(index)];
             let outcomes = self.rules(index).map(|rule| (rule.verdict, &rule.check, &rule.fix));
             for (verdict, check, fix) in outcomes.chain([(canonical_entry.verdict, &None, &None)]) {
                 let is_urgent = matches!(verdict, Rating::Act | Rating::Secondary);
@@ -548,11 +560,11 @@ impl Catalogue {
                 return invalid("more than 32 rules".to_owned());
             }
             let rule_references = self.rules(index).flat_map(|rule| {
-                let when = &rule.when;
-                [&when.followed_by, &when.preceded_by, &when.still_seen, &when.inner].into_iter().flatten()
+                let condition = &rule.when;
+                [&condition.followed_by, &condition.preceded_by, &condition.still_seen, &condition.inner].into_iter().flatten()
             });
             let references = rule_references.chain(&entry.follows_from).chain(&entry.same_as);
-            if let Some(id) = references.into_iter().find(|id| self.index(id).is_none()) {
+            if let Some(id) = references.into_iter().find(|id| self.index_of(id).is_none()) {
                 return invalid(format!("refers to {id}, which does not exist"));
             }
         }

@@ -1,8 +1,10 @@
-//! Patterns for log messages: literals with gaps, such as `Marking {peer} as failed, suspect timeout reached`.
+//! Patterns for log messages: literal text with placeholders ("gaps"), such as
+//! `Marking {peer} as failed, suspect timeout reached`.
 //!
-//! `{name}` captures one word, `{}` skips anything. A pattern matches anywhere in a text, unless it starts with `^`
-//! or ends with `$`. Case does not matter. The parts between `{}` are searched from left to right, each at its first
-//! position after the previous one, so the time is proportional to the length of the text.
+//! `{name}` captures one word, and `{}` skips anything. A pattern matches anywhere in a text, unless it
+//! starts with `^` or ends with `$`. Matching is case-insensitive. The parts between `{}` are searched from
+//! left to right, each at its first position after the previous one, so the time is proportional to the
+//! length of the text.
 
 use memchr::memmem::Finder;
 
@@ -61,7 +63,7 @@ impl Pattern {
         let body = text.strip_prefix('^').unwrap_or(text);
         let (anchored_start, anchored_end) = (body.len() < text.len(), body.ends_with('$'));
         let mut rest = body.strip_suffix('$').unwrap_or(body);
-        let (mut blocks, mut block, mut longest) = (Vec::new(), Block::default(), 0);
+        let (mut blocks, mut block, mut longest_literal) = (Vec::new(), Block::default(), 0);
         let starts_with_gap = rest.starts_with("{}");
         while !rest.is_empty() {
             let open = rest.find('{').unwrap_or(rest.len());
@@ -73,7 +75,7 @@ impl Pattern {
                 return Err(PatternError::TouchingGaps(text.to_owned()));
             }
             if !literal.is_empty() {
-                longest = longest.max(literal.len());
+                longest_literal = longest_literal.max(literal.len());
                 block.literals.push(Finder::new(literal.to_ascii_lowercase().as_bytes()).into_owned());
             }
             rest = match after.strip_prefix('{') {
@@ -94,7 +96,7 @@ impl Pattern {
         if !block.literals.is_empty() {
             blocks.push(block);
         }
-        if longest < 4 {
+        if longest_literal < 4 {
             return Err(PatternError::NoLiteral(text.to_owned()));
         }
         Ok(Self { anchored_start, anchored_end, blocks, starts_with_gap })
@@ -102,22 +104,22 @@ impl Pattern {
 
     /// Returns the longest literal in lower case, without which the pattern cannot match. Literals are split
     /// at characters that encodings escape, such as quotes and backslashes.
-    pub fn anchor(&self) -> &[u8] {
+    pub fn required_literal(&self) -> &[u8] {
         let literals = self.blocks.iter().flat_map(|block| &block.literals);
         let pieces = literals.flat_map(|literal| literal.needle().split(|b| b"\"\\<>&".contains(b)));
         pieces.max_by_key(|piece| piece.len()).unwrap_or_default()
     }
 
-    /// Searches for the pattern. `lower` must be `text` in ASCII lower case.
-    pub fn find<'t>(&'t self, text: &'t str, lower: &str) -> Option<PatternMatch<'t>> {
+    /// Searches for the pattern. `lowercase_text` must be `text` in ASCII lower case.
+    pub fn find<'t>(&'t self, text: &'t str, lowercase_text: &str) -> Option<PatternMatch<'t>> {
         let mut found = PatternMatch { start: 0, end: 0, length: 0, captures: Vec::new() };
         for (index, block) in self.blocks.iter().enumerate() {
             let is_anchored = self.anchored_start && index == 0 && !self.starts_with_gap;
-            let (start, last_literal) = block.find(text, lower.as_bytes(), is_anchored, &mut found)?;
+            let (start, last_literal_end) = block.find(text, lowercase_text.as_bytes(), is_anchored, &mut found)?;
             if index == 0 {
                 found.start = start;
             }
-            found.length = last_literal - found.start;
+            found.length = last_literal_end - found.start;
         }
         (!self.anchored_end || found.end == text.len()).then_some(found)
     }
@@ -129,13 +131,13 @@ impl Block {
     fn find<'t>(
         &'t self,
         text: &'t str,
-        lower: &[u8],
+        lowercase_text: &[u8],
         is_anchored: bool,
         found: &mut PatternMatch<'t>,
     ) -> Option<(usize, usize)> {
         let (first, rest) = self.literals.split_first()?;
         let (mut from, capture_count) = (found.end, found.captures.len());
-        'starts: while let Some(distance) = first.find(lower.get(from..)?) {
+        'starts: while let Some(distance) = first.find(lowercase_text.get(from..)?) {
             let start = from + distance;
             if is_anchored && start > found.end {
                 return None;
@@ -145,7 +147,7 @@ impl Block {
             let mut cursor = start + first.needle().len();
             for (literal, name) in rest.iter().zip(&self.capture_names) {
                 let window =
-                    &lower[cursor..lower.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
+                    &lowercase_text[cursor..lowercase_text.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
                 let Some(length) = literal.find(window) else { continue 'starts };
                 let Some(word) = text
                     .get(cursor..cursor + length)
@@ -175,14 +177,14 @@ impl Block {
 mod tests {
     use super::*;
 
-    fn find(pattern: &str, text: &'static str) -> Option<PatternMatch<'static>> {
+    fn find_match(pattern: &str, text: &'static str) -> Option<PatternMatch<'static>> {
         let pattern: &'static Pattern = Box::leak(Box::new(Pattern::parse(pattern).unwrap()));
         pattern.find(text, &text.to_ascii_lowercase())
     }
 
     #[test]
     fn gaps_are_captured_and_case_does_not_matter() {
-        let found = find(
+        let found = find_match(
             "Marking {peer} as failed, suspect timeout reached ({n} peer",
             "x: MARKING loki-1-ab as failed, suspect timeout reached (2 peer confirmations)",
         );
@@ -190,31 +192,31 @@ mod tests {
     }
 
     #[test]
-    fn a_last_gap_ends_with_its_word_and_does_not_lengthen_the_match() {
-        let found = find("failed to join {addr}", "failed to join 10.0.0.1:7946, refused").unwrap();
+    fn trailing_capture_takes_one_word_and_does_not_add_to_the_length() {
+        let found = find_match("failed to join {addr}", "failed to join 10.0.0.1:7946, refused").unwrap();
         assert_eq!((found.length, found.end), (15, 28));
         assert_eq!(found.captures, [("addr", "10.0.0.1:7946")]);
     }
 
     #[test]
     fn anchors_tie_a_pattern_to_the_ends_of_the_text() {
-        assert!(find("^instance not found$", "instance not found").is_some());
-        assert!(find("^instance not found", "err: instance not found").is_none());
-        assert!(find("instance not found$", "instance not found in the ring").is_none());
+        assert!(find_match("^instance not found$", "instance not found").is_some());
+        assert!(find_match("^instance not found", "err: instance not found").is_none());
+        assert!(find_match("instance not found$", "instance not found in the ring").is_none());
     }
 
     #[test]
-    fn a_named_gap_is_one_word_and_an_empty_one_is_anything() {
+    fn named_gaps_match_one_word_and_empty_gaps_match_anything() {
         let text = "failed to join cluster on startup: failed to join 10.0.0.1:7946: dial tcp";
-        assert_eq!(find("failed to join {addr}: dial", text).unwrap().captures, [("addr", "10.0.0.1:7946")]);
-        assert!(find("failed to join {}: dial", text).unwrap().start == 0);
-        assert!(find("failed {a} join {b} on startup: x", text).is_none());
+        assert_eq!(find_match("failed to join {addr}: dial", text).unwrap().captures, [("addr", "10.0.0.1:7946")]);
+        assert!(find_match("failed to join {}: dial", text).unwrap().start == 0);
+        assert!(find_match("failed {a} join {b} on startup: x", text).is_none());
     }
 
     #[test]
     fn repeated_starts_in_one_long_word_stay_fast() {
         let text: &'static str = Box::leak("abcd".repeat(4000).into_boxed_str());
-        assert!(find("abcd{x}efgh", text).is_none());
+        assert!(find_match("abcd{x}efgh", text).is_none());
     }
 
     #[test]

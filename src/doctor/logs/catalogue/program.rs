@@ -1,6 +1,6 @@
-//! Detects which program wrote a line, by text that only that program logs. Pasted logs mix programs, and the
-//! fix belongs in the one that logged the line. The signatures are in `program.json`, which can be extended
-//! without writing Rust.
+//! Detects which application wrote a log line, by text that only that application logs. Pasted logs often mix
+//! applications, and the fix belongs in the one that logged the line. The signatures are in `program.json`,
+//! which can be extended without writing Rust.
 
 use std::sync::LazyLock;
 
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_identifies_its_writer_and_not_its_peer() {
+    fn detection_finds_the_writer_of_a_line_not_a_program_it_mentions() {
         for (line, program) in [
             ("msg=\"error sending batch, will retry\" host=loki:3100", Some("Promtail")),
             ("msg=\"POST /loki/api/v1/push (500) User-Agent: promtail/2.9\"", Some("Loki")),

@@ -1,10 +1,10 @@
-//! Finds the catalogue entries for a line. The longest match in the message wins, or else the longest in the
-//! error fields. The other matches count as its reasons.
+//! Finds the catalogue entries that match a log line. The line is counted under the longest match in its
+//! message, or else under the longest in its error fields. The other matches count as nested errors.
 
 use std::cmp::Reverse;
 
 use super::{Catalogue, LinePart};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 
 /// Only this much of each field is searched.
 const MAX_FIELD_BYTES: usize = 16 << 10;
@@ -29,14 +29,14 @@ impl<'l> CatalogueHit<'l> {
 #[derive(Debug, Default)]
 pub(crate) struct LineHits<'l> {
     /// The entry that the line is counted under.
-    pub(crate) line: Option<CatalogueHit<'l>>,
+    pub(crate) primary: Option<CatalogueHit<'l>>,
     /// The other entries that match the line's errors, each once.
     pub(crate) inner: Vec<CatalogueHit<'l>>,
 }
 
 struct Candidate<'l> {
     /// The index of the field that matched; the message is 0.
-    part: usize,
+    field_index: usize,
     start: usize,
     end: usize,
     length: usize,
@@ -45,16 +45,16 @@ struct Candidate<'l> {
     hit: CatalogueHit<'l>,
 }
 
-pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_>) -> LineHits<'l> {
+pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields<'_>) -> LineHits<'l> {
     let (mut candidates, mut pattern_indexes) = (Vec::<Candidate<'l>>::new(), Vec::new());
     let parts = std::iter::once((true, fields.msg.as_ref())).chain(fields.errors().map(|text| (false, text)));
-    for (part, (in_message, text)) in parts.enumerate() {
+    for (field_index, (in_message, text)) in parts.enumerate() {
         let text = &text[..text.floor_char_boundary(MAX_FIELD_BYTES)];
         catalogue.matcher.patterns_in(text, &mut pattern_indexes);
         if pattern_indexes.is_empty() {
             continue;
         }
-        let lower = text.to_ascii_lowercase();
+        let lowercase_text = text.to_ascii_lowercase();
         for &index in &pattern_indexes {
             let (entry, pattern) = &catalogue.patterns[index];
             let definition = &catalogue.entries[*entry];
@@ -65,15 +65,15 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_
             let has_required = definition.needs.is_empty() || definition.needs.iter().any(has_field);
             let fields_match =
                 !fields.is_structured || has_required && !definition.lacks.iter().any(has_field);
-            let allowed = fields_match
+            let is_allowed = fields_match
                 && match definition.part {
                     LinePart::Any => true,
                     LinePart::Msg => in_message,
                     LinePart::Err => !in_message || !fields.is_structured,
                 };
-            let Some(found) = pattern.find(text, &lower).filter(|_| allowed) else { continue };
+            let Some(found) = pattern.find(text, &lowercase_text).filter(|_| is_allowed) else { continue };
             candidates.push(Candidate {
-                part: if in_message { 0 } else { part },
+                field_index: if in_message { 0 } else { field_index },
                 start: found.start,
                 end: found.end,
                 length: found.length,
@@ -82,26 +82,27 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_
             });
         }
     }
-    // The message comes before the errors, then the longest match, then the earlier entry.
-    candidates.sort_by_key(|candidate| (candidate.part > 0, Reverse(candidate.length), candidate.hit.entry));
-    // If the best match comes after another match's colon, it is only the reason, so that other match wins.
-    let (first_part, first_start) =
-        candidates.first().map_or((0, 0), |candidate| (candidate.part, candidate.start));
+    // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
+    candidates.sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry));
+    // If another match ends with a colon before the best one, the best one is only its nested error, so the
+    // outer match wins.
+    let (best_field, best_start) =
+        candidates.first().map_or((0, 0), |candidate| (candidate.field_index, candidate.start));
     let outer = candidates.iter().enumerate().filter(|(_, candidate)| {
-        candidate.precedes_colon && candidate.part == first_part && candidate.end <= first_start
+        candidate.precedes_colon && candidate.field_index == best_field && candidate.end <= best_start
     });
     if let Some((index, _)) = outer.min_by_key(|(_, candidate)| candidate.start) {
         candidates[..=index].rotate_right(1);
     }
     let mut hits = LineHits::default();
     for Candidate { hit, .. } in candidates {
-        let is_duplicate = hits.line.iter().chain(&hits.inner).any(|other| other.entry == hit.entry);
-        match hits.line {
+        let is_duplicate = hits.primary.iter().chain(&hits.inner).any(|other| other.entry == hit.entry);
+        match hits.primary {
             _ if is_duplicate => {}
-            None => hits.line = Some(hit),
+            None => hits.primary = Some(hit),
             Some(_) => hits.inner.push(hit),
         }
     }
-    hits.line = hits.line.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
+    hits.primary = hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
     hits
 }

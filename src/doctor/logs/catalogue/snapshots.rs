@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::base::snapshots::assert_snapshots;
 use crate::base::text::join_sentences;
 use crate::doctor::finding::format_follow_up;
-use crate::doctor::logs::LogDecoder;
+use crate::doctor::logs::LogAnalyzer;
 
 /// Real log lines, by the ID of their catalogue entry.
 const SAMPLE_LINES_JSON: &str =
@@ -26,15 +26,15 @@ fn message_texts_match_their_snapshots() {
     for (id, SampleLines { hits }) in lines {
         let (mut text, mut seen) = (String::new(), BTreeSet::new());
         for line in hits {
-            let mut log = LogDecoder::new();
-            log.feed(line.as_bytes());
-            let report = log.finish();
-            let check = report.incidents.first().filter(|first| !first.check.is_empty());
-            let check = check.map(|first| format!("First: {}", first.check));
+            let mut analyzer = LogAnalyzer::new();
+            analyzer.feed(line.as_bytes());
+            let report = analyzer.finish();
+            let check = report.incidents.first().filter(|incident| !incident.check.is_empty());
+            let check = check.map(|incident| format!("First: {}", incident.check));
             let headline = format!("{}: {}", report.verdict.key(), report.headline);
             let fix = Some(format_follow_up(report.fix())).filter(|text| !text.is_empty());
-            let why = join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
-            let parts = [headline].into_iter().chain(check).chain(fix).chain([why]);
+            let explanation = join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
+            let parts = [headline].into_iter().chain(check).chain(fix).chain([explanation]);
             // Sample lines of the same message share most of their texts.
             for part in parts.filter(|part| seen.insert(part.clone())) {
                 let _ = writeln!(text, "{part}");

@@ -1,4 +1,5 @@
-//! Finds a wrong clock by its effects: a process sees live members as dead, or the entry of a process can't be updated.
+//! Detects clock skew by its effects: a process sees live members as dead, or its own ring entry can't be
+//! updated.
 
 use std::collections::BTreeSet;
 
@@ -7,69 +8,69 @@ use crate::base::text::format_short_list;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun, host};
+use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun, host_of};
 use crate::doctor::logs::catalogue::EntryRole;
 use crate::doctor::logs::timestamp::LogTime;
 
-/// An entry turns UNHEALTHY after a minute. If a process reports that about as soon after its start, it saw
-/// the entry as UNHEALTHY from the beginning.
+/// A ring entry turns UNHEALTHY after a minute without heartbeats. If a process reports one within this time
+/// after its start, it saw the entry as UNHEALTHY from the beginning.
 const STARTUP_WINDOW_SECS: i64 = 75;
 
-/// Fewer writes without an effect may be a coincidence.
+/// The number of ring writes without effect that rules out a coincidence.
 const MIN_IGNORED_WRITES: u64 = 3;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.is_mixed);
     let last_run = |process: &LogProcess| process.runs.len().saturating_sub(1);
     let fast_clock = processes().find_map(|(process, process_index)| {
-        clock_ahead(analysis, process, process_index, last_run(process))
+        detect_clock_ahead(analysis, process, process_index, last_run(process))
     });
     fast_clock.or_else(|| {
         processes().find_map(|(process, process_index)| {
-            writes_ignored(analysis, process, process_index, last_run(process))
+            detect_ignored_writes(analysis, process, process_index, last_run(process))
         })
     })
 }
 
 /// Detects a process that sees members as dead although it has just reached them.
-fn clock_ahead(
+fn detect_clock_ahead(
     analysis: &LogAnalysis<'_>,
     process: &LogProcess,
     process_index: u32,
     run_index: usize,
 ) -> Option<Cause> {
     let run = process.runs.get(run_index)?;
-    let start = run.start?;
+    let start = run.started_at?;
     let is_at_startup =
         |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
-    let is_own = |address: &str| process.addresses.iter().any(|own| own == address);
-    let listed = analysis.signs.unhealthy.iter().filter(|((reporter, address), listed)| {
+    let is_own = |address: &str| process.addresses.iter().any(|own_address| own_address == address);
+    let unhealthy = analysis.observations.unhealthy.iter().filter(|((reporter, address), listed)| {
         *reporter == process_index
             && listed.run as usize == run_index
-            && is_at_startup(listed.first)
+            && is_at_startup(listed.first_time)
             && !is_own(address)
     });
-    let mut stale: BTreeSet<_> = listed.map(|((_, address), _)| address.clone()).collect();
+    let mut stale: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
         let early =
-            groups.filter(move |group| group.first.is_some_and(|time| time <= start.plus_secs(window_secs)));
-        let peers = early.map(|group| host(analysis.groups.peer_name(group.key.peer)).to_owned());
+            groups.filter(move |group| group.first_time.is_some_and(|time| time <= start.plus_secs(window_secs)));
+        let peers = early.map(|group| host_of(analysis.groups.peer_name(group.key.peer)).to_owned());
         peers.filter(|peer| !peer.is_empty() && !is_own(peer)).collect::<BTreeSet<_>>()
     };
     stale.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
     let forgotten = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
     let is_reached = |address: &String| run.facts.seeds.contains(address);
-    let reached_all_seeds = run.facts.seeds.len() > 2 && run.facts.reached >= run.facts.seeds.len();
+    let reached_all_seeds = run.facts.seeds.len() > 2 && run.facts.reached_seed_count >= run.facts.seeds.len();
     let alive = if reached_all_seeds {
         stale.into_iter().filter(is_reached).collect::<Vec<_>>()
-    } else if run.facts.reached > 2 && stale.len() + 1 >= run.facts.reached {
+    } else if run.facts.reached_seed_count > 2 && stale.len() + 1 >= run.facts.reached_seed_count {
         // A seed that is a DNS name can stand for any number of members.
         stale.into_iter().collect::<Vec<_>>()
     } else {
         Vec::new()
     };
-    let (cause, members) = match (alive.len(), forgotten.len()) {
+    let (cause_name, members) = match (alive.len(), forgotten.len()) {
         (2.., _) => ("clock", alive),
         (_, 2..) => ("clock/removes", forgotten.into_iter().collect::<Vec<_>>()),
         _ => return None,
@@ -81,12 +82,12 @@ fn clock_ahead(
         ("at", &time_phrase("at", Some(start))),
         ("members", &format_short_list(&members, MAX_LISTED_NAMES)),
     ];
-    let cause = Cause::new(cause, args).with_pods([name.clone()]);
-    Some(cause.with_times(Some(start), run.last).with_evidence(analysis, Some(process_index)))
+    let cause = Cause::new(cause_name, args).with_pods([name.clone()]);
+    Some(cause.with_times(Some(start), run.last_time).with_evidence(analysis, Some(process_index)))
 }
 
 /// Detects a process whose writes have no effect because the ring has a newer entry.
-fn writes_ignored(
+fn detect_ignored_writes(
     analysis: &LogAnalysis<'_>,
     process: &LogProcess,
     process_index: u32,
@@ -94,25 +95,25 @@ fn writes_ignored(
 ) -> Option<Cause> {
     let run = process.runs.get(run_index)?;
     let is_before_shutdown =
-        |group: &&LineGroup| run.stopping.is_none_or(|stop| group.first < Some(stop.plus_secs(-2)));
+        |group: &&LineGroup| run.stopping_at.is_none_or(|stop| group.first_time < Some(stop.plus_secs(-2)));
     let groups: Vec<_> = analysis
         .process_groups_with_role(process_index, Some(run_index as u32), EntryRole::Overruled)
         .filter(is_before_shutdown)
         .collect();
     let count = groups.iter().map(|group| group.count).sum::<u64>();
-    if groups.is_empty() || !(run.failed || count >= MIN_IGNORED_WRITES) {
+    if groups.is_empty() || !(run.has_crashed || count >= MIN_IGNORED_WRITES) {
         return None;
     }
-    let first = groups.iter().filter_map(|group| group.first).min();
+    let first_time = groups.iter().filter_map(|group| group.first_time).min();
     let name = subject_name(analysis, process);
-    let cause = if is_starting(run, first) { "clock/behind" } else { "clock/future" };
+    let cause_name = if is_starting(run, first_time) { "clock/behind" } else { "clock/future" };
     let args: &TemplateArgs<'_> =
-        &[("name", &name), ("at", &time_phrase("at", first)), ("since", &time_phrase("since", first))];
-    let cause = Cause::new(cause, args).with_pods([name.clone()]);
-    Some(cause.with_times(first, run.last).with_evidence(analysis, Some(process_index)))
+        &[("name", &name), ("at", &time_phrase("at", first_time)), ("since", &time_phrase("since", first_time))];
+    let cause = Cause::new(cause_name, args).with_pods([name.clone()]);
+    Some(cause.with_times(first_time, run.last_time).with_evidence(analysis, Some(process_index)))
 }
 
-fn is_starting(run: &ProcessRun, first: Option<LogTime>) -> bool {
-    run.failed
-        || run.start.zip(first).is_some_and(|(start, first)| first <= start.plus_secs(STARTUP_WINDOW_SECS))
+fn is_starting(run: &ProcessRun, first_time: Option<LogTime>) -> bool {
+    run.has_crashed
+        || run.started_at.zip(first_time).is_some_and(|(start, first_time)| first_time <= start.plus_secs(STARTUP_WINDOW_SECS))
 }

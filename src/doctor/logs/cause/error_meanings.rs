@@ -1,6 +1,6 @@
-//! Explains operating system, YAML and object store errors in Loki and its sibling projects, and what to do
-//! first. The texts are in `meanings.json`, which can be extended without writing Rust; docs/extending.md
-//! explains its fields.
+//! Explains operating system, YAML and object store errors in Loki and its sibling projects, and advises what
+//! to do first. The texts are in `meanings.json`, which can be extended without writing Rust;
+//! docs/extending.md explains its fields.
 
 use std::sync::LazyLock;
 
@@ -108,7 +108,7 @@ mod tests {
     fn table_problems(meanings: &[ErrorMeaning]) -> Vec<String> {
         let mut problems = Vec::new();
         for meaning in meanings {
-            let ErrorMeaning { error, what, check, fix, .. } = meaning;
+            let ErrorMeaning { error, what: explanation, check, fix, .. } = meaning;
             let mut report = |text: String| problems.push(format!("{error:?}: {text}"));
             for (name, text) in [("error", error), ("check", check), ("fix", fix)] {
                 if text.trim().is_empty() {
@@ -119,7 +119,7 @@ mod tests {
                 report("two {} without text between them".to_owned());
             }
             let capture_count = error.matches("{}").count();
-            for (name, text) in [("what", what), ("check", check), ("fix", fix)] {
+            for (name, text) in [("what", explanation), ("check", check), ("fix", fix)] {
                 let numbers = (0..10).filter(|number| !(1..=capture_count).contains(number));
                 let names = numbers.map(|number| number.to_string()).chain([String::new()]);
                 for placeholder in names
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_because_of_the_configuration_is_not_a_bug() {
+    fn panics_in_config_validation_get_config_advice() {
         assert!(
             advice_for_panic("loki.validateSchemaRequirements")
                 .unwrap()

@@ -13,14 +13,14 @@ use crate::doctor::logs::analysis::root_error::RootError;
 use crate::doctor::logs::catalogue::{EntryRole, LifecycleMark, Rating};
 use crate::doctor::logs::report::wording::EARLIER_PREFIX;
 
-/// Messages with at most this weight are too general to be the reason for an exit.
+/// Catalogue entries with at most this weight are too general to be the reason for an exit.
 const MAX_GENERIC_WEIGHT: u8 = 70;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
+pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     let processes = analysis.processes.iter().zip(0_u32..);
     let mut causes = Vec::<Cause>::new();
     for (process, process_index) in processes {
-        let Some((run_index, run)) = process.runs.iter().enumerate().rfind(|(_, run)| run.failed) else {
+        let Some((run_index, run)) = process.runs.iter().enumerate().rfind(|(_, run)| run.has_crashed) else {
             continue;
         };
         if let Some(cause) = exit_cause(analysis, process, process_index, run_index, run)
@@ -46,8 +46,8 @@ fn exit_cause(
     let groups_with =
         |role: EntryRole| analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
     let first_with = |role: EntryRole| groups_with(role).next();
-    let is_back = process.runs.get(run_index + 1).is_some_and(|next| !next.failed && next.up.is_some());
-    let failed_runs = process.runs.iter().filter(|run| run.failed).count();
+    let has_recovered = process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
+    let failed_runs = process.runs.iter().filter(|run| run.has_crashed).count();
     let name = subject_name(analysis, process);
     let cause = if let Some(group) = first_with(EntryRole::Panic) {
         panic_cause(&name, group, run)
@@ -60,20 +60,20 @@ fn exit_cause(
     } else {
         match run.facts.exit_errors.first() {
             _ if has_specific_entry(analysis, process_index, run_index as u32) => return None,
-            Some(reason) => {
-                error_exit_cause(&name, run, reason, is_back, first_with(EntryRole::PortTaken).is_some())
+            Some(root_error) => {
+                error_exit_cause(&name, run, root_error, has_recovered, first_with(EntryRole::PortTaken).is_some())
             }
             None if first_with(EntryRole::Sigterm).is_some() => {
-                let last = |role: EntryRole| groups_with(role).filter_map(|group| group.last).max();
-                sigterm_cause(&name, run, last(EntryRole::ReplayStarts) > last(EntryRole::ReplayEnds))
+                let last_time = |role: EntryRole| groups_with(role).filter_map(|group| group.last_time).max();
+                sigterm_cause(&name, run, last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds))
             }
             None => unexplained_exit_cause(&name, run),
         }
     };
-    let mut cause = cause.with_pods([name]).with_times(run.crashed.or(run.last), None);
+    let mut cause = cause.with_pods([name]).with_times(run.crashed_at.or(run.last_time), None);
     if failed_runs > 1 {
         cause.incident.title.push_str(&format!(", {failed_runs} times in these logs"));
-    } else if is_back {
+    } else if has_recovered {
         cause.incident.verdict = Urgency::Look;
         cause.incident.title = format!("{EARLIER_PREFIX}{}", cause.incident.title);
         cause.incident.why.push_str(" A new process is up now.");
@@ -85,19 +85,19 @@ fn exit_cause(
 fn has_specific_entry(analysis: &LogAnalysis<'_>, process: u32, run: u32) -> bool {
     let groups =
         analysis.groups.all.iter().filter(|group| group.key.process == process && group.key.run == run);
-    let is_specific = |entry: u32, is_reason: bool| {
+    let is_specific = |entry: u32, is_nested_error: bool| {
         let entry = &analysis.catalogue.entries[entry as usize];
         let is_generic =
             entry.verdict == Rating::Secondary || CauseTemplate::by_name("exit").explains(&entry.id);
         !is_generic
-            && (entry.mark == Some(LifecycleMark::Crashed) || is_reason && entry.weight > MAX_GENERIC_WEIGHT)
+            && (entry.mark == Some(LifecycleMark::Crashed) || is_nested_error && entry.weight > MAX_GENERIC_WEIGHT)
     };
     let is_crash = |group: &LineGroup| {
         analysis.catalogue.entries[group.key.entry as usize].mark == Some(LifecycleMark::Crashed)
     };
     groups.into_iter().any(|group| {
         is_specific(group.key.entry, false)
-            || is_crash(group) && group.inner.iter().any(|(entry, _)| is_specific(*entry, true))
+            || is_crash(group) && group.inner_entries.iter().any(|(entry, _)| is_specific(*entry, true))
     })
 }
 
@@ -113,7 +113,7 @@ fn panic_cause(name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
         .as_deref()
         .and_then(advice_for_panic)
         .filter(|advice| advice.explanation.is_some());
-    let (cause, advice) = match (frame_advice, advice_for_error(&message)) {
+    let (cause_name, advice) = match (frame_advice, advice_for_error(&message)) {
         (Some(advice), _) => ("crash/configuration", Some(advice)),
         (None, None) if line.contains("out of memory") => ("crash/memory", None),
         (None, advice) => ("crash", advice),
@@ -121,16 +121,16 @@ fn panic_cause(name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone()).unwrap_or_default();
     let args: &TemplateArgs<'_> = &[
         ("name", &name),
-        ("at", &time_phrase("at", run.crashed)),
+        ("at", &time_phrase("at", run.crashed_at)),
         ("what", &message),
         ("place", &location),
         ("meaning", &meaning),
     ];
-    Cause::new(cause, args).with_advice(advice)
+    Cause::new(cause_name, args).with_advice(advice)
 }
 
-/// If a flag and the configuration both set the same bind address, Loki tries to open its gossip port twice
-/// and fails.
+/// Detects a duplicate bind address. If a flag and the configuration both set the same one, Loki tries to
+/// open its gossip port twice and fails.
 fn duplicate_bind_cause(name: &str, group: &LineGroup) -> Option<Cause> {
     let line = group.evidence.first().map(|line| line.text.as_str())?;
     let (_, addresses) = line.split_once("{[")?;
@@ -141,32 +141,33 @@ fn duplicate_bind_cause(name: &str, group: &LineGroup) -> Option<Cause> {
     Some(Cause::new("exit/port-twice", &[("name", &name), ("address", &address)]))
 }
 
-/// The process received SIGTERM. During a WAL replay, that often comes from a liveness probe.
+/// Builds the cause for a process that received SIGTERM. During a WAL replay, the signal often comes from a
+/// liveness probe.
 fn sigterm_cause(name: &str, run: &ProcessRun, is_replaying: bool) -> Cause {
-    let cause = if is_replaying { "stopped/replay" } else { "stopped" };
-    Cause::new(cause, &[("name", &name), ("at", &time_phrase("at", run.stopping))])
+    let cause_name = if is_replaying { "stopped/replay" } else { "stopped" };
+    Cause::new(cause_name, &[("name", &name), ("at", &time_phrase("at", run.stopping_at))])
 }
 
-/// The process exited, but its lines only say that something else failed.
+/// Builds the cause for a process that exited, but only logged that something else failed.
 fn unexplained_exit_cause(name: &str, run: &ProcessRun) -> Cause {
-    Cause::new("exit/no-reason", &[("name", &name), ("at", &time_phrase("at", run.crashed))])
+    Cause::new("exit/no-reason", &[("name", &name), ("at", &time_phrase("at", run.crashed_at))])
 }
 
 fn error_exit_cause(
     name: &str,
     run: &ProcessRun,
-    reason: &RootError,
-    is_back: bool,
+    root_error: &RootError,
+    has_recovered: bool,
     is_port_taken: bool,
 ) -> Cause {
-    let advice = advice_for_error(&reason.text);
-    let module = reason.module.as_ref().map_or_else(String::new, |module| format!(" ({module})"));
-    let verb = match run.up {
+    let advice = advice_for_error(&root_error.text);
+    let module = root_error.module.as_ref().map_or_else(String::new, |module| format!(" ({module})"));
+    let verb = match run.up_at {
         Some(_) => "exited",
-        None if is_back => "couldn’t start",
+        None if has_recovered => "couldn’t start",
         None => "can’t start",
     };
-    let error = &reason.text;
+    let error = &root_error.text;
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let args: &TemplateArgs<'_> = &[
         ("name", &name),

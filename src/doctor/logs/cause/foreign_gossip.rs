@@ -5,31 +5,32 @@ use crate::base::text::format_short_list;
 use crate::doctor::finding::Urgency;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::process::host;
+use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 
 /// The IDs of catalogue entries about gossip begin with these letters.
 const GOSSIP_ID_PREFIXES: [char; 3] = ['A', 'B', 'C'];
 
-/// Rejections that last this long, or are this frequent, aren't explained by one broken connection.
+/// Label rejections that last this long, or produce `MIN_PERSISTENT_LINES` lines, aren't explained by one
+/// broken connection.
 const MIN_PERSISTENT_SECS: i64 = 300;
 const MIN_PERSISTENT_LINES: u64 = 6;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut programs = analysis.processes.iter().filter_map(|process| process.program);
-    let first = programs.next()?;
-    if !programs.all(|program| program == first) {
+    let first_program = programs.next()?;
+    if !programs.all(|program| program == first_program) {
         return None;
     }
-    match first {
+    match first_program {
         program::DOCKER => Some(docker_cause(analysis)),
         program::ALLOY => alloy_cause(analysis),
         _ => None,
     }
 }
 
-/// Docker Swarm's hosts also gossip on port 7946.
+/// Builds the cause for Docker's logs. The hosts of a Docker Swarm also gossip on port 7946.
 fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
     let is_cut_off =
         analysis.groups.all.iter().any(|group| {
@@ -43,7 +44,8 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
     cause
 }
 
-/// Alloy instances use their own gossip to share work, with `--cluster.name` as its label.
+/// Builds the cause for Alloy's logs. Alloy instances gossip among themselves to share work, with
+/// `--cluster.name` as the cluster label.
 fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let entry = |group: &LineGroup| &analysis.catalogue.entries[group.key.entry as usize];
     let groups: Vec<_> = analysis.groups.all.iter().filter(|group| !group.key.is_inner).collect();
@@ -60,16 +62,16 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
     nodes.sort();
     nodes.dedup();
-    let first = rejections.iter().filter_map(|group| group.first).min();
-    let last = rejections.iter().filter_map(|group| group.last).max();
+    let first_time = rejections.iter().filter_map(|group| group.first_time).min();
+    let last_time = rejections.iter().filter_map(|group| group.last_time).max();
     let is_persistent =
-        first.zip(last).is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
+        first_time.zip(last_time).is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
             || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
     let runs = analysis.processes.iter().flat_map(|process| &process.runs);
     let peers: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
-    let (known_peers, strangers) =
+    let (known_peers, unknown_peers) =
         nodes.into_iter().partition::<Vec<_>, _>(|(address, _)| peers.contains(&address));
-    let mut cause = match (&known_peers[..], &strangers[..]) {
+    let mut cause = match (&known_peers[..], &unknown_peers[..]) {
         ([(_, label), ..], _) => {
             let addresses: Vec<_> = known_peers.iter().map(|(address, _)| address).collect();
             let peers = if addresses.len() == 1 { "peer" } else { "peers" };
@@ -82,10 +84,10 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ),
         ([], []) => Cause::new("other/alloy", &[]),
     };
-    if is_persistent && !(known_peers.is_empty() && strangers.is_empty()) {
+    if is_persistent && !(known_peers.is_empty() && unknown_peers.is_empty()) {
         cause.incident.verdict = Urgency::Act;
     }
-    Some(cause.with_times(first, last).with_evidence(analysis, None))
+    Some(cause.with_times(first_time, last_time).with_evidence(analysis, None))
 }
 
 fn describe_cluster_name(label: &str) -> String {
@@ -98,9 +100,9 @@ fn describe_cluster_name(label: &str) -> String {
 /// Parses the address and label of a rejected node from `discarding stream with unacceptable label "x":
 /// from=10.0.0.2:33920`.
 fn parse_rejection(line: &str) -> Option<(String, String)> {
-    let fields = Fields::parse(line);
+    let fields = LogFields::parse(line);
     let (_, rest) = fields.msg.split_once("unacceptable label \"")?;
     let (label, rest) = rest.split_once('"')?;
     let (_, address) = rest.split_once("from=")?;
-    Some((host(address.split_whitespace().next()?).to_owned(), label.to_owned()))
+    Some((host_of(address.split_whitespace().next()?).to_owned(), label.to_owned()))
 }

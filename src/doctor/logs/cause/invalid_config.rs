@@ -7,7 +7,8 @@ use crate::base::text::{capitalize, format_short_list};
 use crate::doctor::changed_keys::{KeyChange, find_added, find_removed};
 use crate::doctor::logs::analysis::process::ProcessRun;
 
-/// More wrong keys than this aren't typos, but a configuration for another version.
+/// If more keys than this are unknown, the configuration is assumed to be for another Loki version rather
+/// than to have typos.
 const MAX_TYPO_KEYS: usize = 3;
 
 /// These programs have keys with the same names, but their own version history.
@@ -42,14 +43,14 @@ impl<'e> UnknownKey<'e> {
 }
 
 pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
-    let reasons: Vec<_> = run.facts.exit_errors.iter().map(|reason| reason.text.as_str()).collect();
-    let specific = reasons.iter().filter(|reason| {
-        [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|marker| reason.contains(marker))
+    let errors: Vec<_> = run.facts.exit_errors.iter().map(|root_error| root_error.text.as_str()).collect();
+    let specific_errors = errors.iter().filter(|error| {
+        [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|marker| error.contains(marker))
     });
-    let specific: Vec<_> = specific.copied().collect();
-    let keys: Vec<_> = specific.iter().filter_map(|reason| UnknownKey::parse(reason)).collect();
-    let quoted_reasons = if specific.is_empty() { &reasons[..reasons.len().min(1)] } else { &specific[..] };
-    let message = quoted_reasons.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
+    let specific_errors: Vec<_> = specific_errors.copied().collect();
+    let keys: Vec<_> = specific_errors.iter().filter_map(|error| UnknownKey::parse(error)).collect();
+    let quoted_errors = if specific_errors.is_empty() { &errors[..errors.len().min(1)] } else { &specific_errors[..] };
+    let message = quoted_errors.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
     let advice = match keys.first() {
         Some(first) if !is_promtail_config => {
@@ -63,8 +64,8 @@ pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
         Some(_) => (format!("The error is “{message}”. "), ""),
         None => (String::new(), message.as_str()),
     };
-    let what = meaning.as_ref().unwrap_or(&message);
-    Cause::new("config", &[("name", &name), ("what", what), ("error", &error)])
+    let summary = meaning.as_ref().unwrap_or(&message);
+    Cause::new("config", &[("name", &name), ("what", summary), ("error", &error)])
         .with_quote(quote)
         .with_advice(advice)
 }
@@ -85,19 +86,19 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         [line] => format!("line {line}"),
         all => format!("lines {}", format_short_list(all, 12)),
     };
-    if let Some((_, changed)) = removed_keys.first() {
+    if let Some((_, change)) = removed_keys.first() {
         let count_prefix = if keys.len() > removed_keys.len() {
             format!("{} keys don’t exist in this version; ", keys.len())
         } else {
             String::new()
         };
-        let release = changed.release.as_str();
-        let instead =
-            removed_keys.iter().map(|(_, changed)| changed.instead.as_str()).filter(|text| !text.is_empty());
-        let mut instead: Vec<_> = instead.into_iter().collect();
-        instead.dedup();
-        let instead =
-            if instead.is_empty() { String::new() } else { format!(" {}.", capitalize(&instead.join("; "))) };
+        let release = change.release.as_str();
+        let replacements =
+            removed_keys.iter().map(|(_, change)| change.instead.as_str()).filter(|text| !text.is_empty());
+        let mut replacements: Vec<_> = replacements.into_iter().collect();
+        replacements.dedup();
+        let replacement_note =
+            if replacements.is_empty() { String::new() } else { format!(" {}.", capitalize(&replacements.join("; "))) };
         let affected_lines = list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>());
         let previous_version = if release == "3.0" { "2.9" } else { "the version before" };
         let (delete_step, downgrade_step) = (
@@ -107,27 +108,27 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         let check = if keys.len() > MAX_TYPO_KEYS {
             format!("{}, or correct {affected_lines}.", capitalize(&downgrade_step))
         } else {
-            format!("{}, or {downgrade_step}.{instead}", capitalize(&delete_step))
+            format!("{}, or {downgrade_step}.{replacement_note}", capitalize(&delete_step))
         };
         return Some(ErrorAdvice {
             explanation: Some(format!("{count_prefix}Loki {release} removed {}", list_keys(&removed_keys))),
             check,
             fix: format!(
                 "Run `loki -verify-config` to see what else is wrong.{}",
-                if keys.len() > MAX_TYPO_KEYS { instead } else { String::new() }
+                if keys.len() > MAX_TYPO_KEYS { replacement_note } else { String::new() }
             ),
         });
     }
-    let (_, changed) = added_keys.iter().max_by_key(|(_, changed)| changed.version())?;
+    let (_, change) = added_keys.iter().max_by_key(|(_, change)| change.version())?;
     Some(ErrorAdvice {
         explanation: Some(format!(
             "this Loki is older than {}, which added {}",
-            changed.release,
+            change.release,
             list_keys(&added_keys)
         )),
         check: format!(
             "Upgrade to Loki {} or later, or remove {}.",
-            changed.release,
+            change.release,
             list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>())
         ),
         fix: "Use examples for your own version. Those on the main branch are for the next one.".to_owned(),

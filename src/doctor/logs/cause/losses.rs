@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use super::members::{ExitKind, MemberLoss, find_losses};
+use super::members::{MemberLossKind, MemberLoss, find_losses};
 use super::template::{Cause, time_phrase};
 use super::user_impact::UserImpact;
 use crate::base::text::format_short_list;
-use crate::cluster::platform::{address_or, name_or};
+use crate::cluster::platform::{safe_address_or, safe_name_or};
 use crate::doctor::finding::scenarios;
 use crate::doctor::finding::scenarios::SEVERAL_LOST;
 use crate::doctor::finding::templates::TemplateArgs;
@@ -20,21 +20,21 @@ use crate::doctor::logs::report::wording::format_times;
 const MAX_LISTED_NAMES: usize = 4;
 
 /// Builds a cause for the lost members that no cause in `reported` names yet.
-pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[Cause]) -> Option<Cause> {
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[Cause]) -> Option<Cause> {
     let is_reported =
         |loss: &MemberLoss| reported.iter().any(|cause| cause.incident.pods.contains(&loss.name));
     let mut losses = find_losses(analysis);
     losses.retain(|loss| !is_reported(loss));
     // Only the latest loss of each member counts.
     let is_latest =
-        |loss: &&MemberLoss| !losses.iter().any(|other| other.name == loss.name && other.at > loss.at);
+        |loss: &&MemberLoss| !losses.iter().any(|other| other.name == loss.name && other.lost_at > loss.lost_at);
     let gone = losses.iter().filter(is_latest).filter(|loss| loss.back_at.is_none());
     // A member whose own log is missing is probably back if requests failed after its loss and have
     // recovered.
     let is_still_gone = |loss: &&MemberLoss| {
-        !matches!(loss.kind, ExitKind::DeclaredDead | ExitKind::Stale)
+        !matches!(loss.kind, MemberLossKind::DeclaredDead | MemberLossKind::Stale)
             || impact.ended_at().is_none()
-            || loss.at > impact.ended_at()
+            || loss.lost_at > impact.ended_at()
     };
     let (gone, presumed_back): (Vec<_>, Vec<_>) = gone.partition(is_still_gone);
     let is_starting = !gone.is_empty() && gone.iter().all(|loss| loss.starting_since.is_some());
@@ -47,25 +47,27 @@ pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[
     Some(cause.with_evidence(analysis, None))
 }
 
-/// Members that were stopped or crashed are only reported as lost if requests fail.
+/// Whether these losses should be reported. Members that were stopped or crashed are only reported as lost if
+/// requests fail.
 fn needs_report(gone: &[&MemberLoss], impact: &UserImpact) -> bool {
-    let first = gone.iter().filter_map(|loss| loss.at).min();
-    if gone.iter().any(|loss| !matches!(loss.kind, ExitKind::Stopped | ExitKind::Crashed)) {
+    let first_lost_at = gone.iter().filter_map(|loss| loss.lost_at).min();
+    if gone.iter().any(|loss| !matches!(loss.kind, MemberLossKind::Stopped | MemberLossKind::Crashed)) {
         true
     } else {
-        !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first)
+        !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first_lost_at)
     }
 }
 
+/// Builds the cause for members that are still gone.
 fn still_gone_cause(
     analysis: &LogAnalysis<'_>,
     gone: &[&MemberLoss],
-    all: &[MemberLoss],
+    all_losses: &[MemberLoss],
     impact: &UserImpact,
 ) -> Cause {
     let names: Vec<_> = gone.iter().map(|loss| loss.name.as_str()).collect();
-    let since = gone.iter().filter_map(|loss| loss.at).min();
-    let is_stale = gone.iter().all(|loss| loss.kind == ExitKind::Stale);
+    let since = gone.iter().filter_map(|loss| loss.lost_at).min();
+    let is_stale = gone.iter().all(|loss| loss.kind == MemberLossKind::Stale);
     let subject = match gone {
         [only] if is_stale => format!("The ingester {} is UNHEALTHY in the ring", only.name),
         _ if is_stale => {
@@ -75,28 +77,28 @@ fn still_gone_cause(
                 format_short_list(&names, MAX_LISTED_NAMES)
             )
         }
-        [only] => describe_single_loss(only, all),
+        [only] => describe_single_loss(only, all_losses),
         _ => format!("{}: {}", describe_count(analysis, &names), list_losses(gone)),
     };
     let consequence = impact.describe_for_cause(since);
-    let mut why: Vec<_> = explanations(gone).collect();
-    let is_gone = |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.at == loss.at);
+    let mut reasons: Vec<_> = explain_losses(gone).collect();
+    let is_gone = |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.lost_at == loss.lost_at);
     let earlier: Vec<_> =
-        all.iter().filter(|loss| loss.kind != ExitKind::Stopped && !is_gone(loss)).collect();
+        all_losses.iter().filter(|loss| loss.kind != MemberLossKind::Stopped && !is_gone(loss)).collect();
     if !earlier.is_empty() {
-        why.push(format!("Lost before that: {}.", list_losses(&earlier)));
+        reasons.push(format!("Lost before that: {}.", list_losses(&earlier)));
     }
     let case = if consequence.is_empty() { "lost/unnoticed" } else { "lost" };
-    let first = all.iter().filter_map(|loss| loss.at).min();
+    let first_lost_at = all_losses.iter().filter_map(|loss| loss.lost_at).min();
     let is_outage = gone.len() > 1 && !consequence.is_empty();
-    let mut cause = new_cause(case, gone, &[("who", &subject), ("reasons", &why.join(" "))]);
+    let mut cause = new_cause(case, gone, &[("who", &subject), ("reasons", &reasons.join(" "))]);
     if is_outage {
         cause.incident.scenario = scenarios::for_cause(SEVERAL_LOST);
     }
-    cause.with_consequence(consequence).with_times(first, None)
+    cause.with_consequence(consequence).with_times(first_lost_at, None)
 }
 
-/// The lost members have new processes, which aren't up yet.
+/// Builds the cause for lost members that have new processes, which aren't up yet.
 fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
     let descriptions = gone.iter().map(|loss| format!("{} {}", loss.name, loss_phrase(loss)));
     let since = gone.iter().filter_map(|loss| loss.starting_since).max();
@@ -105,85 +107,85 @@ fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
         ("who", &format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_LISTED_NAMES)),
         ("have", &have),
         ("since", &time_phrase("since", since)),
-        ("reasons", &explanations(gone).collect::<Vec<_>>().join(" ")),
+        ("reasons", &explain_losses(gone).collect::<Vec<_>>().join(" ")),
     ];
-    let first = gone.iter().filter_map(|loss| loss.at).min();
+    let first_lost_at = gone.iter().filter_map(|loss| loss.lost_at).min();
     new_cause("lost/starting", gone, args)
-        .with_consequence(impact.describe_for_cause(first))
-        .with_times(first, since)
+        .with_consequence(impact.describe_for_cause(first_lost_at))
+        .with_times(first_lost_at, since)
 }
 
-fn new_cause(name: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cause {
+fn new_cause(case: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cause {
     let (check, fix) = check_and_fix(losses);
     let advice_args: [(&str, &dyn Display); 2] = [("check", &check), ("fix", &fix)];
-    let cause = Cause::new(name, &[args, &advice_args].concat());
+    let cause = Cause::new(case, &[args, &advice_args].concat());
     let mut cause = cause.with_pods(losses.iter().map(|loss| loss.name.clone()));
     cause.incident.peers = losses
         .iter()
-        .map(|loss| PeerCount { name: loss.name.clone(), count: loss.starts.max(1) as u64 })
+        .map(|loss| PeerCount { name: loss.name.clone(), count: loss.restart_count.max(1) as u64 })
         .collect();
-    let alive = losses.first().filter(|first| first.kind == ExitKind::Unreachable);
-    let avoid =
+    let unreachable_loss = losses.first().filter(|loss| loss.kind == MemberLossKind::Unreachable);
+    let keep_entry_warning =
         |loss: &&MemberLoss| format!("Leave the entry of {} in the ring: the process is alive.", loss.name);
-    cause.incident.avoid = alive.map(avoid);
+    cause.incident.avoid = unreachable_loss.map(keep_entry_warning);
     cause
 }
 
-/// The members were only reported as lost by others, and requests have recovered.
+/// Builds the cause for members that were only reported as lost by others, after requests have recovered.
 fn presumed_back_cause(lost: &[&MemberLoss], impact: &UserImpact) -> Cause {
-    let first = lost.iter().filter_map(|loss| loss.at).min();
-    let (name, subject) = match lost {
+    let first_lost_at = lost.iter().filter_map(|loss| loss.lost_at).min();
+    let (case, subject) = match lost {
         [only] => ("lost/settled", format!("{} {}", only.name, loss_phrase(only))),
         _ => ("lost/all-settled", format!("{} were lost", list_losses(lost))),
     };
-    new_cause(name, lost, &[("who", &subject)])
-        .with_consequence(impact.describe_for_cause(first))
-        .with_times(first, impact.ended_at())
+    new_cause(case, lost, &[("who", &subject)])
+        .with_consequence(impact.describe_for_cause(first_lost_at))
+        .with_times(first_lost_at, impact.ended_at())
 }
 
-/// All members are back.
+/// Builds the cause for lost members that have all come back.
 fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
-    let first = losses.iter().filter_map(|loss| loss.at).min();
+    let first_lost_at = losses.iter().filter_map(|loss| loss.lost_at).min();
     let is_recovered = |loss: &&MemberLoss| match loss.kind {
-        ExitKind::Stopped => false,
+        MemberLossKind::Stopped => false,
         _ => loss.back_at.is_some(),
     };
-    let back: Vec<_> = losses.iter().filter(is_recovered).collect();
-    let first_back = back.first()?;
+    let recovered: Vec<_> = losses.iter().filter(is_recovered).collect();
+    let first_recovered = recovered.first()?;
     if impact.is_ongoing() {
         return None;
     }
-    let until = back.iter().filter_map(|loss| loss.back_at).max();
-    let consequence = impact.describe_for_cause(first);
-    let loss_count = back.iter().filter(|loss| loss.name == first_back.name).count();
-    let subject = match (back.len(), loss_count) {
-        (1, _) if first_back.kind == ExitKind::Unreachable => {
-            format!("{} {}", first_back.name, loss_phrase(first_back))
+    let until = recovered.iter().filter_map(|loss| loss.back_at).max();
+    let consequence = impact.describe_for_cause(first_lost_at);
+    let loss_count = recovered.iter().filter(|loss| loss.name == first_recovered.name).count();
+    let subject = match (recovered.len(), loss_count) {
+        (1, _) if first_recovered.kind == MemberLossKind::Unreachable => {
+            format!("{} {}", first_recovered.name, loss_phrase(first_recovered))
         }
         (1, _) => format!(
             "{} {} and came back{}",
-            first_back.name,
-            loss_phrase(first_back),
-            time_phrase("at", first_back.back_at)
+            first_recovered.name,
+            loss_phrase(first_recovered),
+            time_phrase("at", first_recovered.back_at)
         ),
         (total, loss_count) if total == loss_count => format!(
             "{} was lost {}{}{}, and is back",
-            first_back.name,
+            first_recovered.name,
             format_times(loss_count as u64),
-            time_phrase("between", first_back.at),
+            time_phrase("between", first_recovered.lost_at),
             time_phrase("and", until)
         ),
-        _ => format!("{} were lost and came back{}", list_losses(&back), time_phrase("by", until)),
+        _ => format!("{} were lost and came back{}", list_losses(&recovered), time_phrase("by", until)),
     };
-    let why = explanations(&back).collect::<Vec<_>>().join(" ");
-    let name = if loss_count > 1 { "lost/often" } else { "lost/before" };
-    let cause = new_cause(name, &back, &[("who", &subject), ("reasons", &why)]);
-    Some(cause.with_consequence(consequence).with_times(first, until))
+    let reasons = explain_losses(&recovered).collect::<Vec<_>>().join(" ");
+    let case = if loss_count > 1 { "lost/often" } else { "lost/before" };
+    let cause = new_cause(case, &recovered, &[("who", &subject), ("reasons", &reasons)]);
+    Some(cause.with_consequence(consequence).with_times(first_lost_at, until))
 }
 
-/// The members were stopped on request, while the others kept running.
+/// Builds the cause for members that were stopped on request, while the others kept running.
 fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
-    let stopped: Vec<_> = losses.iter().filter(|loss| loss.kind == ExitKind::Stopped).collect();
+    let stopped: Vec<_> = losses.iter().filter(|loss| loss.kind == MemberLossKind::Stopped).collect();
     let (first, last) = (*stopped.first()?, *stopped.last()?);
     if impact.is_ongoing() {
         return None;
@@ -193,33 +195,34 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
         matching.into_iter().collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
     };
     let (names, missing) = (names_where(|_| true), names_where(|loss| loss.back_at.is_none()));
-    let auxiliary = if names.len() == 1 { "was" } else { "were" };
-    let them = if missing.len() == 1 { "it" } else { "them" };
-    let when = match stopped.len() {
-        1 => time_phrase("at", first.at),
-        _ => format!("{}{}", time_phrase("between", first.at), time_phrase("and", last.at)),
+    let was_or_were = if names.len() == 1 { "was" } else { "were" };
+    let pronoun = if missing.len() == 1 { "it" } else { "them" };
+    let time_text = match stopped.len() {
+        1 => time_phrase("at", first.lost_at),
+        _ => format!("{}{}", time_phrase("between", first.lost_at), time_phrase("and", last.lost_at)),
     };
     let verb = if missing.is_empty() { "restarted" } else { "told to stop" };
     let outcome = match missing.len() {
         0 => format!("came back{}", time_phrase("at", first.back_at.filter(|_| stopped.len() == 1))),
-        count if count == names.len() => format!("these logs don’t show {them} coming back"),
+        count if count == names.len() => format!("these logs don’t show {pronoun} coming back"),
         _ => format!("these logs don’t show {} coming back", format_short_list(&missing, MAX_LISTED_NAMES)),
     };
-    let subject = format!("{} {auxiliary} {verb}{when}", format_short_list(&names, MAX_LISTED_NAMES));
+    let subject = format!("{} {was_or_were} {verb}{time_text}", format_short_list(&names, MAX_LISTED_NAMES));
     let cause = new_cause("lost/stopped", &stopped, &[("who", &subject), ("then", &outcome)]);
-    Some(cause.with_consequence(impact.describe_for_cause(first.at)).with_times(first.at, last.at))
+    Some(cause.with_consequence(impact.describe_for_cause(first.lost_at)).with_times(first.lost_at, last.lost_at))
 }
 
-/// Returns `2 of 3 ingesters were lost`, or omits the total if the logs do not show all of them.
+/// Returns text such as `2 of 3 ingesters were lost`. The total is omitted if the logs don't show all
+/// ingesters.
 fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
-    let base = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
-    let group = lost.first().map(|name| base(name)).unwrap_or_default();
+    let strip_ordinal = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+    let statefulset_prefix = lost.first().map(|name| strip_ordinal(name)).unwrap_or_default();
     let same_statefulset =
-        !group.is_empty() && group.ends_with('-') && lost.iter().all(|name| base(name) == group);
+        !statefulset_prefix.is_empty() && statefulset_prefix.ends_with('-') && lost.iter().all(|name| strip_ordinal(name) == statefulset_prefix);
     let mut names: Vec<_> = analysis.processes.iter().map(|process| process.display_name()).collect();
-    let has_logs = names.iter().filter(|name| base(name) == group).count() > 1;
+    let has_logs = names.iter().filter(|name| strip_ordinal(name) == statefulset_prefix).count() > 1;
     names.extend(lost);
-    names.retain(|name| base(name) == group);
+    names.retain(|name| strip_ordinal(name) == statefulset_prefix);
     names.sort_unstable();
     names.dedup();
     if same_statefulset && has_logs && names.len() > lost.len() {
@@ -229,46 +232,46 @@ fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
     }
 }
 
-fn describe_single_loss(loss: &MemberLoss, all: &[MemberLoss]) -> String {
+fn describe_single_loss(loss: &MemberLoss, all_losses: &[MemberLoss]) -> String {
     let name = &loss.name;
-    if loss.starts > 1 {
+    if loss.restart_count > 1 {
         return format!(
             "{name} keeps crashing: it was declared dead {}, each time as a new process{}",
-            format_times(loss.starts as u64),
-            loss.at.map_or_else(String::new, |at| format!(", last at {}", at.time_of_day()))
+            format_times(loss.restart_count as u64),
+            loss.lost_at.map_or_else(String::new, |time| format!(", last at {}", time.time_of_day()))
         );
     }
-    let earlier = all
+    let earlier = all_losses
         .iter()
-        .filter(|other| other.name == *name && other.at < loss.at && other.kind == ExitKind::Killed);
-    let again = match earlier.count() {
+        .filter(|other| other.name == *name && other.lost_at < loss.lost_at && other.kind == MemberLossKind::Killed);
+    let earlier_note = match earlier.count() {
         0 => String::new(),
         count => format!(", and {} before that", format_times(count as u64)),
     };
-    format!("{name} {}{again}", loss_phrase(loss))
+    format!("{name} {}{earlier_note}", loss_phrase(loss))
 }
 
 /// Returns the verb phrase for a sentence about a loss: `stopped without a clean shutdown at 10:16:12`.
 fn loss_phrase(loss: &MemberLoss) -> String {
     match loss.kind {
-        ExitKind::Killed => format!("stopped without a clean shutdown{}", time_phrase("at", loss.at)),
-        ExitKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.at)),
-        ExitKind::Crashed => format!("crashed{}", time_phrase("at", loss.at)),
-        ExitKind::Unreachable => format!("didn’t respond to the others{}", format_period(loss)),
-        ExitKind::DeclaredDead if loss.back_at.is_some() => {
-            format!("stopped responding{} and was declared dead", time_phrase("at", loss.at))
+        MemberLossKind::Killed => format!("stopped without a clean shutdown{}", time_phrase("at", loss.lost_at)),
+        MemberLossKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.lost_at)),
+        MemberLossKind::Crashed => format!("crashed{}", time_phrase("at", loss.lost_at)),
+        MemberLossKind::Unreachable => format!("didn’t respond to the others{}", format_period(loss)),
+        MemberLossKind::DeclaredDead if loss.back_at.is_some() => {
+            format!("stopped responding{} and was declared dead", time_phrase("at", loss.lost_at))
         }
-        ExitKind::DeclaredDead => {
-            format!("hasn’t responded{} and was declared dead", time_phrase("since", loss.at))
+        MemberLossKind::DeclaredDead => {
+            format!("hasn’t responded{} and was declared dead", time_phrase("since", loss.lost_at))
         }
-        ExitKind::Stale => format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.at)),
+        MemberLossKind::Stale => format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.lost_at)),
     }
 }
 
 fn format_period(loss: &MemberLoss) -> String {
     match loss.back_at {
-        Some(back) => format!("{}{}", time_phrase("from", loss.at), time_phrase("to", Some(back))),
-        None => time_phrase("since", loss.at),
+        Some(back_at) => format!("{}{}", time_phrase("from", loss.lost_at), time_phrase("to", Some(back_at))),
+        None => time_phrase("since", loss.lost_at),
     }
 }
 
@@ -281,97 +284,97 @@ fn list_losses(losses: &[&MemberLoss]) -> String {
 /// Returns the short form of a loss, for use in parentheses: `crashed at 10:16:12`.
 fn short_loss_phrase(loss: &MemberLoss) -> String {
     let (phrase, preposition) = match loss.kind {
-        ExitKind::Killed => ("stopped without a clean shutdown", "at"),
-        ExitKind::Stopped => ("shut down", "at"),
-        ExitKind::Crashed => ("crashed", "at"),
-        ExitKind::Unreachable => ("alive, but not responding to the others", "since"),
-        ExitKind::DeclaredDead => ("declared dead, not responding", "since"),
-        ExitKind::Stale => ("no recent heartbeat", "at"),
+        MemberLossKind::Killed => ("stopped without a clean shutdown", "at"),
+        MemberLossKind::Stopped => ("shut down", "at"),
+        MemberLossKind::Crashed => ("crashed", "at"),
+        MemberLossKind::Unreachable => ("alive, but not responding to the others", "since"),
+        MemberLossKind::DeclaredDead => ("declared dead, not responding", "since"),
+        MemberLossKind::Stale => ("no recent heartbeat", "at"),
     };
-    let leaving_note = if loss.left_entry { "; its entry stays LEAVING" } else { "" };
-    format!("{phrase}{}{leaving_note}", time_phrase(preposition, loss.at))
+    let leaving_note = if loss.has_leftover_entry { "; its entry stays LEAVING" } else { "" };
+    format!("{phrase}{}{leaving_note}", time_phrase(preposition, loss.lost_at))
 }
 
 /// Returns one explanation for each kind of loss among `losses`.
-fn explanations(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
-    let explain = |kind: ExitKind, render: fn(&str) -> String| {
+fn explain_losses(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
+    let explain = |kind: MemberLossKind, render: fn(&str) -> String| {
         let names = losses.iter().filter(|loss| loss.kind == kind).map(|loss| loss.name.as_str());
         let mut names: Vec<_> = names.into_iter().collect();
         names.dedup();
         (!names.is_empty()).then(|| render(&format_short_list(&names, MAX_LISTED_NAMES)))
     };
-    let killed = explain(ExitKind::Killed, |names| {
+    let killed = explain(MemberLossKind::Killed, |names| {
         format!(
             "{names} stopped logging without a clean shutdown. Likely causes are SIGKILL, too little memory, or a lost node."
         )
     });
-    let stopped = explain(ExitKind::Stopped, |names| format!("{names} received SIGTERM."));
-    let left_entry = losses.iter().any(|loss| loss.left_entry).then(|| {
+    let stopped = explain(MemberLossKind::Stopped, |names| format!("{names} received SIGTERM."));
+    let left_entry = losses.iter().any(|loss| loss.has_leftover_entry).then(|| {
         "The entry stays in the ring as LEAVING, probably because unregister_on_shutdown is false.".to_owned()
     });
-    let unheard = explain(ExitKind::Unreachable, |names| {
+    let unreachable = explain(MemberLossKind::Unreachable, |names| {
         format!(
             "{names} kept logging. Likely causes are a paused process, too little CPU, or a broken network."
         )
     });
-    let declared = explain(ExitKind::DeclaredDead, |names| {
+    let declared_dead = explain(MemberLossKind::DeclaredDead, |names| {
         format!(
             "After a clean shutdown, {names} wouldn’t have been declared dead. Likely causes are SIGKILL, a paused \
              process, or a broken network."
         )
     });
-    let stale = explain(ExitKind::Stale, |names| {
+    let stale = explain(MemberLossKind::Stale, |names| {
         format!(
             "The ring still lists {names}, but without a recent heartbeat. Either there was no clean shutdown, or the heartbeats \
              don’t arrive."
         )
     });
-    [killed, stopped, left_entry, unheard, declared, stale].into_iter().flatten()
+    [killed, stopped, left_entry, unreachable, declared_dead, stale].into_iter().flatten()
 }
 
 /// Returns what to check for the first loss, and how to fix all of them.
 fn check_and_fix(losses: &[&MemberLoss]) -> (String, String) {
     let Some(loss) = losses.first() else { return Default::default() };
     let name = &loss.name;
-    let (argument, address) = (name_or(name, "POD"), address_or(name, "ADDRESS"));
+    let (pod_argument, address) = (safe_name_or(name, "POD"), safe_address_or(name, "ADDRESS"));
     let is_address = name.contains('.') || name.contains(':');
     let pod_check = if is_address {
         format!("Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {address}`")
     } else {
         format!(
             "Look at the last state (OOMKilled, exit code), the restarts and the events of the pod: `kubectl -n loki describe pod \
-             {argument}`"
+             {pod_argument}`"
         )
     };
     let is_single_member = losses.iter().all(|other| other.name == *name);
     let pronoun = if is_single_member { "it" } else { "them" };
     match loss.kind {
-        ExitKind::Killed | ExitKind::Crashed if loss.starts <= 1 => {
+        MemberLossKind::Killed | MemberLossKind::Crashed if loss.restart_count <= 1 => {
             let fix = match (losses.iter().all(|loss| loss.back_at.is_some()), is_single_member) {
                 (true, _) => format!("Fix what stopped {pronoun}."),
                 (false, true) => "Bring it back, and fix what stopped it.".to_owned(),
                 (false, false) => "Bring all of them back, and fix what stopped them.".to_owned(),
             };
             (
-                format!("{pod_check}. `kubectl -n loki logs -p {argument}` shows its last lines."),
+                format!("{pod_check}. `kubectl -n loki logs -p {pod_argument}` shows its last lines."),
                 format!(
                     "{fix} If a pod was OOMKilled, raise its memory limit. If a probe failed, relax the probe."
                 ),
             )
         }
-        ExitKind::Stopped => (
+        MemberLossKind::Stopped => (
             pod_check,
             format!("Start {pronoun} again, or let the rollout do it. Stop only one ingester at a time."),
         ),
-        ExitKind::Unreachable => (
+        MemberLossKind::Unreachable => (
             format!(
                 "{pod_check}. Was the process or its node paused, or its CPU throttled? Is port 7946 open to it?"
             ),
             format!("Give {pronoun} more CPU, or open TCP port 7946 to {pronoun}."),
         ),
-        _ if loss.starts > 1 => (
+        _ if loss.restart_count > 1 => (
             format!(
-                "Why does {name} exit? `kubectl -n loki logs -p {argument}` shows its last lines. {pod_check}"
+                "Why does {name} exit? `kubectl -n loki logs -p {pod_argument}` shows its last lines. {pod_check}"
             ),
             format!("Fix what makes {name} exit. Its old names disappear by themselves."),
         ),

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use super::user_impact::final_shutdown_at;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
-use crate::doctor::logs::analysis::process::{ProcessRun, host};
+use crate::doctor::logs::analysis::process::{ProcessRun, host_of};
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, LifecycleMark};
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// The tolerance for the end of a log, because a running process may log nothing for a moment.
+/// A process must be silent for this long to count as ended, because a running process may log nothing for a
+/// moment.
 const SILENCE_SECS: i64 = 15;
 
 /// The other members notice a death within this time.
@@ -26,7 +27,7 @@ const STARTUP_SECS: i64 = 60;
 
 /// How a member was lost.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ExitKind {
+pub(super) enum MemberLossKind {
     /// The member's log ends without a shutdown.
     Killed,
     /// The member shut down on request.
@@ -45,27 +46,27 @@ pub(super) enum ExitKind {
 #[derive(Debug, Clone)]
 pub(super) struct MemberLoss {
     pub(super) name: String,
-    pub(super) kind: ExitKind,
-    pub(super) at: Option<LogTime>,
+    pub(super) kind: MemberLossKind,
+    pub(super) lost_at: Option<LogTime>,
     pub(super) back_at: Option<LogTime>,
     /// The start time of a replacement process that is not up yet.
     pub(super) starting_since: Option<LogTime>,
     /// Whether the member's entry stayed in the ring although it shut down cleanly.
-    pub(super) left_entry: bool,
+    pub(super) has_leftover_entry: bool,
     /// How often the others declared the member dead under a new name. Each restart gives it a new name.
-    pub(super) starts: usize,
+    pub(super) restart_count: usize,
 }
 
 impl MemberLoss {
-    fn new(name: &str, kind: ExitKind, at: Option<LogTime>) -> Self {
+    fn new(name: &str, kind: MemberLossKind, lost_at: Option<LogTime>) -> Self {
         Self {
             name: name.to_owned(),
             kind,
-            at,
+            lost_at,
             back_at: None,
             starting_since: None,
-            left_entry: false,
-            starts: 0,
+            has_leftover_entry: false,
+            restart_count: 0,
         }
     }
 }
@@ -83,22 +84,22 @@ struct PeerReports {
 
 impl PeerReports {
     fn first_report_after(&self, since: LogTime) -> Option<LogTime> {
-        let refused = self
+        let connection_failures = self
             .failed_connections
             .iter()
             .filter(|(_, last)| *last >= since)
             .map(|(first, _)| (*first).max(since));
         let stale = self.stale.and_then(|(first, _)| first);
-        let times = refused.chain(self.declared_dead_at.iter().copied()).chain(stale);
-        times.filter(|at| *at >= since).min()
+        let times = connection_failures.chain(self.declared_dead_at.iter().copied()).chain(stale);
+        times.filter(|time| *time >= since).min()
     }
 
     /// Returns for how many seconds a run must be silent to count as ended. The time is longer if the others
     /// already lost contact while the run still logged, because it may only be partitioned.
     fn required_silence(&self, run: &ProcessRun, end: LogTime) -> i64 {
         let since =
-            run.first.map_or(end, |first| first.plus_secs(SILENCE_SECS)).max(end.plus_secs(-DETECTION_SECS));
-        if self.first_report_after(since).is_some_and(|at| at < end.plus_secs(-2)) {
+            run.first_time.map_or(end, |first| first.plus_secs(SILENCE_SECS)).max(end.plus_secs(-DETECTION_SECS));
+        if self.first_report_after(since).is_some_and(|time| time < end.plus_secs(-2)) {
             2 * SILENCE_SECS
         } else {
             SILENCE_SECS
@@ -106,8 +107,8 @@ impl PeerReports {
     }
 
     fn last_report(&self) -> Option<LogTime> {
-        let refused = self.failed_connections.iter().map(|(_, last)| *last);
-        refused.chain(self.declared_dead_at.iter().copied()).max()
+        let connection_failures = self.failed_connections.iter().map(|(_, last)| *last);
+        connection_failures.chain(self.declared_dead_at.iter().copied()).max()
     }
 }
 
@@ -124,24 +125,24 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
         );
     }
     for (name, runs) in &mut runs_by_name {
-        runs.sort_by_key(|run| run.first);
+        runs.sort_by_key(|run| run.first_time);
         let pod_losses = losses_from_own_log(analysis, name, runs, reports.get(name), shutdown_at);
         losses.extend(pod_losses);
     }
-    losses.sort_by_key(|loss| (loss.at.is_none(), loss.at));
+    losses.sort_by_key(|loss| (loss.lost_at.is_none(), loss.lost_at));
     deduplicate(losses)
 }
 
-/// Rings identify members by address, and memberlist by name. A stale address is dropped if a named member
-/// was lost at about the same time, because both are the same member.
+/// Removes losses that are reported twice. Rings identify members by address, and memberlist by name, so a
+/// stale address is dropped if a named member was lost at about the same time.
 fn deduplicate(losses: Vec<MemberLoss>) -> Vec<MemberLoss> {
     let mut named_times: Vec<_> =
-        losses.iter().filter(|loss| loss.kind != ExitKind::Stale).map(|loss| loss.at).collect();
+        losses.iter().filter(|loss| loss.kind != MemberLossKind::Stale).map(|loss| loss.lost_at).collect();
     let is_duplicate = |loss: &MemberLoss, named_times: &mut Vec<Option<LogTime>>| {
-        let near = |at: &Option<LogTime>| {
-            at.zip(loss.at).is_none_or(|(a, b)| a.seconds_since(b).abs() <= SAME_LOSS_SECS)
+        let is_near = |time: &Option<LogTime>| {
+            time.zip(loss.lost_at).is_none_or(|(a, b)| a.seconds_since(b).abs() <= SAME_LOSS_SECS)
         };
-        let index = named_times.iter().position(near).filter(|_| loss.kind == ExitKind::Stale);
+        let index = named_times.iter().position(is_near).filter(|_| loss.kind == MemberLossKind::Stale);
         index.map(|index| named_times.remove(index)).is_some()
     };
     losses.into_iter().filter(|loss| !is_duplicate(loss, &mut named_times)).collect()
@@ -150,7 +151,7 @@ fn deduplicate(losses: Vec<MemberLoss>) -> Vec<MemberLoss> {
 fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a ProcessRun>> {
     let mut by_name = BTreeMap::<String, Vec<&ProcessRun>>::new();
     for process in analysis.processes.iter().filter(|process| !process.is_mixed) {
-        let runs = process.runs.iter().filter(|run| run.first.is_some());
+        let runs = process.runs.iter().filter(|run| run.first_time.is_some());
         by_name.entry(process.display_name().to_owned()).or_default().extend(runs);
     }
     by_name
@@ -161,11 +162,11 @@ fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a Pr
 pub(crate) fn unclean_restarts(analysis: &LogAnalysis<'_>) -> Vec<(String, LogTime)> {
     let mut restarts = Vec::new();
     for (name, mut runs) in runs_by_pod(analysis) {
-        runs.sort_by_key(|run| run.first);
+        runs.sort_by_key(|run| run.first_time);
         let ends = runs
             .windows(2)
             .filter(|pair| is_unclean_restart(pair[0], pair[1]))
-            .filter_map(|pair| pair[0].last);
+            .filter_map(|pair| pair[0].last_time);
         restarts.extend(ends.map(|end| (name.clone(), end)));
     }
     restarts
@@ -173,7 +174,7 @@ pub(crate) fn unclean_restarts(analysis: &LogAnalysis<'_>) -> Vec<(String, LogTi
 
 /// Whether a run ends without a shutdown and the next one is a new process.
 fn is_unclean_restart(run: &ProcessRun, next: &ProcessRun) -> bool {
-    !run.has_logged_exit() && next.started && next.first > run.last
+    !run.has_logged_exit() && next.has_start_line && next.first_time > run.last_time
 }
 
 fn losses_from_own_log(
@@ -183,68 +184,68 @@ fn losses_from_own_log(
     reports: Option<&PeerReports>,
     shutdown_at: Option<LogTime>,
 ) -> Vec<MemberLoss> {
-    let new_loss = |kind, at, back_at| MemberLoss { back_at, ..MemberLoss::new(name, kind, at) };
+    let new_loss = |kind, lost_at, back_at| MemberLoss { back_at, ..MemberLoss::new(name, kind, lost_at) };
     let mut losses = Vec::new();
     // A pod's log may just have been saved earlier than the others. In a shared stream, its silence is
     // stronger evidence.
-    let last = runs.iter().filter_map(|run| run.last).max();
+    let last = runs.iter().filter_map(|run| run.last_time).max();
     let stream_continues =
         analysis.stream_end(name).zip(last).is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
     let refuting_groups = reports.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
     for (index, run) in runs.iter().enumerate() {
         let next = runs.get(index + 1);
-        let back = next.filter(|next| !next.failed).and_then(|next| next.up.or(next.joined));
+        let back_at = next.filter(|next| !next.has_crashed).and_then(|next| next.up_at.or(next.joined_at));
         // Not every component logs when it is up.
         let stays_up = |next: &&&ProcessRun| {
-            next.start.is_some_and(|start| next.last >= Some(start.plus_secs(STARTUP_SECS)))
+            next.started_at.is_some_and(|start| next.last_time >= Some(start.plus_secs(STARTUP_SECS)))
         };
-        let back =
-            back.or_else(|| next.filter(|next| !next.failed).filter(stays_up).and_then(|next| next.start));
-        let starting = next.filter(|next| !next.failed && back.is_none()).and_then(|next| next.start);
-        let Some(end) = run.last else { continue };
+        let back_at =
+            back_at.or_else(|| next.filter(|next| !next.has_crashed).filter(stays_up).and_then(|next| next.started_at));
+        let starting_since = next.filter(|next| !next.has_crashed && back_at.is_none()).and_then(|next| next.started_at);
+        let Some(end) = run.last_time else { continue };
         // Reports that the member later refuted say nothing about when it ended.
-        let refuted = refuting_groups.iter().filter_map(|group| group.last).filter(|at| *at <= end);
-        let since = refuted.map(|at| at.plus_secs(1)).fold(end.plus_secs(-2), LogTime::max);
-        let noticed = reports.and_then(|reports| reports.first_report_after(since));
+        let refutation_times = refuting_groups.iter().filter_map(|group| group.last_time).filter(|time| *time <= end);
+        let since = refutation_times.map(|time| time.plus_secs(1)).fold(end.plus_secs(-2), LogTime::max);
+        let noticed_at = reports.and_then(|reports| reports.first_report_after(since));
         // A process may log an error during a requested shutdown.
         let was_stopped =
-            run.stopping.is_some() && run.crashed.is_none_or(|crash| Some(crash) >= run.stopping);
-        if run.failed && !was_stopped {
-            losses.push(new_loss(ExitKind::Crashed, run.crashed.or(run.last), back));
-        } else if let Some(stop) = run.stopping.or(run.stopped) {
+            run.stopping_at.is_some() && run.crashed_at.is_none_or(|crash| Some(crash) >= run.stopping_at);
+        if run.has_crashed && !was_stopped {
+            losses.push(new_loss(MemberLossKind::Crashed, run.crashed_at.or(run.last_time), back_at));
+        } else if let Some(stop) = run.stopping_at.or(run.stopped_at) {
             if shutdown_at.is_none_or(|shutdown_at| stop < shutdown_at) {
-                let left_entry = !run.facts.unregistered && run.stopped.is_some() && run.up.is_some();
+                let has_leftover_entry = !run.facts.is_unregistered && run.stopped_at.is_some() && run.up_at.is_some();
                 losses.push(MemberLoss {
-                    left_entry,
-                    starting_since: starting,
-                    ..new_loss(ExitKind::Stopped, Some(stop), back)
+                    has_leftover_entry,
+                    starting_since: starting_since,
+                    ..new_loss(MemberLossKind::Stopped, Some(stop), back_at)
                 });
             }
         } else if next.is_some_and(|next| is_unclean_restart(run, next)) {
-            let exact = noticed.filter(|at| at.seconds_since(end) < SILENCE_SECS);
+            let precise_time = noticed_at.filter(|time| time.seconds_since(end) < SILENCE_SECS);
             losses.push(MemberLoss {
-                starting_since: starting,
-                ..new_loss(ExitKind::Killed, exact.or(Some(end)), back)
+                starting_since: starting_since,
+                ..new_loss(MemberLossKind::Killed, precise_time.or(Some(end)), back_at)
             });
         } else if next.is_none()
-            && let Some(noticed) =
-                noticed.filter(|at| stream_continues || at.seconds_since(end) < DETECTION_SECS)
+            && let Some(noticed_at) =
+                noticed_at.filter(|time| stream_continues || time.seconds_since(end) < DETECTION_SECS)
             && analysis.totals.last
                 > Some(
                     end.plus_secs(reports.map_or(SILENCE_SECS, |reports| reports.required_silence(run, end))),
                 )
         {
             // Being declared dead takes a while, so the member's last line is closer to the real time.
-            let exact = match noticed.seconds_since(end) {
+            let lost_at = match noticed_at.seconds_since(end) {
                 SILENCE_SECS..DETECTION_SECS => end,
-                _ => noticed,
+                _ => noticed_at,
             };
-            losses.push(new_loss(ExitKind::Killed, Some(exact), None));
+            losses.push(new_loss(MemberLossKind::Killed, Some(lost_at), None));
         }
         if let Some((since, until)) = reports.and_then(|reports| unreachable_period(run, reports)) {
-            let refuted = refuting_groups.iter().filter_map(|group| group.first);
-            let refuted = refuted.filter(|at| *at > since && Some(*at) <= run.last).min();
-            losses.push(new_loss(ExitKind::Unreachable, Some(since), refuted.or(until)));
+            let refutation_times = refuting_groups.iter().filter_map(|group| group.first_time);
+            let refuted_at = refutation_times.filter(|time| *time > since && Some(*time) <= run.last_time).min();
+            losses.push(new_loss(MemberLossKind::Unreachable, Some(since), refuted_at.or(until)));
         }
     }
     losses
@@ -253,12 +254,12 @@ fn losses_from_own_log(
 /// If a run continued after the others had declared it dead, returns when it became unreachable and when that
 /// ended.
 fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTime, Option<LogTime>)> {
-    let (first, last) = run.first.zip(run.last)?;
-    let end = run.stopping.map_or(last, |stop| stop.min(last));
-    let declared =
-        reports.declared_dead_at.iter().find(|at| **at > first && at.plus_secs(SILENCE_SECS) < end)?;
-    let refused = reports.failed_connections.iter().map(|(first, _)| *first).filter(|at| at <= declared);
-    let since = refused.filter(|at| declared.seconds_since(*at) < DETECTION_SECS).min().unwrap_or(*declared);
+    let (first, last) = run.first_time.zip(run.last_time)?;
+    let end = run.stopping_at.map_or(last, |stop| stop.min(last));
+    let declared_at =
+        reports.declared_dead_at.iter().find(|time| **time > first && time.plus_secs(SILENCE_SECS) < end)?;
+    let connection_failures = reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
+    let since = connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min().unwrap_or(*declared_at);
     let until = reports.last_report().filter(|until| until.plus_secs(SILENCE_SECS) < end);
     Some((since, until))
 }
@@ -271,17 +272,17 @@ fn refutations<'a>(analysis: &'a LogAnalysis<'_>, name: &'a str) -> impl Iterato
 
 /// Derives the loss of a member whose own log is missing from the reports of the others.
 fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerReports) -> Option<MemberLoss> {
-    let starts = analysis.signs.dead_name_count(name);
-    let new_loss = |kind, at| MemberLoss { starts, ..MemberLoss::new(name, kind, at) };
-    if let Some(declared) = reports.declared_dead_at.iter().max() {
-        let refused = reports.failed_connections.iter().map(|(first, _)| *first).filter(|at| at <= declared);
-        let first = refused.filter(|at| declared.seconds_since(*at) < DETECTION_SECS).min();
-        return Some(new_loss(ExitKind::DeclaredDead, first.or(Some(*declared))));
+    let restart_count = analysis.observations.dead_name_count(name);
+    let new_loss = |kind, lost_at| MemberLoss { restart_count, ..MemberLoss::new(name, kind, lost_at) };
+    if let Some(declared_at) = reports.declared_dead_at.iter().max() {
+        let connection_failures = reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
+        let first = connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min();
+        return Some(new_loss(MemberLossKind::DeclaredDead, first.or(Some(*declared_at))));
     }
     if reports.declared_without_time {
-        return Some(new_loss(ExitKind::DeclaredDead, None));
+        return Some(new_loss(MemberLossKind::DeclaredDead, None));
     }
-    reports.stale.map(|(first, _)| new_loss(ExitKind::Stale, first))
+    reports.stale.map(|(first, _)| new_loss(MemberLossKind::Stale, first))
 }
 
 /// Returns when the others reconnected to a member whose own log is missing. Rings identify members by
@@ -291,10 +292,10 @@ fn reconnected_at(
     by_member: &BTreeMap<String, PeerReports>,
     loss: &MemberLoss,
 ) -> Option<LogTime> {
-    let at = loss.at.filter(|_| loss.kind == ExitKind::DeclaredDead)?;
+    let lost_at = loss.lost_at.filter(|_| loss.kind == MemberLossKind::DeclaredDead)?;
     // If several members were lost together, the address can't be attributed to one of them.
     let is_near = |reports: &&PeerReports| {
-        reports.declared_dead_at.iter().any(|other| other.seconds_since(at).abs() <= DETECTION_SECS)
+        reports.declared_dead_at.iter().any(|other| other.seconds_since(lost_at).abs() <= DETECTION_SECS)
     };
     if by_member.values().filter(is_near).count() > 1 {
         return None;
@@ -305,14 +306,14 @@ fn reconnected_at(
             reports
                 .failed_connections
                 .iter()
-                .any(|(first, _)| first.seconds_since(at).abs() <= 2 * SILENCE_SECS)
+                .any(|(first, _)| first.seconds_since(lost_at).abs() <= 2 * SILENCE_SECS)
         };
-        host(&name) == loss.name || by_member.get(host(&name)).is_some_and(was_silent)
+        host_of(&name) == loss.name || by_member.get(host_of(&name)).is_some_and(was_silent)
     };
     let groups =
         analysis.groups_with_role(EntryRole::Reconnects).filter(|group| is_same_member(group.key.peer));
     // Until the heartbeat expires, the ring may still list a dead member as ACTIVE.
-    groups.filter_map(|group| group.last).filter(|last| *last >= at.plus_secs(HEARTBEAT_EXPIRY_SECS)).min()
+    groups.filter_map(|group| group.last_time).filter(|last| *last >= lost_at.plus_secs(HEARTBEAT_EXPIRY_SECS)).min()
 }
 
 fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerReports> {
@@ -327,21 +328,21 @@ fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerRepo
             continue;
         }
         let name = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-        let reports = by_member.entry(host(&name).to_owned()).or_default();
-        match (group.first.zip(group.last), is_declared) {
+        let reports = by_member.entry(host_of(&name).to_owned()).or_default();
+        match (group.first_time.zip(group.last_time), is_declared) {
             (Some((first, _)), true) => reports.declared_dead_at.push(first),
             (None, true) => reports.declared_without_time = true,
             (Some(span), false) => reports.failed_connections.push(span),
             (None, false) => {}
         }
     }
-    for ((_, address), listed) in
-        analysis.signs.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring)
+    for ((_, address), instance) in
+        analysis.observations.unhealthy.iter().filter(|(_, instance)| instance.in_ingester_ring)
     {
         let name = analysis.pod_of_peer(address);
-        let stale = &mut by_member.entry(host(&name).to_owned()).or_default().stale;
-        let (first, last) = stale.unwrap_or((listed.first, listed.last));
-        *stale = Some((earliest(first, listed.first), last.max(listed.last)));
+        let stale = &mut by_member.entry(host_of(&name).to_owned()).or_default().stale;
+        let (first, last) = stale.unwrap_or((instance.first_time, instance.last_time));
+        *stale = Some((earliest(first, instance.first_time), last.max(instance.last_time)));
     }
     by_member
 }

@@ -1,5 +1,5 @@
-//! Finds the causes behind the lines: what happened first, to which pod and when, what the consequences are,
-//! and whether it is over.
+//! Infers the root causes behind log lines: what happened first, to which pod and when, what the consequences
+//! are, and whether it is over.
 //!
 //! A single line shows a symptom. A cause is inferred from several lines, and from what is missing in a pod's
 //! log.
@@ -26,34 +26,34 @@ pub(super) use user_impact::UserImpact;
 use super::analysis::LogAnalysis;
 
 /// Returns the causes that the logs show, root causes first.
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
-    if let Some(cause) = foreign_gossip::find(analysis) {
+pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
+    if let Some(cause) = foreign_gossip::find_cause(analysis) {
         return vec![cause];
     }
     let impact = UserImpact::from_analysis(analysis);
-    let mut causes = exits::find(analysis);
+    let mut causes = exits::find_causes(analysis);
     // Processes also exit when their store is down. The outage explains those exits, unless the store just
     // isn't configured.
-    if let Some(store) = stores::find(analysis)
+    if let Some(store) = stores::find_cause(analysis)
         && causes.iter().all(|cause| cause.incident.id == "exit" && !cause.mentions_default_store)
     {
         causes = vec![store];
     }
     if causes.iter().all(|cause| cause.incident.id != "store") {
-        causes.extend(timeouts::find(analysis));
+        causes.extend(timeouts::find_cause(analysis));
     }
-    causes.extend(clocks::find(analysis));
-    causes.extend(splits::find(analysis));
+    causes.extend(clocks::find_cause(analysis));
+    causes.extend(splits::find_cause(analysis));
     for cause in &mut causes {
         cause.incident.consequence = impact.describe_for_cause(cause.incident.first);
     }
     // A wrong clock or a split cluster makes live members look dead.
     if causes.iter().all(|cause| !cause.template.hides_losses) {
-        let lost = losses::find(analysis, &impact, &causes);
+        let lost = losses::find_cause(analysis, &impact, &causes);
         causes.extend(lost);
     }
     if causes.is_empty() {
-        causes.extend(too_few_ingesters::find(analysis, &impact));
+        causes.extend(too_few_ingesters::find_cause(analysis, &impact));
     }
     causes
 }

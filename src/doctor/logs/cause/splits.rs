@@ -13,8 +13,8 @@ use crate::doctor::logs::timestamp::LogTime;
 /// Two runs that overlap for less than this count as consecutive.
 const MIN_OVERLAP_SECS: i64 = 20;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    label_mismatch(analysis).or_else(|| duplicate_instance_id(analysis))
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+    detect_label_mismatch(analysis).or_else(|| detect_duplicate_id(analysis))
 }
 
 fn last_runs<'a>(analysis: &'a LogAnalysis<'_>) -> impl Iterator<Item = (&'a LogProcess, &'a ProcessRun)> {
@@ -22,43 +22,43 @@ fn last_runs<'a>(analysis: &'a LogAnalysis<'_>) -> impl Iterator<Item = (&'a Log
 }
 
 /// Detects nodes with different cluster labels.
-fn label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+fn detect_label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut by_label = BTreeMap::<&str, BTreeSet<&str>>::new();
     let mut since = None::<LogTime>;
     let mut latest = BTreeMap::<&str, (&ProcessRun, &str)>::new();
     for (process, run) in last_runs(analysis) {
-        let Some(label) = run.facts.label.as_deref() else { continue };
-        let newest = latest.entry(process.display_name()).or_insert((run, label));
-        if run.first > newest.0.first {
-            *newest = (run, label);
+        let Some(label) = run.facts.cluster_label.as_deref() else { continue };
+        let newest_run = latest.entry(process.display_name()).or_insert((run, label));
+        if run.first_time > newest_run.0.first_time {
+            *newest_run = (run, label);
         }
     }
     for (name, (run, label)) in latest {
         by_label.entry(label).or_default().insert(name);
-        since = since.max(run.start);
+        since = since.max(run.started_at);
     }
     if by_label.len() < 2 || analysis.groups_with_role(EntryRole::OtherLabel).next().is_none() {
         return None;
     }
-    let mut sides: Vec<_> = by_label.into_iter().collect();
-    sides.sort_by_key(|(label, names)| (names.len(), *label));
-    let descriptions = sides.iter().map(|(label, names)| {
+    let mut partitions: Vec<_> = by_label.into_iter().collect();
+    partitions.sort_by_key(|(label, names)| (names.len(), *label));
+    let descriptions = partitions.iter().map(|(label, names)| {
         let names: Vec<_> = names.iter().copied().collect();
         let has = if names.len() == 1 { "has" } else { "have" };
         let label = if label.is_empty() { "none".to_owned() } else { format!("“{label}”") };
         format!("{} {has} {label}", format_short_list(&names, MAX_LISTED_NAMES))
     });
-    let minority: Vec<_> = sides[0].1.iter().map(|name| (*name).to_owned()).collect();
-    let sides = format_list(&descriptions.into_iter().collect::<Vec<_>>());
-    let cause = Cause::new("label", &[("since", &time_phrase("since", since)), ("sides", &sides)]);
+    let minority: Vec<_> = partitions[0].1.iter().map(|name| (*name).to_owned()).collect();
+    let partition_list = format_list(&descriptions.into_iter().collect::<Vec<_>>());
+    let cause = Cause::new("label", &[("since", &time_phrase("since", since)), ("sides", &partition_list)]);
     Some(cause.with_pods(minority).with_times(since, None).with_evidence(analysis, None))
 }
 
 /// Detects two processes with the same ID in the same ring at the same time.
-fn duplicate_instance_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+fn detect_duplicate_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut owners = BTreeMap::<(&str, &str), Vec<(&LogProcess, &ProcessRun)>>::new();
     for (process, run) in last_runs(analysis) {
-        for (ring, id) in &run.facts.ids {
+        for (ring, id) in &run.facts.ring_ids {
             owners.entry((ring, id)).or_default().push((process, run));
         }
     }
@@ -83,7 +83,7 @@ fn duplicate_instance_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
 
 /// Returns when two runs began to overlap, if they do.
 fn overlap_start(a: &ProcessRun, b: &ProcessRun) -> Option<LogTime> {
-    let since = a.first?.max(b.first?);
-    let end = |run: &ProcessRun| run.stopping.or(run.last);
+    let since = a.first_time?.max(b.first_time?);
+    let end = |run: &ProcessRun| run.stopping_at.or(run.last_time);
     (end(a)?.min(end(b)?) >= since.plus_secs(MIN_OVERLAP_SECS)).then_some(since)
 }

@@ -10,33 +10,33 @@ pub(super) const DEFAULT_CONSUL_ADDR: &str = "localhost:8500";
 /// A store counts as recovered after this long without an error.
 const RECOVERY_SECS: i64 = 45;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let (address, store) = analysis.signs.store_outages.iter().max_by_key(|(_, store)| store.count)?;
-    let end = analysis.observed_until(store.process);
-    let is_over = end.zip(store.last).is_some_and(|(end, last)| last.plus_secs(RECOVERY_SECS) < end);
-    let kind = match address.as_str() {
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+    let (address, outage) = analysis.observations.store_outages.iter().max_by_key(|(_, store)| store.count)?;
+    let end = analysis.observed_until(outage.process);
+    let is_over = end.zip(outage.last_time).is_some_and(|(end, last)| last.plus_secs(RECOVERY_SECS) < end);
+    let store_kind = match address.as_str() {
         store_name @ ("etcd" | "DynamoDB") => store_name,
         address if address.ends_with(":2379") => "etcd",
         _ => "Consul",
     };
     let location = if address.contains(':') { format!(" at {address}") } else { String::new() };
     let is_default = ["localhost:", "127.0.0.1:", "[::1]:"].iter().any(|host| address.starts_with(host));
-    let name = match (is_default && kind == "Consul", is_over) {
+    let case = match (is_default && store_kind == "Consul", is_over) {
         (true, false) => "store/default",
         (true, true) => "store/default-before",
         (false, false) => "store",
         (false, true) => "store/before",
     };
-    let outage_text = match store.first {
-        Some(_) => format!("hasn’t responded{}", time_phrase("since", store.first)),
+    let outage_text = match outage.first_time {
+        Some(_) => format!("hasn’t responded{}", time_phrase("since", outage.first_time)),
         None => "isn’t responding".to_owned(),
     };
     let args: &TemplateArgs<'_> = &[
-        ("store", &format!("{kind}{location}")),
+        ("store", &format!("{store_kind}{location}")),
         ("silent", &outage_text),
-        ("from", &time_phrase("from", store.first)),
-        ("to", &time_phrase("to", store.last)),
-        ("error", &store.error),
+        ("from", &time_phrase("from", outage.first_time)),
+        ("to", &time_phrase("to", outage.last_time)),
+        ("error", &outage.error),
     ];
-    Some(Cause::new(name, args).with_times(store.first, store.last).with_evidence(analysis, None))
+    Some(Cause::new(case, args).with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
 }

@@ -17,7 +17,7 @@ use crate::doctor::logs::timestamp::LogTime;
 
 const CAUSES_JSON: &str = include_str!("causes.json");
 
-/// More names would make a sentence too long.
+/// The maximum number of names that are listed in one sentence.
 pub(super) const MAX_LISTED_NAMES: usize = 3;
 
 /// The texts and properties of a cause, or of one of its cases.
@@ -30,19 +30,21 @@ pub(crate) struct CauseTemplate {
     pub(crate) weight: u8,
     /// The catalogue entries that this cause explains, besides those with an effect; `*` means all.
     explains: Vec<String>,
-    /// The catalogue entries that clear on their own after this cause, unless they need action.
+    /// The catalogue entries that are transient: they clear on their own after this cause, unless they need
+    /// action.
     passing: Vec<String>,
     /// The catalogue entries whose lines are quoted as evidence.
     lines: Vec<String>,
-    /// Whether the cause only applies if no message is more specific.
+    /// Whether the cause is a fallback, which only applies if no message is more specific.
     pub(crate) is_guess: bool,
     /// Whether the cause makes live members look dead.
     pub(crate) hides_losses: bool,
-    /// A whole sentence without its full stop.
+    /// The title, as a whole sentence without its full stop.
     title: String,
+    /// The explanation of the cause.
     why: String,
     check: String,
-    /// Whether the rings' state answers `check`.
+    /// Whether the question in `check` can be answered from the state of the rings.
     asks_rings: bool,
     fix: String,
     /// Completes the sentence "Wait until …".
@@ -84,17 +86,17 @@ impl Cause {
     /// Builds the cause with this name in `causes.json`, with `args` filled into its placeholders.
     pub(super) fn new(name: &str, args: &TemplateArgs<'_>) -> Self {
         let template = CauseTemplate::by_name(name);
-        let text = |text: &str| fill_template(text, |placeholder| lookup_arg(args, placeholder));
-        let title = text(&template.title);
+        let render = |text: &str| fill_template(text, |placeholder| lookup_arg(args, placeholder));
+        let title = render(&template.title);
         let incident = Incident {
             id: entry_id(name).to_owned(),
             verdict: template.verdict,
             title: if title.starts_with(program::UNKNOWN_PROGRAM) { capitalize(&title) } else { title },
-            why: text(&template.why),
-            check: text(&template.check),
+            why: render(&template.why),
+            check: render(&template.check),
             asks_rings: template.asks_rings,
-            fix: text(&template.fix),
-            until: (!template.until.is_empty()).then(|| text(&template.until)),
+            fix: render(&template.fix),
+            until: (!template.until.is_empty()).then(|| render(&template.until)),
             scenario: scenarios::for_cause(name),
             told: true,
             count: 1,
@@ -138,7 +140,7 @@ impl Cause {
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
         let entries: Vec<_> =
-            self.template.lines.iter().filter_map(|id| analysis.catalogue.index(id)).collect();
+            self.template.lines.iter().filter_map(|id| analysis.catalogue.index_of(id)).collect();
         let groups = analysis.groups.all.iter().filter(|group| {
             entries.contains(&(group.key.entry as usize))
                 && process.is_none_or(|process| group.key.process == process)
@@ -154,8 +156,8 @@ impl Cause {
     }
 }
 
-/// Returns the name for a process in a sentence: its own name or its file's, or its program's if there is
-/// only one unnamed process.
+/// Returns the name for a process in a sentence: its own name or its file's name, or the application's name
+/// if the only input is an unnamed process.
 pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> String {
     let files = &analysis.totals.files;
     if process.logged_name.is_none() && files.len() == 1 && files.contains(&process.name) {
@@ -167,8 +169,8 @@ pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> 
 
 /// Formats a time for appending to a sentence: a space, `preposition` and the clock time. Empty without a
 /// time.
-pub(super) fn time_phrase(preposition: &str, at: Option<LogTime>) -> String {
-    at.map_or_else(String::new, |at| format!(" {preposition} {}", at.time_of_day()))
+pub(super) fn time_phrase(preposition: &str, time: Option<LogTime>) -> String {
+    time.map_or_else(String::new, |time| format!(" {preposition} {}", time.time_of_day()))
 }
 
 #[cfg(test)]
@@ -190,9 +192,9 @@ mod tests {
             (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
         assert_eq!(templates::validate(texts), [""; 0]);
-        for CauseTemplate { name, explains, passing, lines, .. } in &causes {
-            let mut ids = explains.iter().chain(passing).chain(lines).filter(|id| *id != "*");
-            let unknown = ids.find(|id| Catalogue::embedded().index(id).is_none());
+        for CauseTemplate { name, explains, passing: transient, lines, .. } in &causes {
+            let mut ids = explains.iter().chain(transient).chain(lines).filter(|id| *id != "*");
+            let unknown = ids.find(|id| Catalogue::embedded().index_of(id).is_none());
             assert_eq!(unknown, None, "{name} names an entry that isn’t in the catalogue");
         }
     }

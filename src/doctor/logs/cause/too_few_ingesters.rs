@@ -1,5 +1,5 @@
-//! Detects a ring with fewer ingesters than the replication factor needs although none was lost, because it
-//! never had more.
+//! Detects a ring that has never had as many ingesters as the replication factor needs, and a compactor ring
+//! that is blocked by a stale instance.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use super::user_impact::UserImpact;
 use crate::base::text::{capitalize, format_short_list};
 use crate::base::version::Version;
-use crate::cluster::platform::address_or;
+use crate::cluster::platform::safe_address_or;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
@@ -17,16 +17,16 @@ use crate::doctor::logs::model::ConfigClue;
 /// The time from a process's start until the other members know about it.
 const JOIN_DELAY_SECS: i64 = 60;
 
-pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
-    too_few_ingesters(analysis, impact).or_else(|| stale_compactor(analysis, impact))
+pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+    detect_too_few_ingesters(analysis, impact).or_else(|| detect_stale_compactor(analysis, impact))
 }
 
-fn too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     let missed_quorums =
-        analysis.signs.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required > quorum.found);
+        analysis.observations.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required > quorum.found);
     // An old quorum error doesn't explain requests that have since failed for another reason.
-    let mut recent = missed_quorums.filter(|(_, (_, at))| {
-        impact.last_failure_at().zip(*at).is_none_or(|(last, at)| at.plus_secs(JOIN_DELAY_SECS) >= last)
+    let mut recent = missed_quorums.filter(|(_, (_, time))| {
+        impact.last_failure_at().zip(*time).is_none_or(|(last, time)| time.plus_secs(JOIN_DELAY_SECS) >= last)
     });
     let (process, (quorum, _)) = recent.next()?;
     let pod = subject_name(analysis, analysis.processes.get(*process as usize)?);
@@ -35,33 +35,33 @@ fn too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<
     }
     // Cortex, Tempo and Mimir log the same message.
     let seen_by = if program::is_program_name(&pod) { program::UNKNOWN_PROGRAM } else { pod.as_str() };
-    let MissedQuorum { required: need, found, is_zone_aware: zones, missing: others } = *quorum;
-    let name = match others {
+    let MissedQuorum { required: required, found, is_zone_aware: is_zone_aware, missing: missing } = *quorum;
+    let case = match missing {
         MissingReplicas::EmptyRing => "few/none",
         _ if found == 0 => "few/dead",
-        MissingReplicas::Unhealthy if zones => "few/unhealthy-zones",
+        MissingReplicas::Unhealthy if is_zone_aware => "few/unhealthy-zones",
         MissingReplicas::Unhealthy => "few/unhealthy",
-        MissingReplicas::Unspecified if zones => "few/zones",
+        MissingReplicas::Unspecified if is_zone_aware => "few/zones",
         MissingReplicas::Unspecified => "few",
     };
     let args: &TemplateArgs<'_> = &[
         ("ring", &seen_by),
-        ("need", &need),
+        ("need", &required),
         ("found", &found),
-        ("less", &(2 * need).saturating_sub(2)),
-        ("more", &(2 * need).saturating_sub(1)),
-        ("others", &describe_missing(analysis, zones)),
+        ("less", &(2 * required).saturating_sub(2)),
+        ("more", &(2 * required).saturating_sub(1)),
+        ("others", &describe_missing(analysis, is_zone_aware)),
     ];
-    let mut cause = Cause::new(name, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
-    cause.incident.clue = (others == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
+    let mut cause = Cause::new(case, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
+    cause.incident.clue = (missing == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
     Some(cause.with_evidence(analysis, Some(*process)))
 }
 
-/// Describes the state of the missing ingesters if the line names none. Since Loki 2.4, the line lists those
-/// that are unhealthy.
-fn describe_missing(analysis: &LogAnalysis<'_>, zones: bool) -> String {
+/// Describes the state of the missing ingesters if the error message names none. Since Loki 2.4, the message
+/// lists those that are unhealthy.
+fn describe_missing(analysis: &LogAnalysis<'_>, is_zone_aware: bool) -> String {
     let others_are =
-        if zones { "in the other zones, the ingesters for this push are" } else { "the others are" };
+        if is_zone_aware { "in the other zones, the ingesters for this push are" } else { "the others are" };
     let is_old = |tag: &String| Version::from_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
     let versions = &analysis.totals.versions;
     if versions.is_empty() || versions.iter().any(is_old) {
@@ -80,9 +80,9 @@ fn resolved_by_joins(
 ) -> Option<Cause> {
     let end = impact.ended_at()?;
     let others = analysis.processes.iter().zip(0_u32..).filter(|(_, index)| *index != process);
-    let mut starts = others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined.or(run.start));
+    let mut starts = others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined_at.or(run.started_at));
     let own_runs = analysis.processes.get(process as usize)?.runs.iter();
-    let joined = own_runs.filter(|run| run.facts.reached > 1).filter_map(|run| run.joined).max();
+    let joined = own_runs.filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max();
     if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && joined < Some(end) {
         return None;
     }
@@ -99,24 +99,24 @@ fn resolved_by_joins(
     )
 }
 
-/// The compactor's ring lists an instance that is gone, so no other instance may compact.
-fn stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+/// Detects a compactor ring that lists an instance that is gone, so that no other instance may compact.
+fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     let since = impact.ongoing_since(FailureEffect::NoCompaction)?;
     let keys = analysis.groups.all.iter().map(|group| &group.key);
     let keys =
         keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
     let waiting: BTreeSet<_> = keys.map(|key| key.process).collect();
-    let listed = analysis
-        .signs
+    let unhealthy = analysis
+        .observations
         .unhealthy
         .iter()
-        .filter(|((reporter, _), listed)| !listed.in_ingester_ring && waiting.contains(reporter));
-    let hosts: Vec<_> = listed.map(|((_, host), _)| host.as_str()).collect();
-    let first = hosts.first()?;
+        .filter(|((reporter, _), instance)| !instance.in_ingester_ring && waiting.contains(reporter));
+    let hosts: Vec<_> = unhealthy.map(|((_, host), _)| host.as_str()).collect();
+    let first_host = hosts.first()?;
     let args: &TemplateArgs<'_> = &[
-        ("since", &since.map_or_else(String::new, |at| format!(" since {}", at.time_of_day()))),
+        ("since", &since.map_or_else(String::new, |time| format!(" since {}", time.time_of_day()))),
         ("instances", &format_short_list(&hosts, MAX_LISTED_NAMES)),
-        ("first", &address_or(first, "ADDRESS")),
+        ("first", &safe_address_or(first_host, "ADDRESS")),
     ];
     Some(Cause::new("compactor", args).with_times(since, None).with_evidence(analysis, None))
 }

@@ -34,27 +34,28 @@ pub(crate) struct UserImpact {
     untimed: Vec<FailureEffect>,
 }
 
-/// A shutdown of everything at once ends the recording; it isn't a fault.
+/// Returns when all processes began to shut down together, if they did. Such a shutdown ends the recording;
+/// it isn't a fault.
 pub(super) fn final_shutdown_at(analysis: &LogAnalysis<'_>) -> Option<LogTime> {
     // Each restart of a pod may be in a separate file.
     let mut by_pod = BTreeMap::<&str, &ProcessRun>::new();
     for process in &analysis.processes {
         for run in &process.runs {
             let latest = by_pod.entry(process.display_name()).or_insert(run);
-            if run.first > latest.first {
+            if run.first_time > latest.first_time {
                 *latest = run;
             }
         }
     }
     let last_runs = || by_pod.values().copied();
-    let stops = last_runs().filter_map(|run| run.stopping.or(run.stopped));
+    let stops = last_runs().filter_map(|run| run.stopping_at.or(run.stopped_at));
     let latest = stops.max()?;
     let if_in_window =
         |stop: Option<LogTime>| stop.filter(|stop| *stop >= latest.plus_secs(-SHUTDOWN_WINDOW_SECS));
-    let first = last_runs().filter_map(|run| if_in_window(run.stopping.or(run.stopped))).min()?;
-    let has_stopped = |run: &&ProcessRun| if_in_window(run.stopping.or(run.stopped)).is_some();
+    let first = last_runs().filter_map(|run| if_in_window(run.stopping_at.or(run.stopped_at))).min()?;
+    let has_stopped = |run: &&ProcessRun| if_in_window(run.stopping_at.or(run.stopped_at)).is_some();
     let others_keep_running =
-        last_runs().any(|run| run.last > Some(latest.plus_secs(5)) && !has_stopped(&run));
+        last_runs().any(|run| run.last_time > Some(latest.plus_secs(5)) && !has_stopped(&run));
     // If only a few pods stop, the others may still be running without logging anything.
     let others_keep_running =
         others_keep_running || last_runs().filter(has_stopped).count() * 2 < last_runs().count();
@@ -72,32 +73,32 @@ impl UserImpact {
         let joined_since = |process: u32, window: &FailureWindow| {
             let mut runs =
                 analysis.processes.get(process as usize).into_iter().flat_map(|process| &process.runs);
-            runs.any(|run| run.facts.reached > 1 && run.joined >= Some(window.last))
+            runs.any(|run| run.facts.reached_seed_count > 1 && run.joined_at >= Some(window.last_time))
         };
         let mut periods = Vec::new();
-        for ((process, effect), windows) in &analysis.signs.failure_windows {
+        for ((process, effect), windows) in &analysis.observations.failure_windows {
             for window in windows
                 .iter()
-                .filter(|window| shutdown_at.is_none_or(|shutdown_at| window.first < shutdown_at))
+                .filter(|window| shutdown_at.is_none_or(|shutdown_at| window.first_time < shutdown_at))
             {
                 let is_ongoing = end_of_process(*process)
-                    .is_none_or(|end| end < window.last.plus_secs(quiet_secs(window)))
+                    .is_none_or(|end| end < window.last_time.plus_secs(quiet_secs(window)))
                     && !joined_since(*process, window);
                 periods.push(FailurePeriod { effect: *effect, window: *window, is_ongoing });
             }
         }
-        Self { periods, untimed: analysis.signs.untimed_failures.keys().copied().collect() }
+        Self { periods, untimed: analysis.observations.untimed_failures.keys().copied().collect() }
     }
 
     /// Whether pushes or queries still fail.
     pub(super) fn is_ongoing(&self) -> bool {
-        self.user_facing().any(|period| period.is_ongoing)
+        self.user_facing_periods().any(|period| period.is_ongoing)
             || self.untimed.iter().any(|effect| is_user_facing(*effect))
     }
 
     /// Whether any push or query failed after `since`.
     pub(super) fn failed_since(&self, since: Option<LogTime>) -> bool {
-        self.user_facing().any(|period| since.is_none_or(|since| period.window.last >= since))
+        self.user_facing_periods().any(|period| since.is_none_or(|since| period.window.last_time >= since))
     }
 
     /// If failures with this effect are ongoing, returns when they began. The inner value is `None` if no
@@ -105,7 +106,7 @@ impl UserImpact {
     pub(super) fn ongoing_since(&self, effect: FailureEffect) -> Option<Option<LogTime>> {
         let periods = self.periods.iter().filter(|period| period.effect == effect);
         let is_ongoing = periods.clone().any(|period| period.is_ongoing);
-        let first = periods.map(|period| period.window.first).min().filter(|_| is_ongoing);
+        let first = periods.map(|period| period.window.first_time).min().filter(|_| is_ongoing);
         first.map(Some).or_else(|| self.untimed.contains(&effect).then_some(None))
     }
 
@@ -115,19 +116,19 @@ impl UserImpact {
     }
 
     pub(super) fn last_failure_at(&self) -> Option<LogTime> {
-        self.user_facing().map(|period| period.window.last).max()
+        self.user_facing_periods().map(|period| period.window.last_time).max()
     }
 
-    fn user_facing(&self) -> impl Iterator<Item = &FailurePeriod> {
+    fn user_facing_periods(&self) -> impl Iterator<Item = &FailurePeriod> {
         self.periods.iter().filter(|period| is_user_facing(period.effect))
     }
 
-    /// Describes the requests that failed because of a cause that first appears in the logs at `first`.
-    pub(super) fn describe_for_cause(&self, first: Option<LogTime>) -> String {
+    /// Describes the requests that failed because of a cause that first appears in the logs at `first_seen`.
+    pub(super) fn describe_for_cause(&self, first_seen: Option<LogTime>) -> String {
         /// Requests may begin to fail this long before a log shows the cause.
         const CAUSE_LAG_SECS: i64 = 10;
 
-        self.describe(first.map(|at| at.plus_secs(-CAUSE_LAG_SECS)))
+        self.describe(first_seen.map(|time| time.plus_secs(-CAUSE_LAG_SECS)))
     }
 
     /// Describes the failures after `since`, such as `pushes and queries have failed since 10:58:02`. Empty
@@ -136,15 +137,15 @@ impl UserImpact {
         let summarize = |effect: FailureEffect| -> Option<(bool, LogTime, LogTime)> {
             let matching = || {
                 self.periods.iter().filter(move |period| {
-                    period.effect == effect && since.is_none_or(|since| period.window.last >= since)
+                    period.effect == effect && since.is_none_or(|since| period.window.last_time >= since)
                 })
             };
             let is_ongoing = matching().any(|period| period.is_ongoing);
             let windows = || matching().map(|period| period.window);
             Some((
                 is_ongoing,
-                windows().map(|window| window.first).min()?,
-                windows().map(|window| window.last).max()?,
+                windows().map(|window| window.first_time).min()?,
+                windows().map(|window| window.last_time).max()?,
             ))
         };
         let format_period = |(is_ongoing, first, last): (bool, LogTime, LogTime)| {
@@ -183,7 +184,7 @@ impl UserImpact {
 fn quiet_secs(window: &FailureWindow) -> i64 {
     match window.count {
         MIN_FREQUENT_FAILURES.. => {
-            let mean_gap = window.last.seconds_since(window.first) / (window.count as i64 - 1);
+            let mean_gap = window.last_time.seconds_since(window.first_time) / (window.count as i64 - 1);
             (4 * mean_gap).clamp(MIN_QUIET_SECS, MAX_QUIET_SECS)
         }
         _ => MAX_QUIET_SECS,

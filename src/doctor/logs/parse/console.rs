@@ -50,14 +50,14 @@ pub(crate) fn otel_to_json(text: &str) -> Option<String> {
         return None;
     }
     let (msg, fields) = rest.split_once('{').unwrap_or((rest, "}"));
-    let text = |text: &str| serde_json::Value::from(text.trim());
-    let time = if has_time { format!("\"ts\": {}, ", text(time)) } else { String::new() };
+    let json_string = |text: &str| serde_json::Value::from(text.trim());
+    let time = if has_time { format!("\"ts\": {}, ", json_string(time)) } else { String::new() };
     let comma = if fields.trim() == "}" { "" } else { ", " };
     Some(format!(
         "{{{time}\"level\": {}, \"caller\": {}, \"msg\": {}{comma}{fields}",
-        text(level),
-        text(caller),
-        text(msg)
+        json_string(level),
+        json_string(caller),
+        json_string(msg)
     ))
 }
 

@@ -16,7 +16,7 @@ pub(crate) struct CsvColumns {
     pod: Option<usize>,
 }
 
-/// Further cells in a row are ignored.
+/// The maximum number of cells that are read from a row.
 const MAX_CELLS: usize = 64;
 
 impl CsvColumns {
@@ -72,8 +72,8 @@ fn split_cells(row: &str) -> Vec<Cow<'_, str>> {
                 }
                 end += 2;
             }
-            let closed = bytes.get(end) == Some(&b'"');
-            let end = if closed { end } else { quoted.len() };
+            let is_closed = bytes.get(end) == Some(&b'"');
+            let end = if is_closed { end } else { quoted.len() };
             cells.push(quoted[..end].replace("\"\"", "\"").into());
             rest = quoted.get(end + 1..).unwrap_or_default();
             match rest.find(',') {

@@ -1,13 +1,13 @@
-//! Removes what other tools add to a line: the prefixes of kubectl and stern, the wrappers of Docker,
-//! containerd and journald, Grafana's export formats, and colours. These wrappers provide the pod and time if
-//! the line itself has none.
+//! Strips the wrappers that other tools add to a log line: the prefixes of kubectl and stern, the formats of
+//! Docker, containerd and journald, Grafana's export formats, and colours. A wrapper provides the pod and the
+//! time if the line itself has none.
 
 use std::borrow::Cow;
 
 use serde_json::{Map, Value};
 
 use super::console;
-use super::fields::Fields;
+use super::fields::LogFields;
 use crate::base::redact::redact;
 use crate::cluster::platform::{Platform, PlatformCli, unmark_commands};
 use crate::doctor::logs::timestamp::LogTime;
@@ -27,7 +27,7 @@ pub(crate) struct UnwrappedLine {
 /// The content of a line.
 #[derive(Debug)]
 pub(crate) enum LineBody {
-    /// Text for [`Fields::parse`].
+    /// Text for [`LogFields::parse`].
     Text(String),
     /// A JSON log line.
     Json(Map<String, Value>),
@@ -40,21 +40,22 @@ impl Default for LineBody {
 }
 
 impl LineBody {
-    pub(crate) fn fields(&self) -> Fields<'_> {
+    pub(crate) fn fields(&self) -> LogFields<'_> {
         match self {
-            Self::Text(text) => Fields::parse(text),
-            Self::Json(object) => Fields::from_json(object),
+            Self::Text(text) => LogFields::parse(text),
+            Self::Json(object) => LogFields::from_json(object),
         }
     }
 }
 
-/// A syslog line begins with one of these.
+/// The month abbreviations with which a syslog line can begin.
 const MONTHS: &str = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
 /// Prefixes that mark the start of a logfmt or JSON line.
 const LINE_STARTS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
 
-/// Real lines have up to three wrappers (stern, Docker's JSON, a timestamp).
+/// The maximum number of nested wrappers that are stripped. Real lines have up to three (stern, Docker's
+/// JSON, a timestamp).
 const MAX_WRAPPER_DEPTH: usize = 5;
 
 /// The actual log line must start within this many bytes.
@@ -113,9 +114,9 @@ fn unwrap_json(
     unwrapped: &mut UnwrappedLine,
 ) -> Result<String, Map<String, Value>> {
     let line_keys = ["line", "log", "MESSAGE", "body", "message", "Line"];
-    let is_line_itself = object.contains_key("msg");
+    let is_unwrapped = object.contains_key("msg");
     let key = line_keys.into_iter().find(|name| object.get(*name).is_some_and(Value::is_string));
-    let Some(key) = key.filter(|_| !is_line_itself) else { return Err(object) };
+    let Some(key) = key.filter(|_| !is_unwrapped) else { return Err(object) };
     let time_keys = ["timestamp", "time", "ts", "tsNs", "@timestamp", "__REALTIME_TIMESTAMP", "date", "Date"];
     let time = time_keys.iter().find_map(|name| match object.get(*name)? {
         Value::String(text) => LogTime::parse(text),
@@ -190,8 +191,8 @@ pub(crate) fn is_line_start(text: &str) -> bool {
 /// Whether the text has a prefix followed by `ts=` or JSON. Other fields don't count, because they may also
 /// be in the continuation of a wrapped line.
 fn has_prefix(text: &str) -> bool {
-    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
-    [" ts=", "\tts=", " {\"", "\t{\""].iter().any(|marker| head.contains(marker))
+    let leading_text = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
+    [" ts=", "\tts=", " {\"", "\t{\""].iter().any(|marker| leading_text.contains(marker))
 }
 
 /// Returns the length in bytes of a prefix that other tools added; 0 if there is none.
@@ -217,42 +218,42 @@ fn prefix_len(text: &str) -> usize {
 }
 
 /// Returns the length of a prefix before an unstructured line, such as a panic; 0 if there is none.
-fn unstructured_prefix_len(text: &str, after_time: bool) -> usize {
+fn unstructured_prefix_len(text: &str, follows_timestamp: bool) -> usize {
     /// The beginnings of the unstructured lines that matter.
-    const BEGINNINGS: [&str; 5] =
+    const UNSTRUCTURED_STARTS: [&str; 5] =
         ["panic: ", "fatal error: ", "goroutine ", "failed parsing config", "[ERR] memberlist"];
 
     let is_name = |word: &str| word.chars().all(|c| c.is_ascii_alphanumeric() || "-_./@".contains(c));
-    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
+    let leading_text = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     // `loki-1  | ` (Docker Compose), `loki_loki.1.x8f2@node1    | ` (Swarm).
-    if let Some((service, _)) = head.split_once("| ")
+    if let Some((service, _)) = leading_text.split_once("| ")
         && !service.trim().is_empty()
         && is_name(service.trim())
     {
         return service.len() + 2;
     }
     // `[loki] ` after a time (Pebble).
-    if after_time
-        && let Some((service, _)) = head.strip_prefix('[').and_then(|rest| rest.split_once("] "))
+    if follows_timestamp
+        && let Some((service, _)) = leading_text.strip_prefix('[').and_then(|rest| rest.split_once("] "))
         && is_name(service)
         && service.chars().all(|c| !c.is_ascii_uppercase())
     {
         return service.len() + 3;
     }
     // `Nov 22 10:00:09 node1 loki[77]: ` (journald).
-    let mut words = head.split_inclusive(' ').filter(|word| *word != " ");
-    if words.next().is_some_and(|month| month.len() == 4 && is_noise(month.trim()))
-        && let Some((before, _)) = head.split_once("]: ")
+    let mut words = leading_text.split_inclusive(' ').filter(|word| *word != " ");
+    if words.next().is_some_and(|month| month.len() == 4 && is_not_a_name(month.trim()))
+        && let Some((before, _)) = leading_text.split_once("]: ")
         && matches!(before.split_whitespace().count(), 4 | 5)
     {
         return before.len() + 3;
     }
     // `loki-0 loki ` (stern).
-    let start = BEGINNINGS.iter().filter_map(|beginning| head.find(beginning)).min().unwrap_or(0);
-    let is_prefix = head[..start].ends_with(' ')
-        && head[..start].split_whitespace().count() <= 3
-        && head[..start].split_whitespace().all(is_name)
-        && head[..start].contains(|c: char| c == '-' || c.is_ascii_digit());
+    let start = UNSTRUCTURED_STARTS.iter().filter_map(|beginning| leading_text.find(beginning)).min().unwrap_or(0);
+    let is_prefix = leading_text[..start].ends_with(' ')
+        && leading_text[..start].split_whitespace().count() <= 3
+        && leading_text[..start].split_whitespace().all(is_name)
+        && leading_text[..start].contains(|c: char| c == '-' || c.is_ascii_digit());
     if is_prefix { start } else { 0 }
 }
 
@@ -310,12 +311,12 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
 /// Returns the offset of the first logfmt field or JSON object that begins a word near the start of `text`; 0
 /// if there is none.
 fn structured_start(text: &str) -> usize {
-    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
+    let leading_text = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     // A quoted value cannot contain the start of the line.
-    let quoted = head.find("=\"").unwrap_or(head.len());
-    let word_starts = head.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
-    let starts_line = |offset: &usize| LINE_STARTS.iter().any(|marker| head[*offset..].starts_with(marker));
-    word_starts.take_while(|offset| *offset <= quoted).find(starts_line).unwrap_or(0)
+    let first_quote = leading_text.find("=\"").unwrap_or(leading_text.len());
+    let word_starts = leading_text.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
+    let starts_line = |offset: &usize| LINE_STARTS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
+    word_starts.take_while(|offset| *offset <= first_quote).find(starts_line).unwrap_or(0)
 }
 
 /// Reads time and pod from a prefix.
@@ -330,7 +331,7 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     for word in prefix.split([' ', '\t', '|', '›', '│', '>']).filter(|word| !word.is_empty()) {
         if let Some(time) = LogTime::parse(word) {
             unwrapped.time = Some(time);
-        } else if !is_noise(word) {
+        } else if !is_not_a_name(word) {
             words.push(word.trim_end_matches(':'));
         }
     }
@@ -357,7 +358,7 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
 }
 
 /// Whether a word in a prefix can't be a name: a stream, part of a syslog date, or punctuation.
-fn is_noise(word: &str) -> bool {
+fn is_not_a_name(word: &str) -> bool {
     matches!(word, "stdout" | "stderr" | "F" | "P" | "+" | "-" | "•" | "Error:" | "ERROR:" | "error:")
         || word.chars().all(|c| c.is_ascii_digit() || ":.,+-/TZ".contains(c))
         || (word.len() == 3 && MONTHS.contains(word))

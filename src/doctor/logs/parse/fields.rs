@@ -7,12 +7,12 @@ use serde_json::Value;
 use crate::base::logfmt::Level;
 use crate::doctor::logs::timestamp::LogTime;
 
-/// (name, value).
-type Pair<'l> = (Cow<'l, str>, Cow<'l, str>);
+/// A field of a log line, as (name, value).
+type FieldPair<'l> = (Cow<'l, str>, Cow<'l, str>);
 
 /// A parsed log line.
 #[derive(Debug, Default)]
-pub(crate) struct Fields<'l> {
+pub(crate) struct LogFields<'l> {
     /// `Info` stands for every level below a warning.
     pub(crate) level: Level,
     /// The timestamp in the line itself, not that of its wrapper.
@@ -22,21 +22,22 @@ pub(crate) struct Fields<'l> {
     /// Whether the line is logfmt or JSON.
     pub(crate) is_structured: bool,
     /// All fields, including the message.
-    pub(crate) pairs: Vec<Pair<'l>>,
+    pub(crate) pairs: Vec<FieldPair<'l>>,
     /// Whether the line ends inside a quoted value or before its message. A terminal may have wrapped it.
     pub(crate) is_incomplete: bool,
-    /// The catalogue entry of whose message the line is a fragment, if the line is the whole input.
+    /// If the whole input is this one line and it is a fragment of a known message, the index of that
+    /// catalogue entry.
     pub(crate) fragment_of: Option<usize>,
 }
 
-/// Further fields are ignored.
+/// The maximum number of fields that are read from a line.
 const MAX_FIELDS: usize = 64;
 
 const TIME_KEYS: [&str; 5] = ["ts", "time", "timestamp", "@timestamp", "t"];
 
 const ERROR_KEYS: [&str; 5] = ["err", "error", "reason", "errors", "cause"];
 
-impl<'l> Fields<'l> {
+impl<'l> LogFields<'l> {
     /// Parses a line that [`super::envelope`] has unwrapped.
     pub(crate) fn parse(line: &'l str) -> Self {
         let line = line.trim();
@@ -49,7 +50,7 @@ impl<'l> Fields<'l> {
         let is_log_key =
             |key: &str| matches!(key, "level" | "lvl" | "msg" | "ts" | "caller" | "err" | "error");
         if pairs.iter().any(|(key, _)| is_log_key(key)) {
-            let has_content = |(key, _): &Pair<'_>| *key == "msg" || ERROR_KEYS.contains(&key.as_ref());
+            let has_content = |(key, _): &FieldPair<'_>| *key == "msg" || ERROR_KEYS.contains(&key.as_ref());
             let is_incomplete = is_incomplete || !pairs.iter().any(has_content);
             let mut fields = Self { is_incomplete, ..Self::from_pairs(pairs) };
             // If only the end of a line was copied, the start of the message is missing: `failed to flush" err=x`.
@@ -76,7 +77,7 @@ impl<'l> Fields<'l> {
         Self::from_pairs(pairs.take(MAX_FIELDS).collect())
     }
 
-    fn from_pairs(pairs: Vec<Pair<'l>>) -> Self {
+    fn from_pairs(pairs: Vec<FieldPair<'l>>) -> Self {
         let first_value = |names: &[&str]| {
             names
                 .iter()
@@ -108,13 +109,13 @@ impl<'l> Fields<'l> {
 
 /// Returns the value of a line's `cluster_label` field, which is empty for a cluster without a label.
 pub(crate) fn cluster_label(line: &str) -> Option<String> {
-    Fields::parse(line).get("cluster_label").map(str::to_owned)
+    LogFields::parse(line).get("cluster_label").map(str::to_owned)
 }
 
 /// Parses the value of a `level` field.
 fn parse_level(word: &str) -> Level {
     let starts_with =
-        |prefix: &str| word.get(..prefix.len()).is_some_and(|head| head.eq_ignore_ascii_case(prefix));
+        |prefix: &str| word.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
     if starts_with("warn") {
         Level::Warn
     } else if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"]
@@ -140,7 +141,7 @@ fn unstructured_level(line: &str) -> Level {
 }
 
 /// Returns the fields of a logfmt line, and whether it ends inside a quoted value.
-fn parse_logfmt(line: &str) -> (Vec<Pair<'_>>, bool) {
+fn parse_logfmt(line: &str) -> (Vec<FieldPair<'_>>, bool) {
     let (mut pairs, mut rest) = (Vec::new(), line);
     while pairs.len() < MAX_FIELDS {
         rest = rest.trim_start();
@@ -151,9 +152,9 @@ fn parse_logfmt(line: &str) -> (Vec<Pair<'_>>, bool) {
             continue;
         };
         if let Some(quoted) = value.strip_prefix('"') {
-            let (text, length, closed) = unquote(quoted);
+            let (text, length, is_closed) = unquote(quoted);
             pairs.push((key.into(), text));
-            if !closed {
+            if !is_closed {
                 return (pairs, true);
             }
             rest = &quoted[length..];
@@ -214,13 +215,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_key_orders_of_loki_are_read() {
+    fn logfmt_in_either_key_order_and_json_are_parsed() {
         for line in [
             "level=warn ts=2026-11-22T10:15:37Z caller=a.go:1 msg=\"x \\\"y\\\"\" err=z",
             "ts=2026-11-22T10:15:37Z caller=memberlist_logger.go:74 level=warn msg=\"x \\\"y\\\"\" err=z",
             r#"{"ts":"2026-11-22T10:15:37Z","level":"WARN","msg":"x \"y\"","err":"z","n":{"deep":[1]}}"#,
         ] {
-            let fields = Fields::parse(line);
+            let fields = LogFields::parse(line);
             assert_eq!((fields.level, fields.msg.as_ref()), (Level::Warn, "x \"y\""), "{line}");
             assert_eq!(fields.errors().into_iter().collect::<Vec<_>>(), ["z"]);
             assert_eq!(fields.time, LogTime::parse("2026-11-22T10:15:37Z"));
@@ -230,25 +231,25 @@ mod tests {
 
     #[test]
     fn a_line_that_a_terminal_wrapped_is_incomplete() {
-        assert!(Fields::parse("level=warn msg=\"half a mess").is_incomplete);
-        assert!(Fields::parse("level=warn ts=2026-11-22T10:15:37Z caller=a.go:1").is_incomplete);
-        assert!(!Fields::parse("level=warn msg=x err=\"whole\"").is_incomplete);
-        assert!(!Fields::parse("level=error err=\"whole\"").is_incomplete);
+        assert!(LogFields::parse("level=warn msg=\"half a mess").is_incomplete);
+        assert!(LogFields::parse("level=warn ts=2026-11-22T10:15:37Z caller=a.go:1").is_incomplete);
+        assert!(!LogFields::parse("level=warn msg=x err=\"whole\"").is_incomplete);
+        assert!(!LogFields::parse("level=error err=\"whole\"").is_incomplete);
     }
 
     #[test]
     fn plain_text_is_one_message() {
-        let fields = Fields::parse("2024/01/01 [ERR] memberlist: Conflicting address");
+        let fields = LogFields::parse("2024/01/01 [ERR] memberlist: Conflicting address");
         assert_eq!((fields.level, fields.is_structured), (Level::Error, false));
-        assert_eq!(Fields::parse("a = b \\").msg, "a = b \\");
+        assert_eq!(LogFields::parse("a = b \\").msg, "a = b \\");
     }
 
     #[test]
     fn malformed_lines_do_not_panic() {
         let deep = "{\"a\":".repeat(5000);
-        assert!(!Fields::parse(&deep).is_structured);
+        assert!(!LogFields::parse(&deep).is_structured);
         for line in ["msg=\"\\", "msg=\"\\u12", "=", "\"", "level=\u{0}", "msg=\"\\é\""] {
-            Fields::parse(line);
+            LogFields::parse(line);
         }
     }
 }

@@ -26,7 +26,7 @@ impl Gunzip {
         while let Some(decoder) = &mut self.decoder
             && !input.is_empty()
         {
-            // One step, not `write_all`, which would collect all that the input expands to.
+            // `write_all` would buffer everything that the input expands to, so write one step at a time.
             let result = decoder.write(input);
             let flushed = decoder.flush();
             let output = decoder.get_mut();
@@ -76,15 +76,15 @@ mod tests {
         ]
         .concat();
         let expected = [&text[..], b"second\n"].concat();
-        for chunk in [1, 7, 4096, file.len()] {
-            let (out, longest) = gunzip(&file, chunk);
-            assert!(out == expected, "chunks of {chunk}");
+        for chunk_size in [1, 7, 4096, file.len()] {
+            let (out, longest) = gunzip(&file, chunk_size);
+            assert!(out == expected, "chunks of {chunk_size}");
             assert!(longest <= 96 << 10, "{longest}");
         }
     }
 
     #[test]
-    fn a_broken_member_ends_what_can_be_read() {
+    fn decompression_stops_at_a_corrupt_member() {
         let mut file = gzip_member(&b"line\n".repeat(1000), GzBuilder::new());
         file.truncate(file.len() / 2);
         file.extend([0xff; 100]);

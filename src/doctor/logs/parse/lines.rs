@@ -7,7 +7,7 @@ use memchr::{memchr, memchr_iter, memrchr};
 
 use crate::doctor::logs::catalogue::matcher::Matcher;
 
-/// The rest of a longer line is skipped.
+/// Lines are truncated to this length.
 pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;
 
 /// Why a line needs to be parsed.
@@ -33,13 +33,14 @@ pub(crate) struct LineSplitter {
 
 /// Receives lines without their line endings, with 1-based line numbers.
 pub(crate) trait LineSink {
-    /// Handles a line that needs to be parsed. Returns whether the next line is also needed.
+    /// Handles a line that needs to be parsed. Returns whether the next line must also be parsed.
     fn line(&mut self, bytes: &[u8], number: u64, reason: ParseReason) -> bool;
 
     /// Handles a line without a known message, of which only the timestamp may matter.
     fn routine(&mut self, bytes: &[u8], number: u64);
 
-    /// The only line of a short file, which may be a fragment of a known message. Returns whether it was read as one.
+    /// Handles the only line of a short file, which may be a fragment of a known message. Returns whether it
+    /// was recognised as one.
     fn fragment(&mut self, _text: &str) -> bool {
         false
     }
@@ -165,15 +166,15 @@ mod tests {
         text.push_str(" suspect timeout\nlast suspect timeout\nend\n\nopen");
         let expected = split_lines(text.as_bytes(), text.len());
         let parsed = expected.iter().filter_map(|(number, reason, _)| Some((*number, (*reason)?)));
-        let numbers = [
+        let expected_parsed = [
             (201, ParseReason::Candidate),
             (202, ParseReason::Requested),
             (203, ParseReason::Candidate),
             (205, ParseReason::Candidate),
         ];
-        assert_eq!(parsed.into_iter().collect::<Vec<_>>(), numbers);
-        for chunk in [1, 2, 3, 64, 1000, 70_000] {
-            assert_eq!(split_lines(text.as_bytes(), chunk), expected, "chunks of {chunk}");
+        assert_eq!(parsed.into_iter().collect::<Vec<_>>(), expected_parsed);
+        for chunk_size in [1, 2, 3, 64, 1000, 70_000] {
+            assert_eq!(split_lines(text.as_bytes(), chunk_size), expected, "chunks of {chunk_size}");
         }
     }
 }

@@ -13,7 +13,7 @@ const SNIFF_BYTES: usize = 256;
 #[derive(Default)]
 pub(crate) struct FileStream {
     compression: Compression,
-    text: TextDecoder,
+    text_decoder: TextDecoder,
 }
 
 #[derive(Default)]
@@ -29,11 +29,12 @@ enum Compression {
 /// Decodes the bytes after decompression.
 #[derive(Default)]
 struct TextDecoder {
-    head: Vec<u8>,
+    /// The first bytes, which are buffered until the format is detected.
+    sniff_buffer: Vec<u8>,
     format: Option<TextFormat>,
-    lines: LineSplitter,
+    line_splitter: LineSplitter,
     /// The number of bytes after decompression.
-    bytes: u64,
+    byte_count: u64,
 }
 
 enum TextFormat {
@@ -48,8 +49,8 @@ impl FileStream {
             return;
         }
         if matches!(self.compression, Compression::Undetected | Compression::PartialMagic) {
-            let had_first = matches!(self.compression, Compression::PartialMagic);
-            let start = if had_first { 1 } else { 0 };
+            let has_first_magic_byte = matches!(self.compression, Compression::PartialMagic);
+            let start = if has_first_magic_byte { 1 } else { 0 };
             let matching = bytes.iter().zip(&gunzip::MAGIC[start..]).take_while(|(a, b)| a == b).count();
             let magic_len = start + matching;
             if magic_len == 1 && matching == bytes.len() {
@@ -58,10 +59,10 @@ impl FileStream {
             }
             self.compression =
                 if magic_len == 2 { Compression::Gzip(Box::default()) } else { Compression::Plain };
-            if had_first {
+            if has_first_magic_byte {
                 self.decompress(matcher, &gunzip::MAGIC[..1], sink);
             }
-            if magic_len == 2 && !had_first {
+            if magic_len == 2 && !has_first_magic_byte {
                 self.decompress(matcher, &gunzip::MAGIC, sink);
                 bytes = &bytes[2..];
             }
@@ -70,33 +71,33 @@ impl FileStream {
     }
 
     fn decompress(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
-        let text = &mut self.text;
+        let text_decoder = &mut self.text_decoder;
         match &mut self.compression {
-            Compression::Gzip(gunzip) => gunzip.feed(bytes, &mut |bytes| text.feed(matcher, bytes, sink)),
-            _ => text.feed(matcher, bytes, sink),
+            Compression::Gzip(gunzip) => gunzip.feed(bytes, &mut |bytes| text_decoder.feed(matcher, bytes, sink)),
+            _ => text_decoder.feed(matcher, bytes, sink),
         }
     }
 
     /// Ends the file. Returns its number of lines and bytes.
-    pub(crate) fn end(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
+    pub(crate) fn finish(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
         if matches!(self.compression, Compression::PartialMagic) {
-            self.text.feed(matcher, &gunzip::MAGIC[..1], sink);
+            self.text_decoder.feed(matcher, &gunzip::MAGIC[..1], sink);
         }
-        self.text.end(matcher, sink)
+        self.text_decoder.finish(matcher, sink)
     }
 
-    pub(crate) const fn lines(&self) -> u64 {
-        self.text.lines.count
+    pub(crate) const fn line_count(&self) -> u64 {
+        self.text_decoder.line_splitter.count
     }
 }
 
 impl TextDecoder {
     fn feed(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
-        self.bytes += bytes.len() as u64;
+        self.byte_count += bytes.len() as u64;
         if self.format.is_none() {
-            let needed = SNIFF_BYTES - self.head.len();
-            self.head.extend_from_slice(&bytes[..bytes.len().min(needed)]);
-            if self.head.len() == SNIFF_BYTES {
+            let needed = SNIFF_BYTES - self.sniff_buffer.len();
+            self.sniff_buffer.extend_from_slice(&bytes[..bytes.len().min(needed)]);
+            if self.sniff_buffer.len() == SNIFF_BYTES {
                 self.detect_format(matcher, sink);
                 self.decode(matcher, &bytes[needed..], sink);
             }
@@ -107,50 +108,50 @@ impl TextDecoder {
 
     /// Detects the format from the buffered first bytes, then decodes them.
     fn detect_format(&mut self, matcher: &Matcher, sink: &mut impl LineSink) {
-        let head = std::mem::take(&mut self.head);
-        let (encoding, bom_len) = Encoding::detect(&head);
+        let first_bytes = std::mem::take(&mut self.sniff_buffer);
+        let (encoding, bom_len) = Encoding::detect(&first_bytes);
         let format = match encoding {
             Encoding::Utf16 { big_endian } => TextFormat::Utf16(Utf16Decoder::new(big_endian)),
-            Encoding::Utf8 => utf8_format(&head[bom_len..]),
+            Encoding::Utf8 => detect_utf8_format(&first_bytes[bom_len..]),
         };
         self.format = Some(format);
-        self.decode(matcher, &head[bom_len..], sink);
+        self.decode(matcher, &first_bytes[bom_len..], sink);
     }
 
     fn decode(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
-        let lines = &mut self.lines;
+        let line_splitter = &mut self.line_splitter;
         match &mut self.format {
             Some(TextFormat::Utf16(decoder)) => {
-                decoder.feed(bytes, &mut |text| lines.feed(matcher, text, sink))
+                decoder.feed(bytes, &mut |text| line_splitter.feed(matcher, text, sink))
             }
-            Some(TextFormat::JsonArray(array)) => array.feed(matcher, bytes, lines, sink),
-            Some(TextFormat::Lines) | None => lines.feed(matcher, bytes, sink),
+            Some(TextFormat::JsonArray(array)) => array.feed(matcher, bytes, line_splitter, sink),
+            Some(TextFormat::Lines) | None => line_splitter.feed(matcher, bytes, sink),
         }
     }
 
-    fn end(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
+    fn finish(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
         if self.format.is_none() {
-            let text = String::from_utf8_lossy(&self.head);
+            let text = String::from_utf8_lossy(&self.sniff_buffer);
             if text.trim().lines().count() == 1 && sink.fragment(text.trim()) {
-                return (1, self.bytes);
+                return (1, self.byte_count);
             }
             self.detect_format(matcher, sink);
         }
-        self.lines.flush(matcher, sink);
-        (self.lines.count, self.bytes)
+        self.line_splitter.flush(matcher, sink);
+        (self.line_splitter.count, self.byte_count)
     }
 }
 
 /// Distinguishes a JSON array of objects from plain lines.
-fn utf8_format(head: &[u8]) -> TextFormat {
-    let mut significant = head.iter().filter(|byte| !byte.is_ascii_whitespace());
+fn detect_utf8_format(first_bytes: &[u8]) -> TextFormat {
+    let mut significant = first_bytes.iter().filter(|byte| !byte.is_ascii_whitespace());
     match (significant.next(), significant.next()) {
         (Some(b'['), Some(b'{')) => TextFormat::JsonArray(JsonArraySplitter::default()),
         _ => TextFormat::Lines,
     }
 }
 
-/// Passes on the objects of a JSON array as lines. Objects are found by counting braces.
+/// Splits a JSON array into its objects, and emits each as a line. Objects are found by counting braces.
 #[derive(Default)]
 struct JsonArraySplitter {
     depth: u32,
@@ -160,7 +161,7 @@ struct JsonArraySplitter {
 }
 
 impl JsonArraySplitter {
-    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], lines: &mut LineSplitter, sink: &mut impl LineSink) {
+    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], line_splitter: &mut LineSplitter, sink: &mut impl LineSink) {
         for &byte in bytes {
             if self.depth > 0 && self.object.len() < 4 * MAX_LINE_BYTES {
                 self.object.push(byte);
@@ -182,10 +183,10 @@ impl JsonArraySplitter {
                 b'}' if self.depth > 0 => {
                     self.depth -= 1;
                     if self.depth == 0 {
-                        lines.count += 1;
+                        line_splitter.count += 1;
                         match matcher.find_from(&self.object, 0) {
-                            Some(_) => _ = sink.line(&self.object, lines.count, ParseReason::Candidate),
-                            None => sink.routine(&self.object, lines.count),
+                            Some(_) => _ = sink.line(&self.object, line_splitter.count, ParseReason::Candidate),
+                            None => sink.routine(&self.object, line_splitter.count),
                         }
                     }
                 }

@@ -5,20 +5,21 @@ use crate::cluster::platform::{Platform, PlatformCli, is_namespace, is_pod_name}
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::model::Incident;
 use crate::doctor::logs::parse::envelope::UnwrappedLine;
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::parse::kubernetes_events;
 
 /// The embedded DNS server of Docker networks.
 const DOCKER_DNS_ADDR: &str = "127.0.0.11:53";
 
-/// Stands for a pod name in a command, if it follows one of `PLACEHOLDER_PREFIXES`.
+/// The placeholder for a pod name in a command. It is only replaced if it follows one of
+/// `PLACEHOLDER_PREFIXES`.
 const POD_PLACEHOLDER: &str = "POD";
 const PLACEHOLDER_PREFIXES: [char; 2] = [' ', '/'];
 
 impl LogAnalysis<'_> {
     /// Looks in a line for the platform and namespace, until both are known. `new_fields` is `None` for a
     /// repeated message, which can't reveal anything new.
-    pub(crate) fn detect_platform(&mut self, unwrapped: &UnwrappedLine, new_fields: Option<&Fields<'_>>) {
+    pub(crate) fn detect_platform(&mut self, unwrapped: &UnwrappedLine, new_fields: Option<&LogFields<'_>>) {
         let platform = &mut self.totals.place;
         if platform.namespace.is_some() {
             return;

@@ -10,7 +10,7 @@ use crate::doctor::logs::catalogue::{EntryRole, FailureEffect};
 use crate::doctor::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
 use crate::doctor::logs::timestamp::LogTime;
 
-/// The newest failures are kept.
+/// The maximum number of failures in a report. The newest ones are kept.
 const MAX_FAILURES: usize = 64;
 
 /// Substrings of a client's log that indicate a server error.
@@ -19,36 +19,36 @@ const SERVER_ERROR_MARKERS: [&str; 2] = ["HTTP status 5", "HTTP Status Code 5"];
 /// The times of the first and the last line, if they have one.
 type TimeRange = (Option<LogTime>, Option<LogTime>);
 
-pub(crate) fn find(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
-    let mut spans = BTreeMap::<LoggedFailure, Vec<TimeRange>>::new();
-    let mut record = |failure: Option<LoggedFailure>, span| {
-        failure.into_iter().for_each(|failure| spans.entry(failure).or_default().push(span));
+pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
+    let mut ranges_by_failure = BTreeMap::<LoggedFailure, Vec<TimeRange>>::new();
+    let mut record = |failure: Option<LoggedFailure>, time_range| {
+        failure.into_iter().for_each(|failure| ranges_by_failure.entry(failure).or_default().push(time_range));
     };
-    for (effect, span) in &analysis.signs.failed_requests {
+    for (effect, time_range) in &analysis.observations.failed_requests {
         let is_push = *effect == FailureEffect::PushesFail;
-        record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *span);
+        record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *time_range);
     }
-    for ((_, host), listed) in analysis.signs.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring) {
-        record(Some(LoggedFailure::Unhealthy(host.clone())), (listed.first, listed.last));
+    for ((_, host), instance) in analysis.observations.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring) {
+        record(Some(LoggedFailure::Unhealthy(host.clone())), (instance.first_time, instance.last_time));
     }
     for group in &analysis.groups.all {
-        let (entry, span) = (group.key.entry as usize, (group.first, group.last));
+        let (entry, time_range) = (group.key.entry as usize, (group.first_time, group.last_time));
         let id = analysis.catalogue.entries[entry].id.as_str();
         let has_role = |role| analysis.catalogue.has_role(id, role);
         let is_server_error =
             |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
         let is_failed_push = has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
-        record(is_failed_push.then_some(LoggedFailure::Pushes), span);
+        record(is_failed_push.then_some(LoggedFailure::Pushes), time_range);
         let is_no_answer = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
             || has_role(EntryRole::RefusedConnection);
         if is_no_answer && !analysis.is_stopping(group) {
-            record(connection_failure(analysis, group), span);
+            record(connection_failure(analysis, group), time_range);
         }
     }
-    let mut failures: Vec<_> = spans
+    let mut failures: Vec<_> = ranges_by_failure
         .into_iter()
-        .map(|(failure, spans)| {
-            let (first, last) = latest_period(spans);
+        .map(|(failure, time_ranges)| {
+            let (first, last) = latest_period(time_ranges);
             RecentFailure { what: failure, first, last }
         })
         .collect();
@@ -62,8 +62,8 @@ pub(crate) fn find(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
 fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<LoggedFailure> {
     let line = group.evidence.last().map_or("", |line| line.text.as_str());
     let contains_any = |markers: &[&str]| markers.iter().any(|marker| line.contains(marker));
-    let dialled = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split(": ").next());
-    let Some(address) = dialled.filter(|address| has_port(address)) else {
+    let dialled_address = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split(": ").next());
+    let Some(address) = dialled_address.filter(|address| has_port(address)) else {
         // A health check that times out names only the address.
         let peer = analysis.groups.peer_name(group.key.peer);
         let is_check_timeout =
@@ -86,11 +86,11 @@ fn has_port(address: &str) -> bool {
 
 /// Returns the most recent continuous period of failures. If a line has no timestamp, the failure may be
 /// current, so no times are returned.
-fn latest_period(mut spans: Vec<TimeRange>) -> TimeRange {
-    if spans.iter().any(|(_, last)| last.is_none()) {
+fn latest_period(mut time_ranges: Vec<TimeRange>) -> TimeRange {
+    if time_ranges.iter().any(|(_, last)| last.is_none()) {
         return (None, None);
     }
-    spans.sort_by_key(|(_, last)| std::cmp::Reverse(*last));
+    time_ranges.sort_by_key(|(_, last)| std::cmp::Reverse(*last));
     let extend = |(first, last): TimeRange, (other_first, other_last): TimeRange| {
         if other_last >= first.map(|first| first.plus_secs(-WINDOW_GAP_SECS)) {
             (first.min(other_first), last)
@@ -98,28 +98,28 @@ fn latest_period(mut spans: Vec<TimeRange>) -> TimeRange {
             (first, last)
         }
     };
-    spans.into_iter().reduce(extend).unwrap_or_default()
+    time_ranges.into_iter().reduce(extend).unwrap_or_default()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::logs::LogDecoder;
+    use crate::doctor::logs::LogAnalyzer;
 
     fn failures_in(lines: &[&str]) -> Vec<(LoggedFailure, i64)> {
-        let mut log = LogDecoder::new();
+        let mut analyzer = LogAnalyzer::new();
         let line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
-        lines.iter().enumerate().for_each(|numbered| log.feed(line(numbered).as_bytes()));
+        lines.iter().enumerate().for_each(|numbered| analyzer.feed(line(numbered).as_bytes()));
         let duration = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
-        log.finish().failing.into_iter().map(|failure| (failure.what.clone(), duration(&failure))).collect()
+        analyzer.finish().failing.into_iter().map(|failure| (failure.what.clone(), duration(&failure))).collect()
     }
 
     #[test]
-    fn a_refused_push_names_the_port_that_refused_it() {
-        let refused = "level=warn caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: rpc error: code = \
+    fn connection_refused_is_reported_with_its_address() {
+        let refused_line = "level=warn caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: rpc error: code = \
                        Unavailable desc = connection error: desc = \\\"transport: Error while dialing: dial tcp \
                        10.0.0.2:9095: connect: connection refused\\\"\\n\"";
-        let failures = failures_in(&[refused, "level=info msg=x", refused]);
+        let failures = failures_in(&[refused_line, "level=info msg=x", refused_line]);
         assert_eq!(
             failures,
             [(LoggedFailure::Pushes, 2), (LoggedFailure::Refused("10.0.0.2:9095".into()), 2)]
@@ -127,10 +127,10 @@ mod tests {
     }
 
     #[test]
-    fn a_timeout_is_distinguished_from_a_refusal() {
-        let silent = "level=warn caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
+    fn a_timeout_is_distinguished_from_connection_refused() {
+        let timeout_line = "level=warn caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
                       addr=10.0.0.3:9095 reason=\"rpc error: code = DeadlineExceeded desc = context deadline exceeded\"";
-        assert_eq!(failures_in(&[silent]), [(LoggedFailure::Unanswered("10.0.0.3:9095".into()), 0)]);
+        assert_eq!(failures_in(&[timeout_line]), [(LoggedFailure::Unanswered("10.0.0.3:9095".into()), 0)]);
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! Turns rated groups into incidents, most urgent first, with consequences listed under their causes.
+//! Turns rated groups of log lines into incidents, most urgent first, with consequences listed under their
+//! causes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +7,7 @@ use super::ranking::{self, RatedIncident};
 use super::{commands, failures, wording};
 use crate::doctor::finding::Urgency;
 use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::merge::merge;
+use crate::doctor::logs::analysis::merge::merge_processes;
 use crate::doctor::logs::analysis::rating::{GroupRating, rate_group};
 use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
@@ -21,16 +22,17 @@ const MAX_EVIDENCE_LINES: usize = 4;
 const MAX_TIMELINE_EVENTS: usize = 400;
 const MAX_PODS: usize = 50;
 
-/// A consequence may come this long before its cause is first logged, or after it is last logged.
+/// A consequence may begin up to `BEFORE_CAUSE_SECS` before its cause is first logged, or up to
+/// `AFTER_CAUSE_SECS` after it is last logged.
 const BEFORE_CAUSE_SECS: i64 = 600;
 const AFTER_CAUSE_SECS: i64 = 600;
 
-/// Limits the processes that are searched for a cause about the same peer, and the steps from a consequence
-/// to its root cause.
+/// The maximum number of drafts from other processes that are searched for a cause about the same peer.
 const MAX_CAUSE_CANDIDATES: usize = 64;
+/// The maximum number of steps from a consequence to its root cause.
 const MAX_CAUSE_CHAIN: usize = 16;
 
-/// A report, and (group ID, entry, verdict) for each group.
+/// A report, and the verdict on each group as (group ID, catalogue entry, verdict).
 pub(crate) struct LogSummary {
     pub(crate) report: LogReport,
     pub(crate) verdicts: Vec<(u32, u32, Urgency)>,
@@ -38,26 +40,30 @@ pub(crate) struct LogSummary {
 
 /// An incident that is still being assembled.
 struct IncidentDraft {
+    /// The index of the catalogue entry.
     entry: usize,
     rating: Rating,
     pods: BTreeSet<String>,
     peers: BTreeMap<String, u64>,
-    reasons: BTreeMap<u32, u64>,
+    /// The number of nested errors, by catalogue entry.
+    nested_errors: BTreeMap<u32, u64>,
+    /// The number of lines that this incident caused, by catalogue entry.
     symptoms: BTreeMap<usize, u64>,
     /// The number of lines that each rule rated.
-    rules: BTreeMap<Option<usize>, u64>,
+    lines_by_rule: BTreeMap<Option<usize>, u64>,
+    /// The index of the draft that is this one's root cause.
     cause: Option<usize>,
     incident: Incident,
 }
 
 /// Turns an analysis into a verdict and incidents with their causes.
 pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
-    merge(&mut analysis);
+    merge_processes(&mut analysis);
     analysis.totals.place.port =
         program::shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
     let ratings: Vec<_> = analysis.groups.all.iter().map(|group| rate_group(&analysis, group)).collect();
     let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
-    find_causes(&analysis, &mut drafts);
+    link_causes(&analysis, &mut drafts);
     let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft)| {
         // A consequence is as urgent as its cause.
         let cause =
@@ -78,24 +84,24 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     let rated = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
     let (mut incidents, symptom_verdicts) = ranking::rank(&analysis, rated);
     // A routine line has no check of its own.
-    if let Some(first) = incidents.first_mut().filter(|first| first.routine) {
-        first.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
-        first.asks_rings = true;
+    if let Some(incident) = incidents.first_mut().filter(|first| first.routine) {
+        incident.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
+        incident.asks_rings = true;
     }
     incidents.iter_mut().for_each(|incident| commands::localize_commands(&analysis, incident));
     let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Urgency, _)| {
-        let entry = analysis.catalogue.canonical(group.key.entry as usize);
+        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause| verdict.min(*cause));
         (group.id, group.key.entry, verdict)
     });
     let verdicts = verdicts.collect();
-    let failing = failures::find(&analysis);
+    let recent_failures = failures::find_recent_failures(&analysis);
     let mut totals = analysis.totals;
-    totals.unknown = analysis.unknown.total;
+    totals.unknown = analysis.unknown_lines.total;
     totals.left_out.moments = dropped_events;
     (totals.left_out.older, totals.left_out.until) = analysis.groups.evicted;
     totals.pods = analysis.pods.into_keys().collect();
-    let (unknown, unknown_others) = analysis.unknown.finish();
+    let (unknown, unknown_others) = analysis.unknown_lines.finish();
     let verdict = match incidents.iter().map(|incident| incident.verdict).max() {
         // A log with only harmless lines doesn't prove that the cluster is healthy.
         Some(Urgency::Harmless) => Urgency::NothingFound,
@@ -104,28 +110,28 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     // An unknown error isn't necessarily harmless.
     let has_errors = unknown.iter().any(|line| line.level == "error");
     let verdict = if has_errors { verdict.max(Urgency::Look) } else { verdict };
-    let (headline, why) = wording::headline(verdict, &incidents, &unknown, totals.unknown);
-    let avoid = incidents.first().filter(|_| verdict == Urgency::Act).and_then(|first| first.avoid.clone());
+    let (headline, explanation) = wording::headline_and_explanation(verdict, &incidents, &unknown, totals.unknown);
+    let avoid = incidents.first().filter(|_| verdict == Urgency::Act).and_then(|incident| incident.avoid.clone());
     let report = LogReport {
         verdict,
         headline: headline.text,
         gist: headline.summary_len,
         brief: headline.brief,
         quote: headline.quote,
-        why,
+        why: explanation,
         avoid,
         incidents,
         timeline,
         unknown,
         unknown_others,
-        failing,
+        failing: recent_failures,
         totals,
     };
     LogSummary { report, verdicts }
 }
 
-/// Combines groups with the same pod, entry and verdict into drafts. Also returns the index of each group's
-/// draft.
+/// Combines groups with the same pod, catalogue entry and verdict into drafts. Also returns the index of each
+/// group's draft.
 fn build_drafts(
     analysis: &LogAnalysis<'_>,
     ratings: &[GroupRating],
@@ -137,7 +143,7 @@ fn build_drafts(
             draft_by_group.push(None);
             continue;
         }
-        let entry = analysis.catalogue.canonical(group.key.entry as usize);
+        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
         let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
@@ -153,11 +159,11 @@ fn build_drafts(
             let name = if pod == peer { pod } else { format!("{pod} ({peer})") };
             *draft.peers.entry(name).or_default() += group.count;
         }
-        for (entry, count) in &group.inner {
-            *draft.reasons.entry(*entry).or_default() += count;
+        for (entry, count) in &group.inner_entries {
+            *draft.nested_errors.entry(*entry).or_default() += count;
         }
-        *draft.rules.entry(group_rating.rule).or_default() += group.count;
-        draft.count(group.count, group.first, group.last, &group.evidence);
+        *draft.lines_by_rule.entry(group_rating.rule).or_default() += group.count;
+        draft.add_lines(group.count, group.first_time, group.last_time, &group.evidence);
     }
     (drafts, draft_by_group)
 }
@@ -189,15 +195,15 @@ impl IncidentDraft {
             rating: group_rating.rating,
             pods: BTreeSet::new(),
             peers: BTreeMap::new(),
-            reasons: BTreeMap::new(),
+            nested_errors: BTreeMap::new(),
             symptoms: BTreeMap::new(),
-            rules: BTreeMap::new(),
+            lines_by_rule: BTreeMap::new(),
             cause: None,
             incident,
         }
     }
 
-    fn count(
+    fn add_lines(
         &mut self,
         count: u64,
         first: Option<LogTime>,
@@ -215,48 +221,48 @@ impl IncidentDraft {
     /// Merges another draft with the same entry and verdict.
     fn absorb(&mut self, other: Self) {
         let Incident { count, first, last, evidence, .. } = other.incident;
-        self.count(count, first, last, &evidence);
+        self.add_lines(count, first, last, &evidence);
         self.pods.extend(other.pods);
         let add = |(total, count): (&mut u64, u64)| *total += count;
         other.peers.into_iter().for_each(|(name, n)| add((self.peers.entry(name).or_default(), n)));
-        other.reasons.into_iter().for_each(|(entry, n)| add((self.reasons.entry(entry).or_default(), n)));
+        other.nested_errors.into_iter().for_each(|(entry, n)| add((self.nested_errors.entry(entry).or_default(), n)));
         other.symptoms.into_iter().for_each(|(entry, n)| add((self.symptoms.entry(entry).or_default(), n)));
-        other.rules.into_iter().for_each(|(rule, n)| add((self.rules.entry(rule).or_default(), n)));
+        other.lines_by_rule.into_iter().for_each(|(rule, n)| add((self.lines_by_rule.entry(rule).or_default(), n)));
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
         let urgent_enough =
             cause.incident.verdict >= self.incident.verdict || self.rating == Rating::Secondary;
-        let near = match (self.incident.first, cause.incident.first, cause.incident.last) {
+        let is_near_in_time = match (self.incident.first, cause.incident.first, cause.incident.last) {
             (Some(start), Some(first), Some(last)) => {
                 start >= first.plus_secs(-BEFORE_CAUSE_SECS) && start <= last.plus_secs(AFTER_CAUSE_SECS)
             }
             _ => true,
         };
         let same_peer =
-            self.peers.keys().any(|peer| cause.peers.keys().any(|other| wording::same_peer(peer, other)));
-        let related = if self.peers.is_empty() || cause.peers.is_empty() {
+            self.peers.keys().any(|peer| cause.peers.keys().any(|other| wording::is_same_peer(peer, other)));
+        let is_related = if self.peers.is_empty() || cause.peers.is_empty() {
             self.pods.intersection(&cause.pods).next().is_some()
         } else {
             same_peer
         };
-        urgent_enough && near && related
+        urgent_enough && is_near_in_time && is_related
     }
 }
 
-/// Links consequences to their causes, and those to theirs.
-fn find_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
-    let (mut by_entry_and_pod, mut by_entry) =
+/// Links each consequence to its root cause, following chains of causes.
+fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
+    let (mut by_entry_and_pod, mut by_catalogue_entry) =
         (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
     for (index, draft) in drafts.iter().enumerate() {
         by_entry_and_pod.entry((draft.entry, draft.pods.first())).or_default().push(index);
-        by_entry.entry(draft.entry).or_default().push(index);
+        by_catalogue_entry.entry(draft.entry).or_default().push(index);
     }
     let nearest_cause = |index: usize, draft: &IncidentDraft| {
         let ids = &analysis.catalogue.entries[draft.entry].follows_from;
-        ids.iter().filter_map(|id| analysis.catalogue.index(id)).find_map(|entry| {
+        ids.iter().filter_map(|id| analysis.catalogue.index_of(id)).find_map(|entry| {
             let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
-            let elsewhere = by_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
+            let elsewhere = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
             let others = same_pod.chain(elsewhere.filter(|_| !draft.peers.is_empty())).copied();
             let causes = others.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
             // If there are several, the most urgent one wins.
@@ -297,14 +303,14 @@ fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraf
 fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncident {
     let entries = &analysis.catalogue.entries;
     let definition = &entries[draft.entry];
-    let related = |(entry, count): (usize, u64)| RelatedLines {
+    let to_related_lines = |(entry, count): (usize, u64)| RelatedLines {
         id: entries[entry].id.clone(),
         title: entries[entry].title.clone(),
         count,
     };
-    let by_count = |mut all: Vec<RelatedLines>| {
-        all.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
-        all
+    let sort_by_count = |mut lines: Vec<RelatedLines>| {
+        lines.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
+        lines
     };
     let mut incident = draft.incident;
     let (pods, mut peers) = (
@@ -318,9 +324,9 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
     peers.truncate(MAX_PEERS);
     incident.peers = peers;
     incident.reasons =
-        by_count(draft.reasons.into_iter().map(|(entry, count)| related((entry as usize, count))).collect());
-    incident.symptoms = by_count(draft.symptoms.into_iter().map(related).collect());
-    let main_rule = draft.rules.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
+        sort_by_count(draft.nested_errors.into_iter().map(|(entry, count)| to_related_lines((entry as usize, count))).collect());
+    incident.symptoms = sort_by_count(draft.symptoms.into_iter().map(to_related_lines).collect());
+    let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
     let rule = main_rule.and_then(|index| analysis.catalogue.rules(draft.entry).nth(index));
     incident.why = rule.map_or_else(|| definition.why.clone(), |rule| rule.why.clone());
     if let Some(rule) = rule {
@@ -366,23 +372,23 @@ fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
 
 fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<LogEvent> {
     let mut events = Vec::new();
-    let mut add_event = |at: Option<LogTime>, kind, pod: &str, text: String, id: Option<&str>| {
-        if let Some(at) = at {
-            events.push(LogEvent { at, kind, pod: pod.to_owned(), text, id: id.map(str::to_owned) });
+    let mut add_event = |time: Option<LogTime>, kind, pod: &str, text: String, id: Option<&str>| {
+        if let Some(time) = time {
+            events.push(LogEvent { at: time, kind, pod: pod.to_owned(), text, id: id.map(str::to_owned) });
         }
     };
     for process in &analysis.processes {
         let pod = process.display_name();
         for run in &process.runs {
-            for (at, kind, description) in [
-                (run.start, LogEventKind::Start, "starts"),
-                (run.joined, LogEventKind::Joined, "has joined the cluster"),
-                (run.up, LogEventKind::Up, "is up: all modules are running"),
-                (run.stopping, LogEventKind::Stopping, "starts to shut down"),
-                (run.stopped, LogEventKind::Stopped, "has stopped cleanly"),
-                (run.crashed, LogEventKind::Crashed, "gives up and exits"),
+            for (time, kind, description) in [
+                (run.started_at, LogEventKind::Start, "starts"),
+                (run.joined_at, LogEventKind::Joined, "has joined the cluster"),
+                (run.up_at, LogEventKind::Up, "is up: all modules are running"),
+                (run.stopping_at, LogEventKind::Stopping, "starts to shut down"),
+                (run.stopped_at, LogEventKind::Stopped, "has stopped cleanly"),
+                (run.crashed_at, LogEventKind::Crashed, "gives up and exits"),
             ] {
-                add_event(at, kind, pod, format!("{pod} {description}"), None);
+                add_event(time, kind, pod, format!("{pod} {description}"), None);
             }
         }
     }
@@ -396,7 +402,7 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<
             let pod = analysis.processes[group.key.process as usize].display_name();
             let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
             add_event(
-                group.first,
+                group.first_time,
                 LogEventKind::PeerFailed,
                 pod,
                 format!("{pod} declares {peer} dead"),

@@ -1,4 +1,5 @@
-//! Turns a log's events into lanes for the timeline: one per pod, with flags.
+//! Turns a log's events into the data for the timeline: one lane per pod, and a milestone marker for each
+//! event.
 //!
 //! A log shows when a process runs but not its state in the ring, so a lane is only up or down.
 
@@ -8,7 +9,7 @@ use crate::base::time::Instant;
 use crate::doctor::logs::{LogEvent, LogEventKind, LogTime};
 use crate::draw::snapshot::{History, Lane, Milestone, Node, Phase, Snapshot};
 
-/// With more pods, the lanes would be too thin to draw.
+/// The maximum number of lanes. With more pods, the lanes would be too thin to draw.
 pub const MAX_LANES: usize = 60;
 
 /// Builds a timeline that starts at the first event. `None` if there are fewer than two events or too many
@@ -25,7 +26,7 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
     }
     let mut history = History { lanes: vec![Lane::default(); lane_indices.len()], ..History::default() };
     for event in events {
-        let at = elapsed(start, event.at);
+        let instant = elapsed(start, event.at);
         let node = lane_indices.get(event.pod.as_str()).copied();
         if let Some(lane) = node.and_then(|node| history.lanes.get_mut(node as usize)) {
             match event.kind {
@@ -34,10 +35,10 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
                     if lane.phases().is_empty() {
                         lane.enter(Instant::START, Phase::Up);
                     }
-                    lane.enter(at, Phase::Down);
+                    lane.enter(instant, Phase::Down);
                 }
                 LogEventKind::Stopping if lane.phases().is_empty() => lane.enter(Instant::START, Phase::Up),
-                _ => lane.enter(at, Phase::Up),
+                _ => lane.enter(instant, Phase::Up),
             }
         }
         let is_fault = !matches!(
@@ -49,8 +50,8 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
                 | LogEventKind::Stopped
         );
         let text = event.text.as_str().into();
-        history.milestones.push(Milestone { at, node, is_fault, text, ..Milestone::default() });
-        history.explored = history.explored.max(at);
+        history.milestones.push(Milestone { at: instant, node, is_fault, text, ..Milestone::default() });
+        history.explored = history.explored.max(instant);
     }
     let mut snapshot = Snapshot { now: history.explored, ..Snapshot::default() };
     snapshot.zones.push("".into());
@@ -60,8 +61,8 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
     Some((snapshot, history))
 }
 
-fn elapsed(start: LogTime, at: LogTime) -> Instant {
-    Instant::from_nanos(u64::try_from(at.0.saturating_sub(start.0)).unwrap_or_default())
+fn elapsed(start: LogTime, time: LogTime) -> Instant {
+    Instant::from_nanos(u64::try_from(time.0.saturating_sub(start.0)).unwrap_or_default())
 }
 
 #[cfg(test)]
@@ -88,15 +89,15 @@ mod tests {
         ];
         let (snapshot, history) = build_lanes(&events).unwrap();
         assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["loki-0", "loki-1"]);
-        let at = |seconds: u64| Instant::from_nanos(seconds * 1_000_000_000);
-        let phases = [(at(0), Phase::Up), (at(30), Phase::Down), (at(40), Phase::Up)];
+        let instant = |seconds: u64| Instant::from_nanos(seconds * 1_000_000_000);
+        let phases = [(instant(0), Phase::Up), (instant(30), Phase::Down), (instant(40), Phase::Up)];
         assert_eq!(history.lanes[0].phases(), phases);
-        assert_eq!(history.lanes[1].phases(), [(at(1), Phase::Up)]);
+        assert_eq!(history.lanes[1].phases(), [(instant(1), Phase::Up)]);
         assert_eq!(
             history.milestones.iter().map(|milestone| milestone.is_fault).collect::<Vec<_>>(),
             [false, true, true, false]
         );
-        assert_eq!(history.explored, at(40));
+        assert_eq!(history.explored, instant(40));
     }
 
     #[test]

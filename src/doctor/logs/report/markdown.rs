@@ -8,10 +8,10 @@ use crate::base::text::capitalize;
 use crate::doctor::finding::Urgency;
 use crate::doctor::logs::model::{Incident, LogReport, RelatedLines};
 
-/// Only the latest events of the timeline are shown.
+/// The maximum number of timeline events that are rendered. The latest ones are kept.
 const MAX_TIMELINE_EVENTS: usize = 40;
 
-pub fn markdown(report: &LogReport) -> String {
+pub fn render_markdown(report: &LogReport) -> String {
     let mut out = String::new();
     let _ = writeln!(
         out,
@@ -33,11 +33,11 @@ pub fn markdown(report: &LogReport) -> String {
     }
     if !report.timeline.is_empty() {
         let _ = writeln!(out, "\n### Timeline (UTC)\n");
-        let earlier = report.timeline.len().saturating_sub(MAX_TIMELINE_EVENTS);
-        if earlier > 0 {
-            let _ = writeln!(out, "- … {earlier} earlier");
+        let omitted_count = report.timeline.len().saturating_sub(MAX_TIMELINE_EVENTS);
+        if omitted_count > 0 {
+            let _ = writeln!(out, "- … {omitted_count} earlier");
         }
-        for event in &report.timeline[earlier..] {
+        for event in &report.timeline[omitted_count..] {
             let _ = writeln!(out, "- {} {}", event.at.to_rfc3339(), escape(&event.text));
         }
     }

@@ -3,9 +3,10 @@
 
 use memchr::memmem;
 
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 
-/// Each marker is always kept, together with what follows it up to one of its delimiters.
+/// Markers of the parts that `shorten` keeps. Each part runs from its marker to one of the marker's
+/// delimiters.
 const KEY_MARKERS: [(&str, &[char]); 14] = [
     ("user: ", WORD_END),
     ("for user ", WORD_END),
@@ -68,11 +69,11 @@ pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
         fits
     });
     let Some((first, _)) = key_parts.first() else { return truncate(text, max_chars) };
-    let start = &text[..end.min(*first)];
-    let start =
-        start.rsplit_once(' ').map_or(start, |(words, _)| words).trim_end_matches(TRAILING_PUNCTUATION);
+    let beginning = &text[..end.min(*first)];
+    let beginning =
+        beginning.rsplit_once(' ').map_or(beginning, |(words, _)| words).trim_end_matches(TRAILING_PUNCTUATION);
     let rest = key_parts.iter().map(|(from, to)| &text[*from..*to]);
-    let parts = std::iter::once(start).chain(rest).filter(|part| !part.is_empty());
+    let parts = std::iter::once(beginning).chain(rest).filter(|part| !part.is_empty());
     let joined = parts.into_iter().collect::<Vec<_>>().join(" … ");
     truncate(&joined, joined.len())
 }
@@ -110,8 +111,8 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
 pub(crate) fn without_long_quote(quote: &str, text: &str) -> Option<String> {
     const MAX_HEADLINE_QUOTE_CHARS: usize = 60;
     quote.chars().nth(MAX_HEADLINE_QUOTE_CHARS)?;
-    let marked = text.split_once(&format!(": “{quote}”"));
-    let (before, after) = marked.or_else(|| text.split_once(&format!(": {quote}")))?;
+    let in_quotation_marks = text.split_once(&format!(": “{quote}”"));
+    let (before, after) = in_quotation_marks.or_else(|| text.split_once(&format!(": {quote}")))?;
     Some(format!("{before}{after}"))
 }
 
@@ -121,11 +122,11 @@ pub(crate) fn is_about_limit(text: &str) -> bool {
 }
 
 /// Appends the line's tenant to a message about a limit, unless the message already names it.
-pub(crate) fn with_tenant(text: String, line: &Fields<'_>) -> String {
+pub(crate) fn with_tenant(text: String, fields: &LogFields<'_>) -> String {
     /// The tenant ID that Loki uses when multi-tenancy is off.
     const DEFAULT_TENANT: &str = "fake";
 
-    let candidates = ["org_id", "tenant", "user"].iter().filter_map(|name| line.get(name));
+    let candidates = ["org_id", "tenant", "user"].iter().filter_map(|name| fields.get(name));
     let tenant = candidates.into_iter().find(|tenant| !tenant.is_empty()).filter(|_| is_about_limit(&text));
     match tenant.filter(|tenant| *tenant != DEFAULT_TENANT && !text.contains(tenant)) {
         Some(tenant) => format!("{text}, tenant {}", truncate(tenant, MAX_PART_BYTES)),
@@ -180,10 +181,10 @@ mod tests {
 
     #[test]
     fn a_tenant_is_added_to_a_message_that_has_none() {
-        let line = Fields::parse("level=error msg=x org_id=team-a");
-        assert_eq!(with_tenant("limit exceeded".into(), &line), "limit exceeded, tenant team-a");
+        let fields = LogFields::parse("level=error msg=x org_id=team-a");
+        assert_eq!(with_tenant("limit exceeded".into(), &fields), "limit exceeded, tenant team-a");
         for other in ["limit of team-a exceeded", "the disk is full"] {
-            assert_eq!(with_tenant(other.into(), &line), other);
+            assert_eq!(with_tenant(other.into(), &fields), other);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Sorts causes and known messages by urgency, and files each symptom under the cause that it follows from.
+//! Sorts causes and known messages by urgency, and lists each symptom under the incident that caused it.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,16 +15,16 @@ use crate::doctor::logs::catalogue::{
 use crate::doctor::logs::cause;
 use crate::doctor::logs::cause::{Cause, UserImpact};
 use crate::doctor::logs::model::{ConfigClue, Incident, RelatedLines};
-use crate::doctor::logs::parse::fields::Fields;
+use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::parse::kubernetes_events;
 
-/// Messages with a lower weight stand alone, and are never the cause of others.
+/// Messages with a lower weight than this are never treated as the cause of others.
 const MIN_CAUSE_WEIGHT: u8 = 50;
 
 /// A symptom may be logged this long before its cause.
 const CAUSE_LAG_SECS: i64 = 60;
 
-/// Applies to quotes in titles.
+/// The maximum length of a quote in a title.
 const MAX_QUOTE_CHARS: usize = 200;
 
 /// The value of `from` in catalogue entries for Kubernetes events.
@@ -33,8 +33,8 @@ const KUBERNETES_SOURCE: &str = "Kubernetes";
 /// If more members than this are unresponsive, the fault is elsewhere, so they aren't named.
 const MAX_NAMED_MEMBERS: usize = 4;
 
-/// If many members are unresponsive, those that are reported this many times less often than the worst one
-/// are ignored.
+/// If many members are unresponsive, those that are reported this many times less often than the most
+/// frequent one are ignored as noise.
 const NOISE_RATIO: u64 = 10;
 
 /// An incident, and the rule that rated most of its lines.
@@ -53,14 +53,14 @@ struct RankedIncident {
     template: Option<&'static cause::CauseTemplate>,
 }
 
-/// Returns all incidents in order and, for each entry that is a symptom, the verdict of its cause.
+/// Returns all incidents in order and, for each catalogue entry that is a symptom, the verdict of its cause.
 pub(crate) fn rank(
     analysis: &LogAnalysis<'_>,
     rated: Vec<RatedIncident>,
 ) -> (Vec<Incident>, BTreeMap<usize, Urgency>) {
     let entries = &analysis.catalogue.entries;
     let recognised = rated.into_iter().map(|RatedIncident { mut incident, rule }| {
-        let entry = analysis.catalogue.index(&incident.id);
+        let entry = analysis.catalogue.index_of(&incident.id);
         if let Some(entry) = entry {
             add_details(analysis, &mut incident, &entries[entry], rule);
             pluralize_title(&mut incident, &entries[entry]);
@@ -78,12 +78,12 @@ pub(crate) fn rank(
             outweighs && !is_symptom && (same_pod || item.incident.pods == analysis.totals.files)
         })
     };
-    let causes = cause::find(analysis)
+    let causes = cause::find_causes(analysis)
         .into_iter()
         .filter(|cause| !cause.template.is_guess || !has_better_message(cause));
     let causes = causes.map(|cause| {
-        let Cause { incident, template: known, .. } = cause;
-        RankedIncident { incident, entry: None, weight: known.weight, template: Some(known) }
+        let Cause { incident, template: template, .. } = cause;
+        RankedIncident { incident, entry: None, weight: template.weight, template: Some(template) }
     });
     let is_symptom =
         |item: &RankedIncident| item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
@@ -111,15 +111,15 @@ pub(crate) fn rank(
     }
     top_level.sort_by_key(sort_key);
     let mut incidents: Vec<_> = top_level.into_iter().map(|item| item.incident).collect();
-    if let Some(first) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
+    if let Some(top_incident) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
         let is_request = |id: &str| {
-            let effect = analysis.catalogue.index(id).and_then(|entry| analysis.catalogue.effect(entry));
+            let effect = analysis.catalogue.index_of(id).and_then(|entry| analysis.catalogue.effect(entry));
             matches!(effect, Some(FailureEffect::PushesFail | FailureEffect::QueriesFail))
         };
-        if !is_request(&first.id) {
-            let explained = first.symptoms.iter().any(|symptom| is_request(&symptom.id));
-            let since = first.first.filter(|_| !explained).map(|at| at.plus_secs(-CAUSE_LAG_SECS));
-            first.consequence = UserImpact::from_analysis(analysis).describe(since);
+        if !is_request(&top_incident.id) {
+            let explains_requests = top_incident.symptoms.iter().any(|symptom| is_request(&symptom.id));
+            let since = top_incident.first.filter(|_| !explains_requests).map(|time| time.plus_secs(-CAUSE_LAG_SECS));
+            top_incident.consequence = UserImpact::from_analysis(analysis).describe(since);
         }
     }
     for inferred in incidents.iter_mut().filter(|incident| incident.told) {
@@ -140,10 +140,10 @@ fn add_details(
     rule: Option<&RatingRule>,
 ) {
     let pods = incident.pods.clone();
-    let reason = || {
+    let exit_error = || {
         let processes =
             analysis.processes.iter().filter(|process| pods.iter().any(|pod| pod == process.display_name()));
-        let mut runs = processes.flat_map(|process| &process.runs).filter(|run| run.failed);
+        let mut runs = processes.flat_map(|process| &process.runs).filter(|run| run.has_crashed);
         runs.find_map(|run| Some(run.facts.exit_errors.first()?.text.clone()))
     };
     insert_pod_name(analysis, incident);
@@ -155,7 +155,7 @@ fn add_details(
     let peer_detail = match entry.peer.first().map(String::as_str) {
         Some("silent") if incident.peers.is_empty() => unresponsive_members(analysis, incident),
         Some("successor") => {
-            let new_compactor = next_compactor(analysis, incident);
+            let new_compactor = find_successor_compactor(analysis, incident);
             title_is_sentence = new_compactor.is_some();
             new_compactor.map(|pod| format!("{pod} has taken over"))
         }
@@ -167,9 +167,9 @@ fn add_details(
             quoted_detail(analysis, incident, entry)
         }
         _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
-        Some(LifecycleMark::Crashed) => reason().filter(|reason| {
-            let reason = reason.to_lowercase();
-            !entry.patterns.iter().any(|pattern| pattern.to_lowercase().contains(&reason))
+        Some(LifecycleMark::Crashed) => exit_error().filter(|error| {
+            let error = error.to_lowercase();
+            !entry.patterns.iter().any(|pattern| pattern.to_lowercase().contains(&error))
         }),
         _ if is_about_peer && incident.verdict > Urgency::Harmless && !incident.peers.is_empty() => {
             let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.as_str()).collect();
@@ -189,8 +189,8 @@ fn add_details(
         }
         return;
     };
-    if let Some(late) = rejections::lateness(&detail, incident.first) {
-        incident.title.push_str(&format!(", {late} behind"));
+    if let Some(delay) = rejections::format_lateness(&detail, incident.first) {
+        incident.title.push_str(&format!(", {delay} behind"));
     }
     incident.clue = rejections::divided_rate_limit(&detail).map(ConfigClue::SharedLimit);
     if incident.clue.is_some() {
@@ -207,23 +207,23 @@ fn add_details(
 fn quoted_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &CatalogueEntry) -> Option<String> {
     match entry.quote.first().map(String::as_str) {
         Some("^") => return leading_names(incident),
-        Some("@") => return addresses::describe_outcomes(analysis, incident),
+        Some("@") => return addresses::describe_connection_failures(analysis, incident),
         _ => {}
     }
-    let line = Fields::parse(&incident.evidence.first()?.text);
+    let fields = LogFields::parse(&incident.evidence.first()?.text);
     let text = entry.quote.iter().find_map(|name| match name.strip_prefix('~') {
-        Some(marker) => line.msg.rsplit_once(marker).map(|(_, rest)| rest),
-        None => line.get(name),
+        Some(marker) => fields.msg.rsplit_once(marker).map(|(_, rest)| rest),
+        None => fields.get(name),
     });
-    let text = text.or_else(|| (!line.is_structured).then_some(&*line.msg))?;
-    Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &line))
+    let text = text.or_else(|| (!fields.is_structured).then_some(&*fields.msg))?;
+    Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &fields))
 }
 
 /// Lists the name at the start of each line. A word that ends with a colon is a label, not a name.
 fn leading_names(incident: &Incident) -> Option<String> {
-    let lines = incident.evidence.iter().map(|line| Fields::parse(&line.text));
+    let lines = incident.evidence.iter().map(|line| LogFields::parse(&line.text));
     let first_word =
-        |line: Fields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
+        |line: LogFields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
     let names: BTreeSet<_> = lines.filter_map(first_word).filter(|name| !name.ends_with(':')).collect();
     (!names.is_empty()).then(|| format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMED_MEMBERS))
 }
@@ -278,10 +278,11 @@ fn insert_address(incident: &mut Incident) {
     }
 }
 
-/// Returns the `as_reason` phrase of the related entry with the highest weight, if the incident needs action.
+/// Returns the `as_reason` phrase of the related catalogue entry with the highest weight, if the incident
+/// needs action.
 fn reason_phrase<'a>(analysis: &LogAnalysis<'a>, incident: &Incident) -> Option<&'a str> {
     let related = incident.reasons.iter().chain(&incident.symptoms);
-    let entries = related.filter_map(|related| analysis.catalogue.index(&related.id));
+    let entries = related.filter_map(|related| analysis.catalogue.index_of(&related.id));
     let reasons = entries.map(|entry| &analysis.catalogue.entries[entry]);
     let reasons = reasons.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
     reasons.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
@@ -294,8 +295,8 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
         analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
             && group.key.peer != NO_PEER
             && incident.pods.iter().any(|incident_pod| incident_pod == pod)
-            && group.last >= incident.first.map(|at| at.plus_secs(-CAUSE_LAG_SECS))
-            && group.first <= incident.last
+            && group.last_time >= incident.first.map(|time| time.plus_secs(-CAUSE_LAG_SECS))
+            && group.first_time <= incident.last
     };
     let mut counts = BTreeMap::<String, u64>::new();
     for group in analysis.groups.all.iter().filter(is_unresponsive) {
@@ -315,32 +316,32 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
 }
 
 /// Returns the pod that has taken over compaction since the incident.
-fn next_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
-    let since = incident.first.map(|at| at.plus_secs(-CAUSE_LAG_SECS));
-    let groups = analysis.groups_with_role(EntryRole::TakesOver).filter(|group| group.last >= since);
-    let last = groups.max_by_key(|group| (group.last, group.last_position))?;
+fn find_successor_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+    let since = incident.first.map(|time| time.plus_secs(-CAUSE_LAG_SECS));
+    let groups = analysis.groups_with_role(EntryRole::TakesOver).filter(|group| group.last_time >= since);
+    let last = groups.max_by_key(|group| (group.last_time, group.last_position))?;
     let pod = analysis.processes[last.key.process as usize].display_name();
     (!incident.pods.iter().any(|incident_pod| incident_pod == pod)).then(|| pod.to_owned())
 }
 
 /// Adds the meaning of the line's error to the title, and uses its advice.
 fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: Option<&RatingRule>) {
-    let Some(line) = incident.evidence.first().map(|line| Fields::parse(&line.text)) else { return };
-    // The header of a list of errors, without its items, also says nothing.
+    let Some(fields) = incident.evidence.first().map(|line| LogFields::parse(&line.text)) else { return };
+    // The header of a list of errors counts as empty if its items are missing.
     let is_empty_error = |error: &str| {
         let error = error.trim_end_matches(':');
         matches!(error, "" | "null" | "<nil>")
             || error.ends_with("error occurred")
             || error.ends_with("errors occurred")
     };
-    let Some(error) = line.errors().find(|error| !is_empty_error(error)) else { return };
+    let Some(error) = fields.errors().find(|error| !is_empty_error(error)) else { return };
     let advice = cause::meaning(error);
     let detail = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let detail = detail.unwrap_or_else(|| shorten(error, MAX_QUOTE_CHARS));
     // The rule already has a title and advice, but doesn't say which tenant's limit was hit.
     if rule.is_some_and(|rule| rule.title.is_some()) {
         if is_about_limit(error) {
-            let quote = with_tenant(shorten(error, MAX_QUOTE_CHARS), &line);
+            let quote = with_tenant(shorten(error, MAX_QUOTE_CHARS), &fields);
             incident.add_quote(quote);
         }
         return;
@@ -354,16 +355,16 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
     if rule.is_some_and(|rule| rule.check.is_some()) {
         return;
     }
-    let inner = incident.reasons.iter().filter_map(|reason| analysis.catalogue.index(&reason.id));
-    let inner = inner.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
-    match (advice, inner) {
+    let nested_entries = incident.reasons.iter().filter_map(|reason| analysis.catalogue.index_of(&reason.id));
+    let nested_entry = nested_entries.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
+    match (advice, nested_entry) {
         (Some(advice), _) => {
             (incident.check, incident.asks_rings) = (advice.check, false);
             (incident.fix, incident.avoid) = (advice.fix, None);
         }
-        (None, Some(inner)) => {
-            (incident.check, incident.asks_rings) = (inner.check.clone(), inner.asks_rings);
-            (incident.fix, incident.avoid) = (inner.fix.clone(), inner.avoid.clone());
+        (None, Some(nested_entry)) => {
+            (incident.check, incident.asks_rings) = (nested_entry.check.clone(), nested_entry.asks_rings);
+            (incident.fix, incident.avoid) = (nested_entry.fix.clone(), nested_entry.avoid.clone());
         }
         (None, None) => {}
     }

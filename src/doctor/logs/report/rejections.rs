@@ -6,7 +6,7 @@ use crate::base::go::duration;
 use crate::doctor::logs::timestamp::LogTime;
 
 /// Returns how far behind a rejected log entry was, such as `4h28m`.
-pub(crate) fn lateness(text: &str, now: Option<LogTime>) -> Option<String> {
+pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String> {
     let (_, time) = text.split_once("entry with timestamp ")?;
     let late_secs = now?.seconds_since(LogTime::parse(time.get(..19)?)?);
     let minutes = u64::try_from(late_secs).ok()? / 60;
@@ -31,9 +31,9 @@ mod tests {
         let text =
             "entry with timestamp 2026-11-22 05:32:00.5 +0000 UTC ignored, reason: 'entry too far behind'";
         let now = LogTime::parse("2026-11-22T10:00:10Z");
-        assert_eq!(lateness(text, now).as_deref(), Some("4h28m"));
-        assert_eq!(lateness(text, LogTime::parse("2026-11-22T05:32:10Z")), None);
-        assert_eq!(lateness(text, None), None);
+        assert_eq!(format_lateness(text, now).as_deref(), Some("4h28m"));
+        assert_eq!(format_lateness(text, LogTime::parse("2026-11-22T05:32:10Z")), None);
+        assert_eq!(format_lateness(text, None), None);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Writes the sentences of a log report, with real names, counts and times.
+//! Formats the sentences of a log report: the headline, the explanation, and the summary of each incident.
 
 use std::time::Duration;
 
@@ -6,23 +6,23 @@ use super::quote::without_long_quote;
 use crate::base::go::duration;
 use crate::base::text::{format_short_list, join_sentences};
 use crate::doctor::finding::{Headline, Urgency};
-use crate::doctor::logs::analysis::process::host;
+use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::model::{Incident, PeerCount, UnknownLine};
 use crate::doctor::logs::timestamp::LogTime;
 
-/// Further names in a sentence are only counted.
+/// The maximum number of names that are listed in one sentence. The rest appear as a count.
 const MAX_LISTED_NAMES: usize = 3;
 
 /// Prefixes the title of an incident that is over.
 pub(crate) const EARLIER_PREFIX: &str = "Earlier: ";
 
-/// Added if a log shows no problems.
+/// The note that is added if a log shows no problems.
 const NO_PROOF_NOTE: &str = "Logs don’t show everything, so this doesn’t prove that the cluster is healthy. Check \
                         that /ring on each pod lists all your ingesters as ACTIVE.";
 
 /// Describes which pods logged an incident, how often, about which peers, and when.
 pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> String {
-    let about = match peers {
+    let peers_phrase = match peers {
         [] => String::new(),
         peers => {
             let names: Vec<_> = peers
@@ -36,7 +36,7 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
         }
     };
     format!(
-        "{} logged it {}{about}{}.",
+        "{} logged it {}{peers_phrase}{}.",
         list_names(&incident.pods),
         format_times(incident.count),
         format_time_range(incident.first, incident.last)
@@ -44,16 +44,16 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
 }
 
 /// Returns the headline and the explanation for a whole report.
-pub(crate) fn headline(
+pub(crate) fn headline_and_explanation(
     verdict: Urgency,
     incidents: &[Incident],
     unknown: &[UnknownLine],
     unknown_count: u64,
 ) -> (Headline, String) {
-    let errors = describe_unknown_errors(unknown);
-    let first = incidents.first().filter(|first| first.verdict > Urgency::Harmless || errors.is_none());
-    let Some(first) = first else {
-        let text = no_match_headline(incidents, errors, unknown_count);
+    let unknown_errors_note = describe_unknown_errors(unknown);
+    let top_incident = incidents.first().filter(|first| first.verdict > Urgency::Harmless || unknown_errors_note.is_none());
+    let Some(top_incident) = top_incident else {
+        let text = no_match_headline(incidents, unknown_errors_note, unknown_count);
         let error = unknown.iter().find(|line| line.level == "error").map_or("", |line| line.text.as_str());
         return (
             with_brief(text.clone().into(), &text, error),
@@ -62,46 +62,46 @@ pub(crate) fn headline(
     };
     let others = incidents.iter().skip(1).filter(|other| other.verdict == verdict && !other.routine);
     let others: Vec<_> = others.map(|other| other.title.as_str()).collect();
-    let also = match &others[..] {
+    let also_note = match &others[..] {
         [] => String::new(),
         _ if verdict < Urgency::Look => String::new(),
         [title] => format!("Also: {title}."),
         [title, rest @ ..] => format!("Also: {title}; and {} more.", rest.len()),
     };
-    let also = match errors {
-        Some(errors) if verdict < Urgency::Act => join_sentences([&*also, &errors]),
-        _ => also,
+    let also_note = match unknown_errors_note {
+        Some(note) if verdict < Urgency::Act => join_sentences([&*also_note, &note]),
+        _ => also_note,
     };
-    let pods = Some(list_names(&first.pods)).filter(|_| !first.names_pod && !first.pods.is_empty());
-    let at = first.first.map(|at| format!("{} UTC", at.time_of_day()));
-    let origin = pods.into_iter().chain(at).collect::<Vec<_>>().join(", ");
+    let pods = Some(list_names(&top_incident.pods)).filter(|_| !top_incident.names_pod && !top_incident.pods.is_empty());
+    let time = top_incident.first.map(|at| format!("{} UTC", at.time_of_day()));
+    let origin = pods.into_iter().chain(time).collect::<Vec<_>>().join(", ");
     let origin = if origin.is_empty() { origin } else { format!(" ({origin})") };
     let consequence =
-        if first.consequence.is_empty() { String::new() } else { format!("; {}", first.consequence) };
-    let result = match verdict {
-        _ if first.told => Headline::new(format!("{}{consequence}.", first.title), &also),
-        Urgency::NothingFound if first.routine => {
+        if top_incident.consequence.is_empty() { String::new() } else { format!("; {}", top_incident.consequence) };
+    let report_headline = match verdict {
+        _ if top_incident.told => Headline::new(format!("{}{consequence}.", top_incident.title), &also_note),
+        Urgency::NothingFound if top_incident.routine => {
             "No known problems. Ringside recognised only routine lines.".into()
         }
         Urgency::NothingFound => {
-            Headline::new("No lasting problem.", &format!("{}{origin}{consequence}.", first.title))
+            Headline::new("No lasting problem.", &format!("{}{origin}{consequence}.", top_incident.title))
         }
-        _ => Headline::new(format!("{}{origin}{consequence}.", first.title), &also),
+        _ => Headline::new(format!("{}{origin}{consequence}.", top_incident.title), &also_note),
     };
-    let result = if first.told || verdict > Urgency::NothingFound {
-        with_brief(result, &format!("{}{consequence}.", first.title), &first.quote)
+    let report_headline = if top_incident.told || verdict > Urgency::NothingFound {
+        with_brief(report_headline, &format!("{}{consequence}.", top_incident.title), &top_incident.quote)
     } else {
-        result
+        report_headline
     };
-    let why = match verdict {
+    let explanation = match verdict {
         Urgency::Wait => {
-            format!("{} Wait until {}.", first.why, first.until.as_deref().unwrap_or("these lines stop"))
+            format!("{} Wait until {}.", top_incident.why, top_incident.until.as_deref().unwrap_or("these lines stop"))
         }
         // The advice is left out, because it is always shown separately.
-        Urgency::Look | Urgency::Act => first.why.clone(),
+        Urgency::Look | Urgency::Act => top_incident.why.clone(),
         _ => format!("{NO_PROOF_NOTE}{}", unknown_lines_note(unknown_count)),
     };
-    (result, why)
+    (report_headline, explanation)
 }
 
 /// Sets a headline's short form to `text`, without `quote` if that is long.
@@ -127,8 +127,8 @@ fn describe_unknown_errors(unknown: &[UnknownLine]) -> Option<String> {
     })
 }
 
-fn no_match_headline(incidents: &[Incident], errors: Option<String>, unknown_count: u64) -> String {
-    match errors {
+fn no_match_headline(incidents: &[Incident], unknown_errors_note: Option<String>, unknown_count: u64) -> String {
+    match unknown_errors_note {
         Some(errors) => errors,
         None if incidents.is_empty() && unknown_count > 0 => {
             "There are no known messages about Loki’s rings or memberlist, only unknown warnings.".to_owned()
@@ -166,11 +166,11 @@ fn unknown_lines_note(count: u64) -> String {
 }
 
 /// Whether two names mean the same peer: `loki-3 (10.0.0.3:9095)` and `loki-3`, or two ports of one host.
-pub(crate) fn same_peer(a: &str, b: &str) -> bool {
+pub(crate) fn is_same_peer(a: &str, b: &str) -> bool {
     let parts = |name: &str| -> Vec<String> {
         name.split([' ', '(', ')'])
             .filter(|part| !part.is_empty())
-            .map(|part| host(part).to_owned())
+            .map(|part| host_of(part).to_owned())
             .collect()
     };
     let others = parts(b);
@@ -180,12 +180,12 @@ pub(crate) fn same_peer(a: &str, b: &str) -> bool {
 fn format_time_range(first: Option<LogTime>, last: Option<LogTime>) -> String {
     match (first, last) {
         (Some(first), Some(last)) if last.seconds_since(first) > 0 => {
-            let span = Duration::from_secs(last.seconds_since(first).unsigned_abs());
+            let elapsed = Duration::from_secs(last.seconds_since(first).unsigned_abs());
             format!(
                 " from {} to {} UTC ({})",
                 first.time_of_day(),
                 last.time_of_day(),
-                duration::format(span)
+                duration::format(elapsed)
             )
         }
         (Some(first), _) => format!(" at {} UTC", first.time_of_day()),
@@ -193,7 +193,7 @@ fn format_time_range(first: Option<LogTime>, last: Option<LogTime>) -> String {
     }
 }
 
-/// Lists the first few names, and counts the others.
+/// Lists the first few names, followed by the number of the others.
 pub(crate) fn list_names(names: &[String]) -> String {
     match names {
         [] => "A process".to_owned(),

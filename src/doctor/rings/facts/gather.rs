@@ -1,4 +1,4 @@
-//! Groups saved pages and polled sources by the process that they came from.
+//! Groups saved endpoint responses ("pages") and polled sources by the process that they came from.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -15,30 +15,30 @@ use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::platform::unmark_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording::{self, RecordingError};
-use crate::cluster::watch::{Source, SourceKind, heartbeat_gap, may_be_down};
+use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for, may_be_down};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 use crate::doctor::rings::heartbeats::history;
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 
-/// More than a real paste ever holds.
+/// The maximum number of responses that are read from one pasted text. Real pastes have fewer.
 const MAX_PAGES_PER_PASTE: usize = 500;
 
-/// Adds saved pages to the processes that they came from. Returns whether `text` was a page or a series of
-/// pages.
+/// Adds the saved responses in `text` to the processes that they came from. Returns whether `text` was a
+/// response or a series of responses.
 pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -> bool {
     let text = redact(text);
     let (file, text) = (&*unmark_commands(file), &*unmark_commands(&text));
     let mut parsed = Vec::<ProcessEvidence>::new();
     let has_name_headers = text.contains("\n==> ");
-    let (mut listed, mut others) = (Vec::new(), Vec::new());
+    let (mut listed_pods, mut other_down_pods) = (Vec::new(), Vec::new());
     for (index, page) in response::split_responses(text).take(MAX_PAGES_PER_PASTE).enumerate() {
         if let Some(pods) = pod_list::parse(page) {
-            let (ring_pods, other_pods) = pods
+            let (ring_pods, non_loki_pods) = pods
                 .into_iter()
                 .map(ProcessEvidence::from_listed_pod)
                 .partition::<Vec<_>, _>(|pod| role::runs_loki(&pod.name));
-            listed.extend(ring_pods);
-            others.extend(other_pods.into_iter().filter(ProcessEvidence::is_reported_down));
+            listed_pods.extend(ring_pods);
+            other_down_pods.extend(non_loki_pods.into_iter().filter(ProcessEvidence::is_reported_down));
             continue;
         }
         match parse_page(file, page) {
@@ -53,16 +53,16 @@ pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -
         }
     }
     let has_content = !text.trim().is_empty();
-    // If Kubernetes has none of the pods, the command used the wrong namespace. If no pod returned a page,
-    // the user may lack permission.
+    // If no pod returned a response, the errors aren't about Loki: the command used the wrong namespace, or
+    // the user lacks permission.
     if !parsed.iter().any(|process| process.pages().is_some()) {
         parsed.retain(|process| !process.is_empty_response());
     }
     // A gateway or a cache that is down is only reported if there is nothing else to report.
-    if parsed.is_empty() && !listed.iter().any(ProcessEvidence::is_reported_down) {
-        listed.append(&mut others);
+    if parsed.is_empty() && !listed_pods.iter().any(ProcessEvidence::is_reported_down) {
+        listed_pods.append(&mut other_down_pods);
     }
-    parsed.extend(listed);
+    parsed.extend(listed_pods);
     for (index, mut process) in parsed.into_iter().enumerate() {
         if index > 0 && process.host.is_none() && process.name == process_name(file) {
             process.name = format!("{} ({})", process.name, index + 1);
@@ -75,25 +75,25 @@ pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -
 /// The Kubernetes status for a pod that doesn't exist.
 const NOT_FOUND: &str = "NotFound";
 
-/// The start of kubectl's error for a timeout. kubectl listed the pod a moment earlier, so the timeout is the
-/// pod's, not the API server's.
+/// The start of kubectl's error for a timeout. kubectl listed the pod a moment earlier, so it is the pod that
+/// timed out, not the API server.
 const KUBECTL_TIMEOUT_PREFIX: &str = "Unable to connect to the server: ";
 
-/// Interprets a Kubernetes error as the process's response, if the error explains why there is no page.
+/// Interprets a Kubernetes error as the process's result, if the error explains why there is no response.
 fn parse_kubectl_error(name: &str, error: &str) -> Option<Result<ProcessPages, String>> {
     if let Some((_, reason)) = error.split_once("error trying to reach service: ") {
         return Some(Err(reason.to_owned()));
     }
-    let is_unknown = error.contains("pods \"") && error.ends_with("\" not found");
-    is_unknown.then(|| {
-        let is_down = Some(NOT_FOUND.to_owned());
-        let pod = ListedPod { name: name.to_owned(), is_down, ..ListedPod::default() };
+    let is_not_found = error.contains("pods \"") && error.ends_with("\" not found");
+    is_not_found.then(|| {
+        let down_reason = Some(NOT_FOUND.to_owned());
+        let pod = ListedPod { name: name.to_owned(), is_down: down_reason, ..ListedPod::default() };
         Ok(ProcessPages { pod: Some(pod), ..ProcessPages::default() })
     })
 }
 
-/// Parses one saved page. `None` if the text isn't a page; `Some(None)` for a page that isn't used here, such
-/// as `/services`.
+/// Parses one saved response. `None` if the text isn't a response; `Some(None)` for an endpoint that isn't
+/// used here, such as `/services`.
 #[expect(clippy::option_option, reason = "no page, no news, news")]
 fn parse_page(file: &str, text: &str) -> Option<Option<ProcessEvidence>> {
     let saved = SavedResponse::parse(text);
@@ -133,8 +133,8 @@ fn parse_page(file: &str, text: &str) -> Option<Option<ProcessEvidence>> {
     Some(Some(ProcessEvidence { name, host, answer: result, readiness, over_time: Vec::new() }))
 }
 
-/// Whether two consecutive pages may be from the same process. People paste either one page of each process
-/// or several pages of one.
+/// Whether two consecutive responses may be from the same process. Users paste either one endpoint of each
+/// process, or several endpoints of one process.
 fn may_be_same_process(last: &ProcessEvidence, next: &ProcessEvidence) -> bool {
     if last.name != next.name {
         return false;
@@ -152,8 +152,8 @@ fn may_be_same_process(last: &ProcessEvidence, next: &ProcessEvidence) -> bool {
 
 /// Merges `new` into the matching process, or appends it if none matches.
 fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence) {
-    // Without a host, only the name identifies a process. But a process's copy of the ring never goes back in
-    // time.
+    // Without a host, only the name identifies a process. But two responses can only be from one process if
+    // one ring could have evolved into the other.
     let are_rings_compatible = |existing: &ProcessEvidence| match (&existing.answer, &new.answer) {
         (
             Ok(ProcessPages { ring: Some(existing_ring), .. }),
@@ -181,8 +181,8 @@ fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidenc
     }
 }
 
-/// Adds the pages of a source. Each additional ring of a process is a separate source, and is merged into
-/// that process.
+/// Adds the responses of a polled source. Each additional ring of a process is a separate source, and is
+/// merged into that process.
 pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence) {
     let is_additional_ring =
         new.pages().is_some_and(|pages| pages.ring.is_none() && !pages.others.is_empty());
@@ -200,7 +200,7 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
 
 /// Adds the state of each source at the end of a recording.
 pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
-    let recorded = recording::parse(text, heartbeat_gap(RingAssumptions::default().ring.heartbeat_timeout))?;
+    let recorded = recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
     let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
     // Pages without a timestamp are valid at any time.
     let end = sources.iter().filter_map(|source| source.history.last_poll_at()).max();
@@ -239,7 +239,7 @@ fn merge(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     }
 }
 
-/// Ranks responses by how informative they are: a page, then the reason why the pod is down, then an error,
+/// Ranks results by how informative they are: a response, then the reason why the pod is down, then an error,
 /// then a running pod.
 fn precedence(result: &Result<ProcessPages, String>) -> u8 {
     match result {
@@ -250,8 +250,8 @@ fn precedence(result: &Result<ProcessPages, String>) -> u8 {
     }
 }
 
-/// Derives a process's name from the path of one of its pages. If the file is named only after the page, as
-/// in `loki-1/ring.json`, the folder gives the name. An IP address is kept whole.
+/// Derives a process's name from the path of a saved response. If the file is named only after the endpoint,
+/// as in `loki-1/ring.json`, the folder gives the name. An IP address is kept whole.
 fn process_name(file: &str) -> &str {
     let parts = file.rsplit('/').filter(|part| !matches!(*part, "" | "-" | "." | ".."));
     let name = parts.clone().find(|part| !is_named_after_page(part)).or_else(|| parts.clone().next());
@@ -266,16 +266,17 @@ pub fn is_named_after_page(file: &str) -> bool {
     matches!(file.split('.').next(), Some("memberlist" | "metrics" | "page" | "ready" | "ring"))
 }
 
-/// An older response says nothing about the current state.
+/// A polled response that is older than this says nothing about the current state.
 const MAX_POLL_AGE: Duration = Duration::from_secs(30);
-/// Longer than `MAX_POLL_AGE`, because pasting the next page may take a while.
+/// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because pasting the next one may
+/// take a while.
 const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
     fn from_listed_pod(pod: ListedPod) -> Self {
         let (name, host) = (pod.name.clone(), pod.ip.clone());
-        let answer = Ok(ProcessPages { pod: Some(pod), ..ProcessPages::default() });
-        Self { name, host, answer, readiness: None, over_time: Vec::new() }
+        let result = Ok(ProcessPages { pod: Some(pod), ..ProcessPages::default() });
+        Self { name, host, answer: result, readiness: None, over_time: Vec::new() }
     }
 
     /// The pages that the process itself returned.
@@ -309,12 +310,12 @@ impl ProcessEvidence {
 
     /// Whether the request returned nothing about this process: an empty error, or "pod not found".
     fn is_empty_response(&self) -> bool {
-        let is_unknown = |pod: &ListedPod| pod.is_down.as_deref() == Some(NOT_FOUND);
-        self.answer.as_ref().is_err_and(String::is_empty) || self.pod().is_some_and(is_unknown)
+        let is_not_found = |pod: &ListedPod| pod.is_down.as_deref() == Some(NOT_FOUND);
+        self.answer.as_ref().is_err_and(String::is_empty) || self.pod().is_some_and(is_not_found)
     }
 
-    /// The pages or the error of a watched source at a point in time. `None` if the source wasn't queried
-    /// around then.
+    /// Builds the evidence from a watched source's responses or error at a point in time. `None` if the
+    /// source wasn't queried around then.
     pub fn from_source(source: &Source, at: WallTime) -> Option<Self> {
         let max_age = if source.kind == SourceKind::Polled { MAX_POLL_AGE } else { MAX_PASTE_AGE };
         let is_recent = |time: WallTime| time <= at && at.since(time).is_some_and(|age| age < max_age);
@@ -323,10 +324,10 @@ impl ProcessEvidence {
         let host = Some(host.to_owned()).filter(|host| !host.is_empty());
         let frame = source.history.frame_at(at).filter(|frame| frame.at <= at);
         let name = source.display_name(frame).to_string();
-        // A readiness that was saved once is stale for a source that is polled.
+        // A `/ready` result that was saved once is out of date for a source that is polled.
         let readiness = source.readiness.filter(|_| source.kind != SourceKind::Polled);
-        let with_answer =
-            |answer| Self { name: name.clone(), host, answer, readiness, over_time: Vec::new() };
+        let with_result =
+            |result| Self { name: name.clone(), host, answer: result, readiness, over_time: Vec::new() };
         let non_ring_pages = || ProcessPages {
             memberlist: source.memberlist.clone(),
             has_no_memberlist: source.has_no_memberlist,
@@ -335,16 +336,16 @@ impl ProcessEvidence {
             ..ProcessPages::default()
         };
         // Treat a process that was down from the start like one that dies while it is watched.
-        let silence = source.history.failure_at(at).filter(|miss| is_recent(miss.until.min(at)));
-        let answer = match (silence, frame) {
-            _ if let Some(refusal) = &source.refusal => Err(refusal.to_string()),
+        let poll_failure = source.history.failure_at(at).filter(|failure| is_recent(failure.until.min(at)));
+        let result = match (poll_failure, frame) {
+            _ if let Some(error) = &source.refusal => Err(error.to_string()),
             _ if source.pod.is_some() => {
                 Ok(ProcessPages { pod: source.pod.clone(), ..ProcessPages::default() })
             }
-            (Some(silence), _) => Err(silence.why.to_string()),
+            (Some(failure), _) => Err(failure.why.to_string()),
             (None, Some(frame)) if is_recent(frame.at) => {
-                let wavering = history::premature_timeouts(&source.history, frame);
-                let mut pages = ProcessPages { at: Some(frame.at), wavering, ..non_ring_pages() };
+                let premature_timeouts = history::premature_timeouts(&source.history, frame);
+                let mut pages = ProcessPages { at: Some(frame.at), wavering: premature_timeouts, ..non_ring_pages() };
                 pages.add_ring(&source.address, frame.to_page());
                 Ok(pages)
             }
@@ -353,7 +354,7 @@ impl ProcessEvidence {
         };
         let history_findings = frame.map(|frame| history::findings_at(&name, &source.history, frame));
         let history_findings = history_findings.unwrap_or_default();
-        Some(Self { over_time: history_findings, ..with_answer(answer) })
+        Some(Self { over_time: history_findings, ..with_result(result) })
     }
 }
 
@@ -363,25 +364,25 @@ impl RingAssumptions {
         configs: impl Iterator<Item = &'e ConfigReport> + Clone,
         processes: &[ProcessEvidence],
     ) -> Self {
-        let value =
+        let setting_value =
             |key: &str| configs.clone().find_map(|config| config.get(key)).map(|setting| &setting.value);
         let mut assumptions = Self::default();
         let metrics = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.metrics.as_ref());
         let factor_from_metrics = metrics.filter_map(|metrics| metrics.replication_factor).max();
-        let factor = match value("ingester.lifecycler.ring.replication_factor") {
+        let factor = match setting_value("ingester.lifecycler.ring.replication_factor") {
             Some(ConfigValue::Int(factor)) => u64::try_from(*factor).ok(),
             _ => factor_from_metrics,
         };
         if let Some(factor) = factor.filter(|factor| (1..=1_000).contains(factor)) {
             (assumptions.ring.replication_factor, assumptions.is_factor_known) = (factor as usize, true);
         }
-        if let Some(ConfigValue::Bool(aware)) = value("ingester.lifecycler.ring.zone_awareness_enabled") {
-            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (*aware, true);
+        if let Some(ConfigValue::Bool(is_zone_aware)) = setting_value("ingester.lifecycler.ring.zone_awareness_enabled") {
+            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (*is_zone_aware, true);
         }
-        if let Some(ConfigValue::Span(timeout)) = value("ingester.lifecycler.ring.heartbeat_timeout") {
+        if let Some(ConfigValue::Span(timeout)) = setting_value("ingester.lifecycler.ring.heartbeat_timeout") {
             assumptions.ring.heartbeat_timeout = *timeout;
         }
-        if let Some(ConfigValue::Span(period)) = value("ingester.lifecycler.heartbeat_period") {
+        if let Some(ConfigValue::Span(period)) = setting_value("ingester.lifecycler.heartbeat_period") {
             assumptions.heartbeat_period = *period;
         }
         assumptions
@@ -415,7 +416,7 @@ mod tests {
     #[test]
     fn kubectl_output_assigns_rings_and_errors_to_their_pods() {
         let parse_output = |pods: &[(&str, &str)]| {
-            let pods = pods.iter().map(|(pod, answer)| format!("==> {pod} <==\n{answer}\n\n"));
+            let pods = pods.iter().map(|(pod, response)| format!("==> {pod} <==\n{response}\n\n"));
             let output = format!("me@host:~$ for pod in ...\n{}me@host:~$ ", pods.collect::<String>());
             let mut processes = Vec::new();
             assert!(add_pages(&mut processes, "pasted", &output));
@@ -473,8 +474,8 @@ mod tests {
         for (host, ring) in [("a", "/ring"), ("b", "/ring"), ("a", "/ruler/ring"), ("c", "/ruler/ring")] {
             add_source(&mut processes, source(host, ring));
         }
-        let others = |process: &ProcessEvidence| process.answer.as_ref().unwrap().others.len();
-        assert_eq!(processes.iter().map(others).collect::<Vec<_>>(), [1, 0, 1]);
+        let other_ring_count = |process: &ProcessEvidence| process.answer.as_ref().unwrap().others.len();
+        assert_eq!(processes.iter().map(other_ring_count).collect::<Vec<_>>(), [1, 0, 1]);
     }
 
     #[test]

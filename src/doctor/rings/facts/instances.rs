@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::recent_logs::{AddressSighting, RecentLogFailures};
-use super::view::{ProcessView, instance_of};
+use super::view::{ProcessView, instance_id_of};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
 use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
@@ -14,7 +14,7 @@ use crate::dskit::ring::InstanceState;
 
 /// A piece of evidence that an instance is down.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum DownSign {
+pub(crate) enum DownEvidence {
     /// The instance's process was queried and didn't respond.
     Unresponsive(ConnectionFailure),
     /// A log shows that connections to the instance fail, and it has shown no sign of life since. The flag is
@@ -59,7 +59,7 @@ impl ConnectionFailure {
     }
 }
 
-/// Everything that pages and logs show about one ingester.
+/// Everything that endpoint responses and logs show about one ingester.
 #[derive(Debug, Clone)]
 pub(crate) struct InstanceEvidence {
     pub(crate) id: Arc<str>,
@@ -67,15 +67,16 @@ pub(crate) struct InstanceEvidence {
     pub(crate) addrs: BTreeSet<Arc<str>>,
     pub(crate) state: InstanceState,
     /// The newest heartbeat in any copy of the ring, in Unix seconds by the instance's own clock.
-    pub(crate) heartbeat: i64,
-    pub(crate) registered: i64,
+    pub(crate) heartbeat_at: i64,
+    /// When the instance registered in the ring, in Unix seconds.
+    pub(crate) registered_at: i64,
     /// Whether the instance's own process responded just now.
-    pub(crate) responds: bool,
+    pub(crate) is_responding: bool,
     /// Whether the instance is running, but a log shows that requests don't reach it.
     pub(crate) is_cut_off: bool,
     /// The pod's status, if Kubernetes reports it as down.
     pub(crate) down_pod: Option<ListedPod>,
-    pub(crate) signs: Vec<DownSign>,
+    pub(crate) down_evidence: Vec<DownEvidence>,
 }
 
 /// Messages refer to an instance by its ID.
@@ -87,23 +88,23 @@ impl AsRef<str> for InstanceEvidence {
 
 impl InstanceEvidence {
     /// Whether the evidence suffices to count the instance as down: the ring or Kubernetes says so, its port
-    /// is closed, or it doesn't respond and there is a second sign. Late heartbeats and absence from
-    /// memberlist aren't enough alone, because they travel by gossip and requests don't.
+    /// is closed, or it doesn't respond and there is a second piece of evidence. Late heartbeats and absence
+    /// from memberlist aren't enough alone, because they travel by gossip and requests don't.
     pub(crate) fn is_down(&self) -> bool {
-        let is_conclusive = |sign: &DownSign| {
-            matches!(sign, DownSign::Unhealthy(_) | DownSign::Stopping | DownSign::PortClosed(_))
+        let is_conclusive = |evidence: &DownEvidence| {
+            matches!(evidence, DownEvidence::Unhealthy(_) | DownEvidence::Stopping | DownEvidence::PortClosed(_))
         };
         let is_unresponsive_or_starting = self.connection_failure().is_some() || self.is_starting();
         let is_reported_down = self.down_pod.is_some();
-        !self.responds
+        !self.is_responding
             && (is_reported_down
-                || self.signs.iter().any(is_conclusive)
-                || is_unresponsive_or_starting && self.signs.len() > 1)
+                || self.down_evidence.iter().any(is_conclusive)
+                || is_unresponsive_or_starting && self.down_evidence.len() > 1)
     }
 
     /// Whether the instance is shutting down, and still serves queries until it is done.
     pub(crate) fn is_stopping(&self) -> bool {
-        self.signs.contains(&DownSign::Stopping)
+        self.down_evidence.contains(&DownEvidence::Stopping)
             && self.connection_failure().is_none()
             && self.closed_port().is_none()
             && !self.is_marked_unhealthy()
@@ -119,35 +120,35 @@ impl InstanceEvidence {
     }
 
     pub(crate) fn may_be_down(&self) -> bool {
-        !self.responds && !self.signs.is_empty()
+        !self.is_responding && !self.down_evidence.is_empty()
     }
 
     /// Whether the instance wasn't queried, so that its heartbeat is the latest evidence about it.
     pub(crate) fn is_unverified(&self) -> bool {
-        !self.responds && !self.is_down() && !self.is_starting() && self.connection_failure().is_none()
+        !self.is_responding && !self.is_down() && !self.is_starting() && self.connection_failure().is_none()
     }
 
     pub(crate) fn is_starting(&self) -> bool {
-        self.signs.contains(&DownSign::Starting)
+        self.down_evidence.contains(&DownEvidence::Starting)
     }
 
     /// `Some` if a log shows that the instance's port is closed: true if connections are refused, false if
     /// they time out.
     pub(crate) fn closed_port(&self) -> Option<bool> {
-        self.signs.iter().find_map(|sign| match sign {
-            DownSign::PortClosed(is_refused) => Some(*is_refused),
+        self.down_evidence.iter().find_map(|evidence| match evidence {
+            DownEvidence::PortClosed(is_refused) => Some(*is_refused),
             _ => None,
         })
     }
 
-    /// Whether a page or a log shows the instance as UNHEALTHY.
+    /// Whether a `/ring` response or a log shows the instance as UNHEALTHY.
     pub(crate) fn is_marked_unhealthy(&self) -> bool {
-        self.signs.iter().any(|sign| matches!(sign, DownSign::Unhealthy(_)))
+        self.down_evidence.iter().any(|evidence| matches!(evidence, DownEvidence::Unhealthy(_)))
     }
 
     pub(crate) fn connection_failure(&self) -> Option<ConnectionFailure> {
-        self.signs.iter().find_map(|sign| match sign {
-            DownSign::Unresponsive(failure) => Some(*failure),
+        self.down_evidence.iter().find_map(|evidence| match evidence {
+            DownEvidence::Unresponsive(failure) => Some(*failure),
             _ => None,
         })
     }
@@ -175,17 +176,17 @@ pub(crate) fn collect_evidence(
                 id: Arc::clone(id),
                 addrs: BTreeSet::new(),
                 state: desc.state,
-                heartbeat: i64::MIN,
-                registered: desc.registered_timestamp,
-                responds: false,
+                heartbeat_at: i64::MIN,
+                registered_at: desc.registered_timestamp,
+                is_responding: false,
                 is_cut_off: false,
                 down_pod: None,
-                signs: Vec::new(),
+                down_evidence: Vec::new(),
             });
             instance.addrs.insert(Arc::clone(&desc.addr));
-            if desc.timestamp > instance.heartbeat {
-                (instance.heartbeat, instance.state) = (desc.timestamp, desc.state);
-                instance.registered = desc.registered_timestamp;
+            if desc.timestamp > instance.heartbeat_at {
+                (instance.heartbeat_at, instance.state) = (desc.timestamp, desc.state);
+                instance.registered_at = desc.registered_timestamp;
             }
         }
     }
@@ -197,24 +198,24 @@ pub(crate) fn collect_evidence(
         })
         .collect();
     for process in processes {
-        let own_id = instance_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
+        let own_id = instance_id_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
         let Some(instance) = own_id.and_then(|id| by_id.get_mut(&id)) else { continue };
         match &process.answer {
             Ok(ProcessPages { pod: Some(pod), .. }) => {
                 instance.down_pod = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
-                instance.signs.extend(
-                    instance.down_pod.is_some().then_some(DownSign::Unresponsive(ConnectionFailure::Refused)),
+                instance.down_evidence.extend(
+                    instance.down_pod.is_some().then_some(DownEvidence::Unresponsive(ConnectionFailure::Refused)),
                 );
             }
             Ok(_) if process.readiness == Some(Readiness::Stopping) => {
-                instance.signs.push(DownSign::Stopping)
+                instance.down_evidence.push(DownEvidence::Stopping)
             }
             Ok(_) if process.readiness == Some(Readiness::Starting) => {
-                instance.signs.push(DownSign::Starting)
+                instance.down_evidence.push(DownEvidence::Starting)
             }
-            Ok(_) => instance.responds = true,
+            Ok(_) => instance.is_responding = true,
             Err(error) if process.is_unresponsive() => {
-                instance.signs.push(DownSign::Unresponsive(ConnectionFailure::from_error(error)))
+                instance.down_evidence.push(DownEvidence::Unresponsive(ConnectionFailure::from_error(error)))
             }
             Err(_) => {}
         }
@@ -223,13 +224,13 @@ pub(crate) fn collect_evidence(
     for instance in by_id.values_mut() {
         apply_log_evidence(instance, views, skews, log_failures, assumptions);
         let was_leaving = instance.state == InstanceState::Leaving && instance.connection_failure().is_some();
-        instance.signs.extend(was_leaving.then_some(DownSign::Leaving));
+        instance.down_evidence.extend(was_leaving.then_some(DownEvidence::Leaving));
         instance
-            .signs
-            .extend(is_missing_from_memberlist(processes, instance).then_some(DownSign::NotInMemberlist));
+            .down_evidence
+            .extend(is_missing_from_memberlist(processes, instance).then_some(DownEvidence::NotInMemberlist));
         let is_unhealthy = instance.is_marked_unhealthy();
-        instance.signs.extend(
-            stale_heartbeat_sign(views, skews, instance, &cutoffs, assumptions).filter(|_| !is_unhealthy),
+        instance.down_evidence.extend(
+            stale_heartbeat_evidence(views, skews, instance, &cutoffs, assumptions).filter(|_| !is_unhealthy),
         );
     }
     by_id.into_values().collect()
@@ -251,22 +252,22 @@ fn apply_log_evidence(
     let skew_secs = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.seconds);
     let own_views = views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
     let responded_at = own_views.map(|view| view.now.unix_secs() - skew_secs(&instance.id)).max();
-    let heartbeat_at = instance.heartbeat - skew_secs(&instance.id);
+    let heartbeat_at = instance.heartbeat_at - skew_secs(&instance.id);
     let last_alive_at = heartbeat_at.max(responded_at.unwrap_or(heartbeat_at));
-    let responded_without_time = instance.responds && responded_at.is_none();
-    if let Some((is_refused, AddressSighting { first, last, .. })) =
+    let responded_without_time = instance.is_responding && responded_at.is_none();
+    if let Some((is_refused, AddressSighting { first_seen: first, last_seen: last, .. })) =
         log_failures.connection_failure(&instance.addrs)
     {
-        // Refusals are expected until an ingester has restarted, so they end with its first sign of life,
-        // unless requests still fail.
+        // Refused connections are expected until an ingester has restarted, so they count as over with its
+        // first sign of life, unless requests still fail.
         let grace_secs = if is_refused && !log_failures.do_requests_fail() { 0 } else { RETRY_SECS };
         let has_recovered = last
             .zip(log_failures.now)
             .is_some_and(|(last, now)| last_alive_at > last + TOLERANCE_SECS && now - last > grace_secs);
         if !responded_without_time
-            && first.map_or(!instance.responds, |first| last_alive_at <= first + TOLERANCE_SECS)
+            && first.map_or(!instance.is_responding, |first| last_alive_at <= first + TOLERANCE_SECS)
         {
-            instance.signs.push(DownSign::PortClosed(is_refused))
+            instance.down_evidence.push(DownEvidence::PortClosed(is_refused))
         } else {
             instance.is_cut_off = !has_recovered
         }
@@ -276,14 +277,14 @@ fn apply_log_evidence(
         .unhealthy
         .iter()
         .find(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)));
-    if let Some(last) = unhealthy.and_then(|sighting| sighting.last)
+    if let Some(last) = unhealthy.and_then(|sighting| sighting.last_seen)
         && !responded_without_time
         && last_alive_at + timeout <= last + TOLERANCE_SECS
     {
-        instance.signs.push(DownSign::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
+        instance.down_evidence.push(DownEvidence::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
     }
-    instance.responds &=
-        !instance.signs.iter().any(|sign| matches!(sign, DownSign::PortClosed(_) | DownSign::Unhealthy(_)));
+    instance.is_responding &=
+        !instance.down_evidence.iter().any(|evidence| matches!(evidence, DownEvidence::PortClosed(_) | DownEvidence::Unhealthy(_)));
 }
 
 /// Whether the instance is missing from every memberlist that is known.
@@ -306,8 +307,8 @@ fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &Instance
     !votes.is_empty() && votes.iter().all(|is_missing| *is_missing)
 }
 
-/// For each view, the oldest heartbeat at which an entry that the view marks UNHEALTHY may still belong to a
-/// running ingester. `None` if there is no reason to doubt the view.
+/// For each view, the oldest heartbeat timestamp with which an entry that the view marks UNHEALTHY may still
+/// belong to a running ingester. `None` if there is no reason to doubt the view.
 fn false_alarm_cutoffs(
     views: &[ProcessView<'_>],
     by_id: &BTreeMap<Arc<str>, InstanceEvidence>,
@@ -325,31 +326,32 @@ fn false_alarm_cutoffs(
             let age = view.heartbeat_age(&instance.id).unwrap_or_default();
             let is_early = age < timeout.as_secs() as i64;
             is_unhealthy(instance)
-                && (instance.responds && (is_early || are_all_unhealthy) || is_early && age < period)
+                && (instance.is_responding && (is_early || are_all_unhealthy) || is_early && age < period)
         };
         let heartbeat = |instance: &InstanceEvidence| {
             view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
         };
-        by_id.values().filter(is_false_alarm).filter_map(heartbeat).max().map(|newest| newest - period)
+        by_id.values().filter(is_false_alarm).filter_map(heartbeat).max().map(|newest_heartbeat| newest_heartbeat - period)
     };
     views.iter().map(cutoff).collect()
 }
 
-/// A sign if the instance's heartbeat is too old, according to the views whose clocks are right.
-fn stale_heartbeat_sign(
+/// Returns evidence that the instance is down if its heartbeat is too old, according to the views whose
+/// clocks are right.
+fn stale_heartbeat_evidence(
     views: &[ProcessView<'_>],
     skews: &[ClockSkew],
     instance: &InstanceEvidence,
     cutoffs: &[Option<i64>],
     assumptions: &RingAssumptions,
-) -> Option<DownSign> {
+) -> Option<DownEvidence> {
     let has_skew = |id: &Arc<str>| skews.iter().any(|skew| skew.id == *id);
     if has_skew(&instance.id) {
         return None;
     }
-    // A page from an unknown source may come from the isolated process.
+    // A response from an unknown source may come from the isolated process.
     let is_unreliable = |view: &&ProcessView<'_>| match &view.own_id {
-        Some(own) => has_skew(own) || *own == instance.id,
+        Some(own_id) => has_skew(own_id) || *own_id == instance.id,
         None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
     };
     let reliable = views.iter().zip(cutoffs).filter(|(view, _)| !is_unreliable(view));
@@ -359,10 +361,10 @@ fn stale_heartbeat_sign(
     let age = Duration::from_secs(ages.iter().map(|(age, ..)| *age).min()?.max(0) as u64);
     let is_unhealthy = |(age, view, cutoff): &(i64, &ProcessView<'_>, &Option<i64>)| {
         view.marks_unhealthy(&instance.id, assumptions.ring.heartbeat_timeout)
-            && (instance.responds || cutoff.is_none_or(|oldest| view.now.unix_secs() - age < oldest))
+            && (instance.is_responding || cutoff.is_none_or(|oldest| view.now.unix_secs() - age < oldest))
     };
     if ages.iter().all(is_unhealthy) {
-        return Some(DownSign::Unhealthy(age));
+        return Some(DownEvidence::Unhealthy(age));
     }
-    (age > max_heartbeat_age(assumptions)).then_some(DownSign::LateHeartbeat(age))
+    (age > max_heartbeat_age(assumptions)).then_some(DownEvidence::LateHeartbeat(age))
 }

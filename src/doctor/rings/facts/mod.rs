@@ -1,4 +1,4 @@
-//! What the processes' responses say, before anything is diagnosed.
+//! Extracts facts from the responses of the processes. The diagnosis is built on these facts.
 
 pub mod gather;
 pub(super) mod instances;

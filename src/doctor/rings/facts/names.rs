@@ -11,7 +11,7 @@ pub(crate) struct PodNames(BTreeMap<String, String>);
 
 impl PodNames {
     /// Collects the addresses from ring entries and from the hosts of the processes.
-    pub(crate) fn new(overview: &ClusterEvidence<'_>) -> Self {
+    pub(crate) fn new(evidence: &ClusterEvidence<'_>) -> Self {
         let mut names = BTreeMap::<String, Option<String>>::new();
         let mut add = |addr: &str, name: &str| {
             let Some(host) = machine_ip(addr).filter(|_| !name.is_empty() && !is_address(name)) else {
@@ -23,13 +23,13 @@ impl PodNames {
                 *existing = None;
             }
         };
-        let entries = overview
-            .instance
+        let entries = evidence
+            .instances
             .iter()
             .flat_map(|instance| instance.addrs.iter().map(move |addr| (addr, &instance.id)));
         entries.for_each(|(addr, id)| add(addr, id));
         let hosts =
-            overview.processes.iter().filter_map(|process| Some((process.host.as_deref()?, &process.name)));
+            evidence.processes.iter().filter_map(|process| Some((process.host.as_deref()?, &process.name)));
         hosts.for_each(|(host, name)| add(host, name));
         Self(names.into_iter().filter_map(|(host, name)| Some((host, name?))).collect())
     }

@@ -1,10 +1,10 @@
-//! The combined evidence about a cluster, on which all findings are based, and whether requests work through
-//! the worst-off process.
+//! `ClusterEvidence`, the combined evidence on which all ring findings are based, and the worst outcome of
+//! requests through any process.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::instances::{DownSign, InstanceEvidence};
+use super::instances::{DownEvidence, InstanceEvidence};
 use super::process_outcome::RequestOutcome;
 use super::recent_logs::RecentLogFailures;
 use super::view::{self, ProcessView};
@@ -25,7 +25,7 @@ pub(crate) struct ClusterEvidence<'w> {
     pub(crate) views: Vec<ProcessView<'w>>,
     pub(crate) skews: Vec<ClockSkew>,
     pub(crate) log_failures: RecentLogFailures<'w>,
-    pub(crate) instance: Vec<InstanceEvidence>,
+    pub(crate) instances: Vec<InstanceEvidence>,
     pub(crate) assumptions: &'w RingAssumptions,
 }
 
@@ -45,24 +45,24 @@ impl<'w> ClusterEvidence<'w> {
         {
             log_failures.clear_addresses();
         }
-        let instance = instances::collect_evidence(processes, &views, &skews, &log_failures, assumptions);
-        Self { processes, views, skews, log_failures, instance, assumptions }
+        let instances = instances::collect_evidence(processes, &views, &skews, &log_failures, assumptions);
+        Self { processes, views, skews, log_failures, instances, assumptions }
     }
 
     pub(crate) fn instances_where(
         &self,
         predicate: impl Fn(&InstanceEvidence) -> bool,
     ) -> Vec<&InstanceEvidence> {
-        self.instance.iter().filter(|instance| predicate(instance)).collect()
+        self.instances.iter().filter(|instance| predicate(instance)).collect()
     }
 
-    /// The time of the newest page.
+    /// The time of the newest `/ring` response.
     pub(crate) fn now(&self) -> Option<WallTime> {
         self.views.iter().map(|view| view.now).max()
     }
 
-    /// Seconds by which a process's clock is ahead of the others. Also matches by host, because each page of
-    /// a process may be a separate `ProcessEvidence`.
+    /// Seconds by which a process's clock is ahead of the others. The process is also matched by host,
+    /// because each of its responses may be a separate `ProcessEvidence`.
     pub(crate) fn skew_secs(&self, process: &ProcessEvidence) -> i64 {
         let is_same_process = |view: &&ProcessView<'_>| {
             std::ptr::eq(view.process, process) || process.host.is_some() && view.process.host == process.host
@@ -71,13 +71,14 @@ impl<'w> ClusterEvidence<'w> {
         self.skews.iter().find(|skew| Some(&skew.id) == own_id).map_or(0, |skew| skew.seconds)
     }
 
-    /// The outcome of requests through the worst-off process, if the instances that match `is_down` are down.
+    /// The worst outcome of requests through any process, assuming that the instances that match `is_down`
+    /// are down.
     pub(crate) fn worst_if_down(
         &self,
         is_down: impl Fn(&InstanceEvidence) -> bool,
     ) -> Option<WorstOutcome<'_>> {
         self.worst_outcome(|view| {
-            process_outcome::if_down(view, &self.assumptions.ring, &self.instance, &is_down)
+            process_outcome::outcome_if_down(view, &self.assumptions.ring, &self.instances, &is_down)
         })
     }
 
@@ -87,19 +88,20 @@ impl<'w> ClusterEvidence<'w> {
     ) -> Option<WorstOutcome<'_>> {
         let is_ready =
             |view: &ProcessView<'_>| matches!(view.process.readiness, None | Some(Readiness::Ready));
-        let size = |view: &ProcessView<'_>| view.page.desc.ingesters.len();
+        let ring_size = |view: &ProcessView<'_>| view.page.desc.ingesters.len();
         let has_ready = self.views.iter().any(is_ready);
         let max_ready_size =
-            self.views.iter().filter(|view| is_ready(view)).map(size).max().unwrap_or_default();
-        // A joining process knows itself first. Once it knows the others, they will know it in a moment.
+            self.views.iter().filter(|view| is_ready(view)).map(ring_size).max().unwrap_or_default();
+        // A joining process first has only its own ring entry. Once it has the entries of the others, they
+        // will have its entry in a moment.
         let knows_all = |view: &ProcessView<'_>| {
             let ready = self.views.iter().filter(|view| is_ready(view));
             ready
                 .filter_map(|ready| ready.own_id.as_ref())
-                .all(|own| view.page.desc.ingesters.contains_key(own))
+                .all(|own_id| view.page.desc.ingesters.contains_key(own_id))
         };
         let is_relevant = |view: &ProcessView<'_>| {
-            !has_ready || is_ready(view) || size(view) > max_ready_size && knows_all(view)
+            !has_ready || is_ready(view) || ring_size(view) > max_ready_size && knows_all(view)
         };
         let has_current_view = self.views.iter().any(|view| is_relevant(view) && !self.is_lagging(view));
         let all_outcomes: Vec<_> = self.views.iter().map(|view| (view, outcome_for(view))).collect();
@@ -107,16 +109,16 @@ impl<'w> ClusterEvidence<'w> {
             .iter()
             .filter(|(view, _)| is_relevant(view) && !(has_current_view && self.is_lagging(view)));
         let outcomes: Vec<_> =
-            relevant.map(|(view, own)| (*view, with_queriers(view, *own, &all_outcomes))).collect();
+            relevant.map(|(view, own_outcome)| (*view, combine_with_queriers(view, *own_outcome, &all_outcomes))).collect();
         let [pushes, queries] = split_by_role(&outcomes);
         let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
         let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
         let outcome = RequestOutcome { query: query.query, ..*push };
         let gets_traffic = |view: &ProcessView<'_>| !has_ready || is_ready(view);
         let working = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
-        let failing_queriers = working.flat_map(|(view, _)| queriers(view, &all_outcomes));
+        let failing_queriers = working.flat_map(|(view, _)| reachable_queriers(view, &all_outcomes));
         let failing_queriers =
-            failing_queriers.filter(|(view, own)| own.query == Availability::Fails && view.takes_queries);
+            failing_queriers.filter(|(view, own_outcome)| own_outcome.query == Availability::Fails && view.takes_queries);
         Some(WorstOutcome {
             outcome,
             push_processes: names_with_outcome(&pushes, gets_traffic, |other| other.push == outcome.push),
@@ -130,7 +132,7 @@ impl<'w> ClusterEvidence<'w> {
     fn is_lagging(&self, view: &ProcessView<'_>) -> bool {
         const JOIN_PROPAGATION_SECS: i64 = 15;
 
-        self.instance.iter().filter(|instance| instance.state == InstanceState::Active).any(|instance| {
+        self.instances.iter().filter(|instance| instance.state == InstanceState::Active).any(|instance| {
             view.page.desc.ingesters.get(&instance.id).is_some_and(|entry| {
                 entry.state != instance.state
                     && view.now.unix_secs() - entry.registered_timestamp < JOIN_PROPAGATION_SECS
@@ -138,35 +140,36 @@ impl<'w> ClusterEvidence<'w> {
         })
     }
 
-    /// Seconds since an instance's newest heartbeat. A log may be newer than all pages.
+    /// Seconds since an instance's newest heartbeat, measured at the time of the `/ring` responses, or of the
+    /// latest logged failure if that is newer.
     pub(crate) fn heartbeat_age(&self, instance: &InstanceEvidence) -> Option<i64> {
         let views_with_entry =
             self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&instance.id));
         let now = views_with_entry.map(|view| view.now.unix_secs()).min()?;
-        Some(self.log_failures.last.map_or(now, |last| now.max(last)) - instance.heartbeat)
+        Some(self.log_failures.last_failure_at.map_or(now, |last| now.max(last)) - instance.heartbeat_at)
     }
 
-    /// `2 of 3 ingesters are down: loki-1 and loki-2.`
-    pub(crate) fn describe_lost(&self, describe_lost: &[&InstanceEvidence]) -> String {
+    /// Returns a sentence such as `2 of 3 ingesters are down: loki-1 and loki-2.`
+    pub(crate) fn describe_lost(&self, lost: &[&InstanceEvidence]) -> String {
         self.describe_subset(
-            describe_lost,
-            &format!("{} {}", is_or_are(describe_lost.len()), state_label(describe_lost)),
+            lost,
+            &format!("{} {}", is_or_are(lost.len()), state_label(lost)),
         )
     }
 
-    /// `2 of 3 ingesters aren't responding: loki-1 and loki-2.`
+    /// Returns a sentence such as `2 of 3 ingesters aren't responding: loki-1 and loki-2.`
     pub(crate) fn describe_subset(&self, subset: &[&InstanceEvidence], predicate_text: &str) -> String {
         format!(
             "{} of {} ingesters {predicate_text}: {}.",
             subset.len(),
-            self.instance.len(),
+            self.instances.len(),
             format_names(subset)
         )
     }
 }
 
-/// The time of the newest page, preferring clocks without skew. Falls back to the auxiliary rings if there is
-/// no ingester ring.
+/// The time of the newest `/ring` response, preferring clocks without skew. Falls back to the auxiliary rings
+/// if there is no ingester ring.
 fn newest_page_time(
     processes: &[ProcessEvidence],
     views: &[ProcessView<'_>],
@@ -184,8 +187,9 @@ fn newest_page_time(
     unskewed_time.or_else(|| views.iter().map(now).min()).or_else(auxiliary_time)
 }
 
-/// The queriers that take queries from a process. They find each other by gossip.
-fn queriers<'a, 'v, 'w>(
+/// The queriers to which a process can hand its queries. The process and the querier find each other by
+/// gossip, so each must have the other in its ring.
+fn reachable_queriers<'a, 'v, 'w>(
     view: &'a ProcessView<'w>,
     outcomes: &'a [(&'v ProcessView<'w>, RequestOutcome)],
 ) -> impl Iterator<Item = &'a (&'v ProcessView<'w>, RequestOutcome)> {
@@ -205,35 +209,35 @@ fn queriers<'a, 'v, 'w>(
 
 /// Combines a process's own outcome with those of its queriers. A query goes to any querier, and the query
 /// frontend retries a failed query up to five times, so it succeeds while at least half of the queriers work.
-pub(crate) fn with_queriers(
+pub(crate) fn combine_with_queriers(
     view: &ProcessView<'_>,
-    own: RequestOutcome,
+    own_outcome: RequestOutcome,
     outcomes: &[(&ProcessView<'_>, RequestOutcome)],
 ) -> RequestOutcome {
-    let (failing, working) = queriers(view, outcomes)
+    let (failing, working) = reachable_queriers(view, outcomes)
         .map(|(_, outcome)| outcome.query)
         .partition::<Vec<_>, _>(|query| *query == Availability::Fails);
     let query = match working.iter().min() {
         Some(worst) if failing.is_empty() => *worst,
         Some(_) if failing.len() <= working.len() => Availability::NoSpare,
         // The queriers don't know this process yet.
-        None if failing.is_empty() => own.query,
+        None if failing.is_empty() => own_outcome.query,
         _ => Availability::Fails,
     };
-    RequestOutcome { query, ..own }
+    RequestOutcome { query, ..own_outcome }
 }
 
-/// The processes that take pushes and those that take queries, judging by their names. If no process takes
-/// one kind of request, the view with the best outcome stands in for it. If no process takes either kind, all
-/// count for both.
+/// Splits the outcomes into those of the processes that take pushes and those that take queries, as inferred
+/// from their names. If no process takes one kind of request, the view with the best outcome is used for it.
+/// If no process takes either kind, all count for both.
 fn split_by_role<'v, 'w>(
     outcomes: &[(&'v ProcessView<'w>, RequestOutcome)],
 ) -> [Vec<(&'v ProcessView<'w>, RequestOutcome)>; 2] {
     let with_role = |has_role: fn(&ProcessView<'_>) -> bool| {
         outcomes.iter().filter(|(view, _)| has_role(view)).copied().collect::<Vec<_>>()
     };
-    let best = |service: fn(&RequestOutcome) -> Availability| {
-        outcomes.iter().max_by_key(|(_, outcome)| service(outcome)).copied().into_iter().collect::<Vec<_>>()
+    let best = |availability_of: fn(&RequestOutcome) -> Availability| {
+        outcomes.iter().max_by_key(|(_, outcome)| availability_of(outcome)).copied().into_iter().collect::<Vec<_>>()
     };
     match (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries)) {
         (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
@@ -277,8 +281,8 @@ impl WorstOutcome<'_> {
     /// to any querier, so where rings differ, the outcome depends on which querier runs them.
     pub(crate) fn describe(&self) -> String {
         let [push_names, query_names] = [&self.push_processes, &self.query_processes].map(format_names);
-        let fail = push_failure_text(&self.outcome).filter(|_| !push_names.is_empty());
-        let pushes = fail.map(|fail| format!("pushes through {push_names} {fail}"));
+        let failure_text = push_failure_text(&self.outcome).filter(|_| !push_names.is_empty());
+        let pushes = failure_text.map(|failure_text| format!("pushes through {push_names} {failure_text}"));
         if !self.failing_queriers.is_empty() {
             let pushes = pushes.unwrap_or_else(|| wording::describe_pushes(&self.outcome));
             let querier_names = format_names(&self.failing_queriers);
@@ -291,7 +295,7 @@ impl WorstOutcome<'_> {
             _ if are_already_named => "queries that run on them".to_owned(),
             _ => format!("queries that run on {query_names}"),
         };
-        let both = |pushes: String| {
+        let describe_both = |pushes: String| {
             if self.outcome.failing_share >= 1.0 {
                 format!("{pushes}, and so do {queries}")
             } else {
@@ -299,10 +303,10 @@ impl WorstOutcome<'_> {
             }
         };
         match (pushes, self.outcome.query == Availability::Fails) {
-            (Some(pushes), true) => both(pushes),
+            (Some(pushes), true) => describe_both(pushes),
             (Some(pushes), false) => pushes,
             (None, true) if !query_names.is_empty() => match self.outcome.push {
-                Availability::Fails => both(wording::describe_pushes(&self.outcome)),
+                Availability::Fails => describe_both(wording::describe_pushes(&self.outcome)),
                 Availability::NoSpare => {
                     format!("{queries} fail; {}", wording::describe_pushes(&self.outcome))
                 }
@@ -313,10 +317,10 @@ impl WorstOutcome<'_> {
     }
 }
 
-/// The word for the state of lost ingesters. One that wasn't queried may be running, although it shows as
-/// UNHEALTHY.
+/// The word for the state of lost ingesters. An ingester that wasn't queried may still be running, so it is
+/// only called UNHEALTHY, not down.
 fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
-    if lost.iter().all(|instance| instance.signs.contains(&DownSign::Stopping)) {
+    if lost.iter().all(|instance| instance.down_evidence.contains(&DownEvidence::Stopping)) {
         return "stopping";
     }
     if lost.iter().all(|instance| instance.is_starting()) {
@@ -325,12 +329,12 @@ fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
     let has_closed_port = |instance: &&InstanceEvidence| instance.closed_port().is_some();
     let is_confirmed = |instance: &&InstanceEvidence| {
         instance.connection_failure().is_some()
-            || instance.signs.contains(&DownSign::Stopping)
+            || instance.down_evidence.contains(&DownEvidence::Stopping)
             || has_closed_port(instance)
     };
     if lost.iter().all(is_confirmed) {
-        if lost.iter().all(|instance| has_closed_port(instance) && instance.signs.len() == 1) {
-            // With no other sign, the process may be running behind a closed port.
+        if lost.iter().all(|instance| has_closed_port(instance) && instance.down_evidence.len() == 1) {
+            // With no other evidence, the process may be running behind a closed port.
             "unreachable"
         } else {
             "down"
@@ -356,7 +360,7 @@ pub fn process_states(
         }
     };
     ClusterEvidence::new(processes, assumptions, None)
-        .instance
+        .instances
         .iter()
         .map(|instance| (Arc::clone(&instance.id), state_of(instance)))
         .collect()
@@ -380,26 +384,26 @@ mod tests {
             [&[], &["b"], &[]],
             [&[], &[], &["c"]],
         ];
-        let services = [Availability::Works, Availability::NoSpare, Availability::Fails];
+        let availabilities = [Availability::Works, Availability::NoSpare, Availability::Fails];
         let mut cases = Vec::new();
-        for (push, refused) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
+        for (push, failing_share) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
             let mut table = String::new();
-            for query in services {
-                let outcome = RequestOutcome { push: services[push], failing_share: refused, query };
-                let _ = writeln!(table, "pushes {:?} ({refused}), queries {query:?}", services[push]);
-                for [pushing, querying, late] in process_sets {
-                    let late: BTreeSet<_> = late.iter().copied().collect();
+            for query in availabilities {
+                let outcome = RequestOutcome { push: availabilities[push], failing_share: failing_share, query };
+                let _ = writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push]);
+                for [push_processes, query_processes, failing_queriers] in process_sets {
+                    let failing_queriers: BTreeSet<_> = failing_queriers.iter().copied().collect();
                     let worst = WorstOutcome {
                         outcome,
-                        push_processes: pushing.to_vec(),
-                        query_processes: querying.to_vec(),
-                        failing_queriers: late,
+                        push_processes: push_processes.to_vec(),
+                        query_processes: query_processes.to_vec(),
+                        failing_queriers: failing_queriers,
                     };
-                    assert_eq!(worst.is_everywhere(), pushing.is_empty() && querying.is_empty());
+                    assert_eq!(worst.is_everywhere(), push_processes.is_empty() && query_processes.is_empty());
                     let _ = writeln!(table, "  {}", worst.describe());
                 }
             }
-            cases.push((format!("pushes {:?}, {} percent refused", services[push], refused * 100.0), table));
+            cases.push((format!("pushes {:?}, {} percent refused", availabilities[push], failing_share * 100.0), table));
         }
         assert_snapshots("doctor/requests", cases);
     }

@@ -24,21 +24,22 @@ impl RequestOutcome {
     }
 }
 
-/// Enough for all tokens of 128 ingesters. In a larger ring, each lookup also stands for its neighbours.
+/// The maximum number of ring lookups per estimate. It covers all tokens of 128 ingesters. In a larger ring,
+/// each lookup is also counted for the neighbouring tokens.
 const MAX_LOOKUPS: usize = 1 << 14;
 
 /// The outcome of requests through `view` if the instances that match `is_down` are down.
-pub(crate) fn if_down(
+pub(crate) fn outcome_if_down(
     view: &ProcessView<'_>,
     config: &RingConfig,
     instances: &[InstanceEvidence],
     is_down: impl Fn(&InstanceEvidence) -> bool,
 ) -> RequestOutcome {
-    after_forgetting(view, config, instances, is_down, |_| false)
+    outcome_after_forgetting(view, config, instances, is_down, |_| false)
 }
 
-/// Like `if_down`, after the entries that match `is_forgotten` have been removed from the ring.
-pub(crate) fn after_forgetting(
+/// Like `outcome_if_down`, after the entries that match `is_forgotten` have been removed from the ring.
+pub(crate) fn outcome_after_forgetting(
     view: &ProcessView<'_>,
     config: &RingConfig,
     instances: &[InstanceEvidence],
@@ -59,7 +60,7 @@ pub(crate) fn after_forgetting(
             return current;
         }
         let responds = |index: u32| !down[index as usize] || flushing[index as usize];
-        let while_flushing = service::query_outlook(&ring, view.now, responds).service;
+        let while_flushing = service::predict_query(&ring, view.now, responds).service;
         RequestOutcome { query: current.query.max(while_flushing.min(Availability::NoSpare)), ..current }
     };
     let mut desc = view.page.desc.clone();
@@ -69,11 +70,11 @@ pub(crate) fn after_forgetting(
     if current.worst() != Availability::Fails || !apply_pending_joins(&mut desc, instances) {
         return current;
     }
-    let soon = outcome_for(&desc);
+    let after_joins = outcome_for(&desc);
     RequestOutcome {
-        push: soon.push.min(Availability::NoSpare),
-        query: soon.query.min(Availability::NoSpare),
-        ..soon
+        push: after_joins.push.min(Availability::NoSpare),
+        query: after_joins.query.min(Availability::NoSpare),
+        ..after_joins
     }
 }
 
@@ -88,7 +89,7 @@ fn evaluate(ring: &Ring, view: &ProcessView<'_>, responds: impl Fn(u32) -> bool 
     RequestOutcome {
         push,
         failing_share: writes.failing_keys as f64 / KEY_SPACE_SIZE as f64,
-        query: service::query_outlook(ring, view.now, responds).service,
+        query: service::predict_query(ring, view.now, responds).service,
     }
 }
 
@@ -102,7 +103,7 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
         let is_active_elsewhere = |instance: &InstanceEvidence| {
             instance.id == *id
                 && instance.state == InstanceState::Active
-                && instance.heartbeat - entry.timestamp < MAX_GOSSIP_LAG_SECS
+                && instance.heartbeat_at - entry.timestamp < MAX_GOSSIP_LAG_SECS
         };
         is_joining && instances.iter().any(is_active_elsewhere)
     });
@@ -113,8 +114,8 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
     has_joined.contains(&true)
 }
 
-/// The ring as the viewing process sees it: with the health that its page shows, whatever its timeout is, and
-/// with its own replication factor.
+/// The ring as the viewing process sees it: with the health that its `/ring` response shows, whatever its
+/// timeout is, and with its own replication factor.
 fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> Ring {
     let mut desc = desc.clone();
     let unhealthy =

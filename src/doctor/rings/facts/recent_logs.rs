@@ -4,13 +4,13 @@
 use super::view::is_same_host;
 use crate::doctor::logs::{LogReport, LogTime, LoggedFailure, RecentFailure};
 
-/// An older log line says nothing about the current state.
+/// A log line that is older than this says nothing about the current state.
 pub(crate) const MAX_LOG_AGE_SECS: i64 = 120;
 
 /// A failure is over once the log has continued without it for this long.
 const RECOVERY_SECS: i64 = 60;
 
-/// Pushes and queries use a different port.
+/// Memberlist's default port. Pushes and queries use a different one.
 pub(crate) const GOSSIP_PORT: &str = "7946";
 
 /// An address, and when the log first and last mentioned it. The times are `None` if the lines have no
@@ -18,8 +18,8 @@ pub(crate) const GOSSIP_PORT: &str = "7946";
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct AddressSighting<'l> {
     pub(crate) address: &'l str,
-    pub(crate) first: Option<i64>,
-    pub(crate) last: Option<i64>,
+    pub(crate) first_seen: Option<i64>,
+    pub(crate) last_seen: Option<i64>,
 }
 
 impl AddressSighting<'_> {
@@ -43,14 +43,15 @@ pub(crate) struct RecentLogFailures<'l> {
     /// Instances that are UNHEALTHY in the ring of the process that wrote the line.
     pub(crate) unhealthy: Vec<AddressSighting<'l>>,
     /// The time of the newest line that reports a failure.
-    pub(crate) last: Option<i64>,
-    /// The time of the newest page. `now` is the time of the newest page or log line.
+    pub(crate) last_failure_at: Option<i64>,
+    /// The time of the newest `/ring` response.
     pub(crate) newest_page_at: Option<i64>,
+    /// The time of the newest `/ring` response or log line.
     pub(crate) now: Option<i64>,
 }
 
 impl<'l> RecentLogFailures<'l> {
-    /// Collects the failures that are ongoing at `now`, the time of the newest page.
+    /// Collects the failures that are ongoing at `now`, the time of the newest `/ring` response.
     pub(crate) fn from_log(log: Option<&'l LogReport>, now: Option<i64>) -> Self {
         let log_end = log.and_then(|log| log.totals.last).map(unix_secs);
         let mut failures = Self { newest_page_at: now, now: now.max(log_end), ..Self::default() };
@@ -61,20 +62,20 @@ impl<'l> RecentLogFailures<'l> {
                     && log_end.is_none_or(|end| end - last < RECOVERY_SECS)
             })
         };
-        for RecentFailure { what, first, last } in log.failing.iter().filter(is_ongoing) {
+        for RecentFailure { what: kind, first, last } in log.failing.iter().filter(is_ongoing) {
             let (first, last) = (first.map(unix_secs), last.map(unix_secs));
-            failures.last = failures.last.max(last);
-            match what {
+            failures.last_failure_at = failures.last_failure_at.max(last);
+            match kind {
                 LoggedFailure::Pushes => failures.pushes_fail = true,
                 LoggedFailure::Queries => failures.queries_fail = true,
                 LoggedFailure::Refused(address) => {
-                    failures.refused.push(AddressSighting { address, first, last })
+                    failures.refused.push(AddressSighting { address, first_seen: first, last_seen: last })
                 }
                 LoggedFailure::Unanswered(address) => {
-                    failures.timed_out.push(AddressSighting { address, first, last })
+                    failures.timed_out.push(AddressSighting { address, first_seen: first, last_seen: last })
                 }
                 LoggedFailure::Unhealthy(address) => {
-                    failures.unhealthy.push(AddressSighting { address, first, last })
+                    failures.unhealthy.push(AddressSighting { address, first_seen: first, last_seen: last })
                 }
             }
         }
@@ -115,7 +116,7 @@ impl<'l> RecentLogFailures<'l> {
     }
 }
 
-/// Truncates to whole seconds, the resolution of ring pages.
-pub(crate) const fn unix_secs(stamp: LogTime) -> i64 {
-    stamp.0.div_euclid(1_000_000_000)
+/// Truncates to whole seconds, the resolution of `/ring` responses.
+pub(crate) const fn unix_secs(time: LogTime) -> i64 {
+    time.0.div_euclid(1_000_000_000)
 }

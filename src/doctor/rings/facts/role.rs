@@ -1,5 +1,5 @@
-//! Infers a process's role from its name, following Loki's targets and its Helm chart. No page shows the
-//! role.
+//! Infers a process's role from its name, following Loki's targets and its Helm chart. None of the endpoints
+//! that the doctor reads shows the role.
 
 use crate::cluster::platform::is_pod_name;
 

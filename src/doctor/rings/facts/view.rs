@@ -21,9 +21,9 @@ pub(crate) struct ProcessView<'w> {
     pub(crate) now: WallTime,
     /// The ID of the process's own ring entry.
     pub(crate) own_id: Option<Arc<str>>,
-    /// Whether clients push through the process, judging by its name. `takes_queries` is inferred in the same
-    /// way.
+    /// Whether clients push through the process, as inferred from its name.
     pub(crate) takes_pushes: bool,
+    /// Whether the process runs a querier, as inferred from its name.
     pub(crate) takes_queries: bool,
 }
 
@@ -40,9 +40,9 @@ impl ProcessView<'_> {
         usize::try_from(metrics.replication_factor?).ok().filter(|factor| (1..=1_000).contains(factor))
     }
 
-    /// Whether this view treats an instance as UNHEALTHY. The state on the page decides, because the
-    /// process's timeout may differ from the assumed one. `heartbeat_timeout` is only used for a page without
-    /// a timestamp.
+    /// Whether this view treats an instance as UNHEALTHY. The state in the `/ring` response decides, because
+    /// the process's timeout may differ from the assumed one. `heartbeat_timeout` is only used for a response
+    /// without a timestamp.
     pub(crate) fn marks_unhealthy(&self, id: &str, heartbeat_timeout: Duration) -> bool {
         let is_old = || self.heartbeat_age(id).is_some_and(|age| age > heartbeat_timeout.as_secs() as i64);
         self.page.shown_state(id) == DisplayedState::Unhealthy || self.page.now.is_none() && is_old()
@@ -59,7 +59,7 @@ impl ProcessView<'_> {
     }
 }
 
-/// One view for each process that has a ring page.
+/// Returns one view for each process that has a `/ring` response.
 pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_>> {
     let with_ring = processes.iter().filter_map(|process| {
         let pages = process.answer.as_ref().ok()?;
@@ -70,7 +70,7 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
     let with_ring: Vec<_> = with_ring.into_iter().collect();
     let entries: Vec<_> = with_ring.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
     let find_own_id =
-        |process: &ProcessEvidence| instance_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)));
+        |process: &ProcessEvidence| instance_id_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)));
     let views = with_ring.iter().map(|(process, page, now)| {
         let own_id = find_own_id(process);
         let name =
@@ -94,7 +94,7 @@ pub(crate) fn is_address(name: &str) -> bool {
 }
 
 /// The ID of a process's ring entry, matched by name or else by address.
-pub(crate) fn instance_of<'i>(
+pub(crate) fn instance_id_of<'i>(
     process: &ProcessEvidence,
     instances: impl Iterator<Item = (&'i Arc<str>, &'i str)> + Clone,
 ) -> Option<Arc<str>> {

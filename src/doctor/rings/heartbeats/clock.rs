@@ -21,10 +21,12 @@ pub(crate) struct ClockSkew {
 }
 
 /// Whether an apparent skew may instead mean that the process is cut off, or that all others are down. This
-/// arises when a process has lost all others at the same time and no other process was queried.
+/// ambiguity arises when a process has lost all others at the same time and no other process was queried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Isolation {
+    /// The process isn't cut off, so the skew is real.
     Connected,
+    /// The process may be cut off, and there is no memberlist response to confirm it.
     Possible,
     /// The process's memberlist still has the others, so they are running: either its clock is ahead, or
     /// their heartbeats don't arrive.
@@ -35,7 +37,8 @@ pub(crate) enum Isolation {
 
 /// Clocks in a healthy cluster differ by less than this.
 const MAX_NORMAL_SKEW_SECS: i64 = 10;
-/// The heartbeats of running instances are spread over the heartbeat period.
+/// The heartbeats of running instances differ by up to this much, because they are spread over the heartbeat
+/// period.
 const HEARTBEAT_SPREAD_SECS: i64 = 20;
 /// The last heartbeat of a healthy ingester is never this old.
 const MAX_HEARTBEAT_AGE_SECS: i64 = 40;
@@ -52,27 +55,27 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
             .iter()
             .filter(|(_, seconds)| (-MAX_HEARTBEAT_AGE_SECS..=MAX_NORMAL_SKEW_SECS).contains(seconds));
         let agreeing: Vec<_> = agreeing.map(|(id, _)| *id).collect();
-        // If the source of a page is unknown, attribute it to the only instance whose heartbeat agrees with
-        // the page's clock.
+        // If the source of a response is unknown, attribute it to the only instance whose heartbeat agrees
+        // with the response's clock.
         let reader = match (&view.own_id, &agreeing[..]) {
-            (Some(own), []) => Some(own),
+            (Some(own_id), []) => Some(own_id),
             (None, [only]) => Some(*only),
             _ => None,
         };
         match reader {
-            // All others are ahead of the reader, so the reader is behind.
-            Some(own) if future.clone().count() > 1 => {
+            // All others are ahead of the reading process, so its clock is behind.
+            Some(own_id) if future.clone().count() > 1 => {
                 let max_ahead = ahead.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
-                votes.entry(Arc::clone(own)).or_default().push(-max_ahead);
+                votes.entry(Arc::clone(own_id)).or_default().push(-max_ahead);
             }
             _ => future.for_each(|(id, seconds)| votes.entry(Arc::clone(id)).or_default().push(*seconds)),
         }
     }
     for view in views {
-        if let Some((own, seconds)) =
+        if let Some((own_id, seconds)) =
             detect_clock_ahead(views, view).or_else(|| detect_clock_behind(views, view))
         {
-            votes.entry(own).or_default().push(seconds);
+            votes.entry(own_id).or_default().push(seconds);
         }
     }
     // If one clock is behind, the clocks that appear to be ahead of it are right.
@@ -80,8 +83,8 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
     let to_skew = |(id, votes): (Arc<str>, Vec<i64>)| {
         let seconds = votes.iter().copied().max_by_key(|seconds| seconds.abs())?;
         let own_offset = offset_from_median(views, &id);
-        // Pages fetched together show all clocks. If this instance's clock agrees with the others, the reader
-        // that saw a skew is off.
+        // Responses that were fetched together show all clocks. If this instance's clock agrees with the
+        // others, it is the reading process whose clock is off.
         let agrees_with_others =
             has_third_clock(views) && own_offset.is_some_and(|offset| offset.abs() <= MAX_NORMAL_SKEW_SECS);
         (!agrees_with_others && (!is_any_behind || seconds < 0)).then(|| {
@@ -91,39 +94,39 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
     };
     let mut skews: Vec<_> = votes.into_iter().filter_map(to_skew).collect();
     if let ([view], true) = (views, skews.is_empty()) {
-        skews.extend(isolated_or_ahead(processes, view));
+        skews.extend(detect_isolated_or_ahead(processes, view));
     }
     skews
 }
 
-/// Detects a clock that is ahead before any heartbeat shows it: the process's page has a later time than the
-/// other pages, and all heartbeats on it are older by the same amount. A page that was merely fetched later
-/// would have newer heartbeats.
+/// Detects a clock that is ahead before any heartbeat shows it: the process's response has a later time than
+/// the other responses, and all heartbeats in it are older by the same amount. A response that was merely
+/// fetched later would have newer heartbeats.
 fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
-    let own = view.own_id.as_ref().filter(|_| views.len() > 2)?;
-    let ahead = offset_from_median(views, own).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
-    let others = view.page.desc.ingesters.keys().filter(|id| *id != own);
+    let own_id = view.own_id.as_ref().filter(|_| views.len() > 2)?;
+    let ahead = offset_from_median(views, own_id).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
+    let others = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
     let ages: Vec<_> = others.filter_map(|id| view.heartbeat_age(id)).collect();
     let do_ages_match = ages.len() > 1
         && ages.iter().all(|age| (ahead - MAX_NORMAL_SKEW_SECS..ahead + HEARTBEAT_SPREAD_SECS).contains(age));
-    do_ages_match.then(|| (Arc::clone(own), ahead))
+    do_ages_match.then(|| (Arc::clone(own_id), ahead))
 }
 
 /// Detects a clock that is behind all others, which agree with each other. The process sees their heartbeats
-/// in the future, which it wouldn't if its page had merely been fetched earlier.
+/// in the future, which it wouldn't if its response had merely been fetched earlier.
 fn detect_clock_behind(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
-    let own = view.own_id.as_ref().filter(|_| has_third_clock(views))?;
-    let others = other_clocks(views, own, view);
+    let own_id = view.own_id.as_ref().filter(|_| has_third_clock(views))?;
+    let others = other_clocks(views, own_id, view);
     let (earliest, latest) = (others.first()?, others.last()?);
     let now = view.now.unix_secs();
-    let mut ids = view.page.desc.ingesters.keys().filter(|id| *id != own);
+    let mut ids = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
     let sees_future = ids.any(|id| view.heartbeat_age(id).is_some_and(|age| age < -MAX_NORMAL_SKEW_SECS));
     (sees_future && earliest - now > MAX_NORMAL_SKEW_SECS && latest - earliest <= MAX_NORMAL_SKEW_SECS)
-        .then(|| (Arc::clone(own), now - earliest))
+        .then(|| (Arc::clone(own_id), now - earliest))
 }
 
-/// Seconds by which the time on an instance's own page is ahead of the median of the other clocks. Assumes
-/// that the pages were fetched together.
+/// Seconds by which the time in an instance's own response is ahead of the median of the other clocks.
+/// Assumes that the responses were fetched together.
 fn offset_from_median(views: &[ProcessView<'_>], id: &Arc<str>) -> Option<i64> {
     let own_view = views.iter().find(|view| view.own_id.as_ref() == Some(id))?;
     let others = other_clocks(views, id, own_view);
@@ -144,8 +147,8 @@ pub(crate) fn has_third_clock(views: &[ProcessView<'_>]) -> bool {
     views.len() > 2 || views.first().is_some_and(|view| local_clock(views, view).is_some())
 }
 
-/// The time on this machine when a process responded. It only counts if all pages were fetched together and
-/// at least one process's clock agrees with it.
+/// The time on this machine when a process responded. It only counts if all responses were fetched together
+/// and at least one process's clock agrees with it.
 fn local_clock(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Option<i64> {
     let fetched_at = |view: &ProcessView<'_>| {
         let pages = view.process.answer.as_ref().ok().filter(|_| view.process.host.is_some())?;
@@ -160,22 +163,22 @@ fn local_clock(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Option<
     fetched_at(own_view).filter(|_| are_together && is_confirmed)
 }
 
-/// Detects a single process that lost all others at about the same time. If the source of the page is
+/// Detects a single process that lost all others at about the same time. If the source of the response is
 /// unknown, it is attributed to the only instance with a recent heartbeat.
-fn isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> Option<ClockSkew> {
+fn detect_isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> Option<ClockSkew> {
     let mut fresh = view
         .page
         .desc
         .ingesters
         .keys()
         .filter(|id| view.heartbeat_age(id).is_some_and(|age| age < HEARTBEAT_SPREAD_SECS));
-    let own = view.own_id.as_ref().or_else(|| fresh.next().filter(|_| fresh.next().is_none()))?;
+    let own_id = view.own_id.as_ref().or_else(|| fresh.next().filter(|_| fresh.next().is_none()))?;
     // If a process also fails to respond from here, the old heartbeats are real.
     if processes.iter().any(|process| process.is_unresponsive()) {
         return None;
     }
     let ages = |is_own: bool| {
-        let ids = view.page.desc.ingesters.keys().filter(move |id| (*id == own) == is_own);
+        let ids = view.page.desc.ingesters.keys().filter(move |id| (*id == own_id) == is_own);
         ids.filter_map(|id| view.heartbeat_age(id))
     };
     let (min_age, max_age) = (ages(false).min()?, ages(false).max()?);
@@ -183,19 +186,19 @@ fn isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> O
     if !lost_all_others || min_age <= MAX_HEARTBEAT_AGE_SECS || max_age - min_age >= HEARTBEAT_SPREAD_SECS {
         return None;
     }
-    let list = view.process.memberlist();
-    let (mut members, mut lost) = (0, 0);
-    for (id, desc) in view.page.desc.ingesters.iter().filter(|(id, _)| *id != own) {
-        match list.map(|list| list.member_of(id, &desc.addr).is_some()) {
-            Some(true) => members += 1,
-            Some(false) => lost += 1,
+    let memberlist = view.process.memberlist();
+    let (mut member_count, mut lost_count) = (0, 0);
+    for (id, desc) in view.page.desc.ingesters.iter().filter(|(id, _)| *id != own_id) {
+        match memberlist.map(|memberlist| memberlist.member_of(id, &desc.addr).is_some()) {
+            Some(true) => member_count += 1,
+            Some(false) => lost_count += 1,
             None => {}
         }
     }
     let mut states = view.page.desc.ingesters.values().map(|desc| desc.state);
     let has_left = states.any(|state| state == InstanceState::Leaving);
     // Memberlist drops dead members within half a minute.
-    let isolation = match (members, lost) {
+    let isolation = match (member_count, lost_count) {
         (0, 0) => Isolation::Possible,
         (_, 0) => Isolation::HeartbeatsMissing,
         // The others were shutting down, so there is no reason to assume that this process is cut off.
@@ -204,5 +207,5 @@ fn isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> O
         // Some are gone, and the heartbeats of the rest are old for another reason.
         _ => return None,
     };
-    Some(ClockSkew { id: Arc::clone(own), seconds: min_age, isolation })
+    Some(ClockSkew { id: Arc::clone(own_id), seconds: min_age, isolation })
 }

@@ -22,7 +22,7 @@ const FLAPPING_WINDOW: Duration = Duration::from_secs(600);
 const OSCILLATION_WINDOW: Duration = Duration::from_secs(120);
 /// The next heartbeat, or the one after it, arrives within this time.
 const TWO_HEARTBEATS_SECS: i64 = 30;
-/// This many responses with the same timestamp can't be a coincidence.
+/// The number of responses with the same timestamp that rules out a coincidence.
 const MIN_FROZEN_RESPONSES: usize = 3;
 
 /// States that normally end by themselves. Each row has the state, the key of the finding, the limit in
@@ -58,12 +58,12 @@ pub(crate) fn is_stuck_state(finding: &Finding) -> bool {
 /// The findings from a process's history up to `frame`, which must be part of `history`.
 pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame) -> Vec<Finding> {
     let mut findings = Vec::new();
-    findings.extend(frozen_response(name, history, frame));
-    findings.extend(skew_from_local_clock(name, frame));
-    findings.extend(flapping(history, frame));
-    findings.extend(alternating_address(history, frame));
+    findings.extend(check_frozen_response(name, history, frame));
+    findings.extend(check_local_clock_skew(name, frame));
+    findings.extend(check_flapping(history, frame));
+    findings.extend(check_alternating_address(history, frame));
     findings
-        .extend(TRANSIENT_STATES.iter().filter_map(|transient| stuck_in_state(history, frame, *transient)));
+        .extend(TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)));
     findings
 }
 
@@ -96,7 +96,7 @@ pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> 
 }
 
 /// Reports an entry whose address alternates. A pod that has moved doesn't return to its old address.
-fn alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let mut previous_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
         if let ChangeKind::Address { from, to } = &change.what {
@@ -110,18 +110,18 @@ fn alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Fin
     None
 }
 
-/// Reports a cached response. That is the only way in which a process's clock can stand still.
-fn frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+/// Reports a cached response, which is the only way in which a process's clock can appear to stand still.
+fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let server_time = frame.server_now?;
     let earlier = history.frames().rev().skip_while(|other| other.at > frame.at);
     let fetch_times: Vec<_> =
         earlier.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at).collect();
-    let lasted = frame.at.since(*fetch_times.last()?)?;
-    (fetch_times.len() >= MIN_FROZEN_RESPONSES && lasted >= Duration::from_secs(10)).then(|| {
+    let elapsed = frame.at.since(*fetch_times.last()?)?;
+    (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10)).then(|| {
         Finding::new(
             "frozen",
             Verdict::CantTell,
-            format!("{name} has returned the same page for {}, even with the same time.", format_age(lasted)),
+            format!("{name} has returned the same page for {}, even with the same time.", format_age(elapsed)),
             "A cache or a proxy keeps returning an old page. The ring may look different now.",
             fetch_all_rings_step(),
         )
@@ -131,7 +131,7 @@ fn frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Op
 
 /// Reports a clock that differs from this machine's. That alone is harmless, because a process reads the ring
 /// with its own clock. The `clock` module compares the clocks of the processes with each other.
-fn skew_from_local_clock(name: &str, frame: &RingFrame) -> Option<Finding> {
+fn check_local_clock_skew(name: &str, frame: &RingFrame) -> Option<Finding> {
     let nanos = frame.server_now?.unix_nanos() - frame.at.unix_nanos();
     let seconds = i64::try_from(nanos / 1_000_000_000).ok()?;
     if seconds.unsigned_abs() <= CLOCK_TOLERANCE_SECS {
@@ -150,7 +150,7 @@ fn skew_from_local_clock(name: &str, frame: &RingFrame) -> Option<Finding> {
     Some(finding.with_instances([name]))
 }
 
-fn stuck_in_state(
+fn check_stuck_state(
     history: &SourceHistory,
     frame: &RingFrame,
     (state, key, max_secs, explanation): (InstanceState, &'static str, u64, &'static str),
@@ -164,11 +164,11 @@ fn stuck_in_state(
         // unknown time.
         let registered = (state != InstanceState::Leaving && entry.registered_timestamp > 0)
             .then(|| WallTime::from_unix_secs(entry.registered_timestamp));
-        let lasted = match since {
+        let elapsed = match since {
             Some(since) => frame.at.since(since)?,
             None => frame.now().since(registered?)?,
         };
-        (lasted > Duration::from_secs(max_secs)).then_some((lasted, &*entry.id))
+        (elapsed > Duration::from_secs(max_secs)).then_some((elapsed, &*entry.id))
     });
     let mut stuck: Vec<_> = stuck.into_iter().collect();
     stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
@@ -207,7 +207,7 @@ fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Optio
     })
 }
 
-fn flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let is_health_change = |kind: &ChangeKind| matches!(kind, ChangeKind::State { from, to } if [from, to].contains(&&DisplayedState::Unhealthy));
     let mut counts = BTreeMap::<&str, usize>::new();
     for change in
@@ -215,7 +215,7 @@ fn flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     {
         *counts.entry(&change.id).or_default() += 1;
     }
-    // If the reader's timeout is too short, that is reported instead.
+    // If the reading process's timeout is too short, that is reported instead.
     let premature = premature_timeouts(history, frame);
     let flaps = |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
     let ids: Vec<_> = counts.into_iter().filter(flaps).map(|(id, _)| id).collect();
@@ -245,12 +245,12 @@ mod tests {
 
     fn history_of(pages: &[(i64, i64, &str, i64)]) -> SourceHistory {
         let mut history = SourceHistory::default();
-        for (at, now, state, registered) in pages {
+        for (fetched_at, now, state, registered) in pages {
             let text = format!(
                 r#"{{"shards":[{{"id":"loki-0","state":"{state}","timestamp":{now},"registered_timestamp":{registered},"tokens":[1]}}],"now":{now}}}"#
             );
             let page = ring::parse(&text).unwrap();
-            history.record(WallTime::from_unix_secs(*at), &page, Duration::from_secs(30));
+            history.record(WallTime::from_unix_secs(*fetched_at), &page, Duration::from_secs(30));
         }
         history
     }
@@ -277,12 +277,12 @@ mod tests {
 
     #[test]
     fn state_present_in_the_first_frame_is_timed_from_registration() {
-        let first = history_of(&[(1000, 1000, "PENDING", 100)]);
-        assert_eq!((finding_keys(&first), headline_contains(&first, "15m0s")), (vec!["long-pending"], true));
+        let from_registration = history_of(&[(1000, 1000, "PENDING", 100)]);
+        assert_eq!((finding_keys(&from_registration), headline_contains(&from_registration, "15m0s")), (vec!["long-pending"], true));
         assert_eq!(finding_keys(&history_of(&[(1000, 1000, "PENDING", 990)])), [""; 0]);
-        let unknown = history_of(&[(1000, 1000, "PENDING", 0), (1070, 1070, "PENDING", 0)]);
+        let unknown_registration = history_of(&[(1000, 1000, "PENDING", 0), (1070, 1070, "PENDING", 0)]);
         assert_eq!(
-            (finding_keys(&unknown), headline_contains(&unknown, "1m10s")),
+            (finding_keys(&unknown_registration), headline_contains(&unknown_registration, "1m10s")),
             (vec!["long-pending"], true)
         );
         let leaving = history_of(&[(1000, 1000, "LEAVING", 100)]);

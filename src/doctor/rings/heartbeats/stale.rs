@@ -8,12 +8,12 @@ use crate::base::go::duration;
 use crate::base::text::{is_or_are, join_sentences};
 use crate::base::time::{WallTime, format_age};
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, DownSign, InstanceEvidence};
+use crate::doctor::rings::facts::instances::{ConnectionFailure, DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::wording::{
-    fetch_all_rings_step, fetch_page_command, format_names, not_responding_text, shell_safe_name,
+    fetch_all_rings_step, fetch_endpoint_command, format_names, not_responding_text, shell_safe_name,
 };
 use crate::doctor::rings::{Finding, NextStep, Readiness, Verdict};
 use crate::loki::service::Availability;
@@ -25,7 +25,7 @@ pub(crate) const SHORT_TIMEOUT_KEY: &str = "time-out";
 const AUTO_FORGET_TIMEOUTS: i64 = 10;
 
 /// Reports two clocks that differ, when there is no third clock to show which one is wrong.
-fn two_clocks_differ(first_id: &str, second_id: &str, offset_text: &str, is_harmful: bool) -> Finding {
+fn two_clocks_finding(first_id: &str, second_id: &str, offset_text: &str, is_harmful: bool) -> Finding {
     Finding::new(
         "clock",
         if is_harmful { Verdict::Act } else { Verdict::Harmless },
@@ -46,9 +46,9 @@ impl ClusterEvidence<'_> {
     }
 
     fn clock_finding(&self, skew: &ClockSkew) -> Finding {
-        let ClockSkew { id, seconds, isolation: alone } = skew;
+        let ClockSkew { id, seconds, isolation: isolation } = skew;
         let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
-        let ambiguity = match alone {
+        let ambiguity = match isolation {
             Isolation::Connected => None,
             Isolation::Possible => {
                 Some(("clock", "Either its clock is ahead, or it’s cut off, or all others are down."))
@@ -64,12 +64,12 @@ impl ClusterEvidence<'_> {
         if let Some((key, explanation)) = ambiguity {
             return self.isolation_finding(skew, key, explanation, is_harmful);
         }
-        let is_gone = self.instance.iter().any(|instance| instance.id == *id && instance.is_down());
+        let is_gone = self.instances.iter().any(|instance| instance.id == *id && instance.is_down());
         let others = self.instances_where(|instance| {
             instance.id != *id && !instance.is_down() && instance.connection_failure().is_none()
         });
         if let ([other], false, false) = (&others[..], is_gone, has_third_clock(&self.views)) {
-            return two_clocks_differ(id, &other.id, &offset_text, is_harmful);
+            return two_clocks_finding(id, &other.id, &offset_text, is_harmful);
         }
         let direction = if *seconds > 0 { "ahead" } else { "behind" };
         let consequence = self.skew_consequence(skew, &offset_text, is_gone);
@@ -87,11 +87,11 @@ impl ClusterEvidence<'_> {
             None => String::new(),
         };
         // The heartbeat of a dead process keeps ageing, so the measured skew is a lower bound.
-        let is = if is_gone { "was at least" } else { "is" };
+        let verb = if is_gone { "was at least" } else { "is" };
         Finding::new(
             "clock",
             if is_harmful { Verdict::Act } else { Verdict::Harmless },
-            Headline::new(format!("The clock of {id} {is} {offset_text} {direction}."), &hang_note),
+            Headline::new(format!("The clock of {id} {verb} {offset_text} {direction}."), &hang_note),
             format!("{consequence}{scheduler_note}"),
             match self.views.len() {
                 1 => fetch_all_rings_step(),
@@ -119,15 +119,15 @@ impl ClusterEvidence<'_> {
     ) -> Finding {
         let ClockSkew { id, seconds, .. } = skew;
         let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
-        // A log may be newer than the page.
-        let others = self.instance.iter().filter(|instance| instance.id != *id);
+        // A log may be newer than the `/ring` response.
+        let others = self.instances.iter().filter(|instance| instance.id != *id);
         let silent_secs = others
             .filter_map(|instance| self.heartbeat_age(instance))
             .min()
             .map_or(*seconds, |age| age.max(*seconds));
         let silence_text = duration::format(Duration::from_secs(silent_secs.unsigned_abs()));
-        let has_own_page = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
-        let headline = if has_own_page {
+        let has_own_view = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
+        let headline = if has_own_view {
             Headline::new(
                 format!("{id} hasn’t heard from any other ingester for {silence_text}."),
                 explanation,
@@ -143,13 +143,13 @@ impl ClusterEvidence<'_> {
                 },
             )
         };
-        let reader = if has_own_page { &**id } else { "The process that shows this ring" };
+        let observer_name = if has_own_view { &**id } else { "The process that shows this ring" };
         Finding::new(
                 key,
                 if are_heartbeats_missing && !is_harmful { Verdict::Harmless } else { Verdict::Act },
                 headline,
                 format!(
-                    "{reader} lost contact with all others at the same time. If they are running, requests through them may work."
+                    "{observer_name} lost contact with all others at the same time. If they are running, requests through them may work."
                 ),
                 fetch_all_rings_step(),
             )
@@ -195,32 +195,34 @@ impl ClusterEvidence<'_> {
         }
     }
 
-    /// For a process whose clock was so far ahead that it removed all other schedulers from their ring:
-    /// whether the process is certainly down. `None` if it is running, or if its clock wasn't that far ahead.
+    /// Checks a process whose clock was so far ahead that it removed all other schedulers from their ring.
+    /// Returns `Some(true)` if it is certainly down, and `Some(false)` if it may be down. `None` if it is
+    /// running, or if its clock wasn't that far ahead.
     pub(crate) fn is_sole_scheduler_down(&self, skew: &ClockSkew) -> Option<bool> {
         let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
         let instance =
-            self.instance.iter().find(|instance| instance.id == skew.id && instance.may_be_down())?;
+            self.instances.iter().find(|instance| instance.id == skew.id && instance.may_be_down())?;
         (skew.seconds > AUTO_FORGET_TIMEOUTS * timeout).then(|| instance.is_down())
     }
 
     /// Reports a process that marks running ingesters UNHEALTHY because its timeout is no longer than the
     /// time between heartbeats.
-    pub(crate) fn short_timeout(&self) -> Option<Finding> {
+    pub(crate) fn check_short_timeout(&self) -> Option<Finding> {
         let has_skew =
             |view: &&ProcessView<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
         let unskewed_views = self.views.iter().filter(|view| !has_skew(view));
         let timeout = self.assumptions.ring.heartbeat_timeout;
-        // The page shows a running ingester as UNHEALTHY before the assumed timeout.
+        // A timeout is premature if the view shows a running ingester as UNHEALTHY before the assumed
+        // timeout.
         let period = self.assumptions.heartbeat_period.as_secs() as i64;
         let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
             let age = view.unhealthy_after(&instance.id, timeout)?;
-            ((instance.responds || age < period) && age < timeout.as_secs() as i64).then_some(age)
+            ((instance.is_responding || age < period) && age < timeout.as_secs() as i64).then_some(age)
         };
-        let earliest = |view| {
-            Some((self.instance.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
+        let min_premature_age = |view| {
+            Some((self.instances.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
         };
-        let (age, view) = unskewed_views.filter_map(earliest).min_by_key(|(age, _)| *age)?;
+        let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
         let name = &view.name;
         let age = format_age(Duration::from_secs(age.max(0) as u64));
         let finding = Finding::new(
@@ -236,7 +238,7 @@ impl ClusterEvidence<'_> {
                 format!("See the heartbeat_timeout of {name}"),
                 format!(
                     "{} | sed -n '/^ingester:/,/^[^ ]/p' | grep heartbeat",
-                    fetch_page_command(Some(view.process), "config", "")
+                    fetch_endpoint_command(Some(view.process), "config", "")
                 ),
             ),
         );
@@ -244,51 +246,51 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports processes that respond but whose heartbeats don't reach the others.
-    pub(crate) fn missing_heartbeats(&self) -> Option<Finding> {
+    pub(crate) fn check_missing_heartbeats(&self) -> Option<Finding> {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let is_expired_in_own_ring = |instance: &InstanceEvidence| {
             let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
             own_views.any(|view| view.marks_unhealthy(&instance.id, timeout))
         };
         let lacks_heartbeats = |instance: &InstanceEvidence| {
-            instance.responds
+            instance.is_responding
                 && !self.is_rejoining(instance)
                 && (is_expired_in_own_ring(instance)
-                    || instance.signs.iter().any(|sign| match sign {
-                        DownSign::Unhealthy(age) => *age >= timeout,
-                        DownSign::LateHeartbeat(_) => true,
+                    || instance.down_evidence.iter().any(|sign| match sign {
+                        DownEvidence::Unhealthy(age) => *age >= timeout,
+                        DownEvidence::LateHeartbeat(_) => true,
                         _ => false,
                     }))
         };
         let affected = self.instances_where(lacks_heartbeats);
-        let first = affected.first()?;
-        let late_by = first.signs.iter().find_map(|sign| match sign {
-            DownSign::LateHeartbeat(age) => Some(*age),
+        let first_affected = affected.first()?;
+        let late_by = first_affected.down_evidence.iter().find_map(|sign| match sign {
+            DownEvidence::LateHeartbeat(age) => Some(*age),
             _ => None,
         });
         let ids = format_names(&affected);
-        let are = is_or_are(affected.len());
-        let (its, it) = if affected.len() == 1 { ("its", "it") } else { ("their", "them") };
+        let verb = is_or_are(affected.len());
+        let (possessive, pronoun) = if affected.len() == 1 { ("its", "it") } else { ("their", "them") };
         let is_expired_everywhere = |instance: &InstanceEvidence| {
             self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
         };
-        let are_all_expired = self.instance.len() > 1 && self.instance.iter().all(is_expired_everywhere);
+        let are_all_expired = self.instances.len() > 1 && self.instances.iter().all(is_expired_everywhere);
         let headline = match late_by {
             Some(age) => Headline::new(
-                format!("{ids} {are} running, but {its} heartbeats are late."),
-                &format!("The ring marks {it} UNHEALTHY in {}.", format_age(timeout.saturating_sub(age))),
+                format!("{ids} {verb} running, but {possessive} heartbeats are late."),
+                &format!("The ring marks {pronoun} UNHEALTHY in {}.", format_age(timeout.saturating_sub(age))),
             ),
-            None if are_all_expired && affected.len() < self.instance.len() => {
-                format!("{ids} {are} running, but all {} ingesters show as UNHEALTHY.", self.instance.len())
+            None if are_all_expired && affected.len() < self.instances.len() => {
+                format!("{ids} {verb} running, but all {} ingesters show as UNHEALTHY.", self.instances.len())
                     .into()
             }
             None => Headline::new(
-                format!("{ids} {are} running, but the ring has no recent heartbeat from {it}."),
-                &format!("The ring shows {it} as UNHEALTHY."),
+                format!("{ids} {verb} running, but the ring has no recent heartbeat from {pronoun}."),
+                &format!("The ring shows {pronoun} as UNHEALTHY."),
             ),
         };
-        let explanation = self.explain_missing_heartbeats(first);
-        let store_hint = if are_all_expired || affected.len() > 1 && affected.len() == self.instance.len() {
+        let explanation = self.explain_missing_heartbeats(first_affected);
+        let store_hint = if are_all_expired || affected.len() > 1 && affected.len() == self.instances.len() {
             "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up."
         } else {
             ""
@@ -296,10 +298,10 @@ impl ClusterEvidence<'_> {
         let next_step = self.blocked_gossip_port().map_or_else(
             || {
                 NextStep::with_command(
-                    format!("See what {} logs about heartbeats", first.id),
+                    format!("See what {} logs about heartbeats", first_affected.id),
                     format!(
                         "kubectl -n loki logs {} --tail=200 | grep -iE 'heartbeat|ring|memberlist'",
-                        shell_safe_name(&first.id)
+                        shell_safe_name(&first_affected.id)
                     ),
                 )
             },
@@ -314,12 +316,12 @@ impl ClusterEvidence<'_> {
         )
         .with_instances(&affected)
         .with_warning("Never remove the entry of a running process from the ring.");
-        Some(Finding { since: Some(WallTime::from_unix_secs(first.heartbeat)), ..finding })
+        Some(Finding { since: Some(WallTime::from_unix_secs(first_affected.heartbeat_at)), ..finding })
     }
 
     fn explain_missing_heartbeats(&self, instance: &InstanceEvidence) -> &'static str {
         let timeout = self.assumptions.ring.heartbeat_timeout;
-        let never_sent = instance.heartbeat - instance.registered < 5;
+        let never_sent = instance.heartbeat_at - instance.registered_at < 5;
         // A process's own copy of the ring has every heartbeat that it wrote.
         let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
         let is_written = own_views
@@ -342,16 +344,16 @@ impl ClusterEvidence<'_> {
     /// Whether the instance has just restarted. Its entry keeps the old heartbeat until it joins again.
     pub(crate) fn is_rejoining(&self, instance: &InstanceEvidence) -> bool {
         let is_late = instance
-            .signs
+            .down_evidence
             .iter()
-            .any(|sign| matches!(sign, DownSign::LateHeartbeat(_) | DownSign::Unhealthy(_)));
+            .any(|sign| matches!(sign, DownEvidence::LateHeartbeat(_) | DownEvidence::Unhealthy(_)));
         let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
         is_late && own_views.any(|view| view.process.readiness == Some(Readiness::NotYet))
     }
 
     /// Reports processes that accept connections but don't respond: paused, short of CPU, or stuck. A lost
     /// node looks the same.
-    pub(crate) fn hung_processes(&self) -> Option<Finding> {
+    pub(crate) fn check_hung_processes(&self) -> Option<Finding> {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let still_gets_requests = |instance: &InstanceEvidence| {
             self.views.iter().any(|view| {
@@ -364,32 +366,32 @@ impl ClusterEvidence<'_> {
                 && still_gets_requests(instance)
         };
         let hanging = self.instances_where(hangs);
-        let first = hanging.first()?;
+        let first_hanging = hanging.first()?;
         let ids = format_names(&hanging);
-        let (it, is_hung, is_lost, is_blocked) = match hanging.len() {
+        let (pronoun, hung_clause, node_down_clause, blocked_clause) = match hanging.len() {
             1 => ("it", "it is hung", "its node is down", "it can’t be reached from here"),
             _ => ("them", "they are hung", "their nodes are down", "they can’t be reached from here"),
         };
         let worst = self.worst_outcome(|view| {
-            process_outcome::if_down(
+            process_outcome::outcome_if_down(
                 view,
                 &self.assumptions.ring,
-                &self.instance,
+                &self.instances,
                 InstanceEvidence::may_be_down,
             )
         })?;
         let do_pushes_fail = worst.outcome.push == Availability::Fails || self.log_failures.pushes_fail;
         let push_note =
-            if do_pushes_fail { String::new() } else { format!("Pushes don’t wait for {it}. ") };
-        let remaining = self.time_until_unhealthy(first);
+            if do_pushes_fail { String::new() } else { format!("Pushes don’t wait for {pronoun}. ") };
+        let remaining = self.format_time_to_unhealthy(first_hanging);
         let expiry_note = remaining.map_or(String::new(), |remaining| {
-            format!(" The ring marks {} UNHEALTHY in {remaining}.", first.id)
+            format!(" The ring marks {} UNHEALTHY in {remaining}.", first_hanging.id)
         });
         // Without further evidence, the connection from here may be the problem.
         let reasons = if hanging.iter().all(|instance| instance.is_down()) {
-            format!("either {is_hung}, or {is_lost}")
+            format!("either {hung_clause}, or {node_down_clause}")
         } else {
-            format!("either {is_hung}, or {is_lost}, or {is_blocked}")
+            format!("either {hung_clause}, or {node_down_clause}, or {blocked_clause}")
         };
         let finding = Finding::new(
             "hanging",
@@ -400,19 +402,19 @@ impl ClusterEvidence<'_> {
                 if hanging.len() == 1 { "runs" } else { "run" }
             ),
             NextStep::with_command(
-                format!("See what {} is doing", first.id),
+                format!("See what {} is doing", first_hanging.id),
                 format!(
                     "kubectl -n loki describe pod {0}; kubectl -n loki top pod {0}",
-                    shell_safe_name(&first.id)
+                    shell_safe_name(&first_hanging.id)
                 ),
             ),
         );
-        let since = Some(WallTime::from_unix_secs(first.heartbeat));
+        let since = Some(WallTime::from_unix_secs(first_hanging.heartbeat_at));
         Some(Finding { since, ..finding.with_instances(&hanging) })
     }
 
     /// How much longer the ring shows a lost ingester as ACTIVE, formatted as a duration.
-    pub(crate) fn time_until_unhealthy(&self, instance: &InstanceEvidence) -> Option<String> {
+    pub(crate) fn format_time_to_unhealthy(&self, instance: &InstanceEvidence) -> Option<String> {
         let remaining_secs =
             self.assumptions.ring.heartbeat_timeout.as_secs() as i64 - self.heartbeat_age(instance)?;
         let is_predictable = self.skews.is_empty() && !instance.is_marked_unhealthy();

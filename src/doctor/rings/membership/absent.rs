@@ -3,31 +3,31 @@
 use crate::doctor::rings::facts::names::PodNames;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
-use crate::doctor::rings::facts::view::instance_of;
-use crate::doctor::rings::pods::next_step::{is_sibling, step_for_pod};
+use crate::doctor::rings::facts::view::instance_id_of;
+use crate::doctor::rings::pods::next_step::{is_same_statefulset, step_for_pod};
 use crate::doctor::rings::wording::{format_names, shell_safe_name};
 use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Readiness, Verdict};
 
 impl ClusterEvidence<'_> {
     /// Reports processes that respond and are named like ingesters, but have no ring entry. They may be using
     /// another ingester's entry.
-    pub(crate) fn running_but_unregistered(&self) -> Option<Finding> {
+    pub(crate) fn check_running_unregistered(&self) -> Option<Finding> {
         let is_named_like_ingester =
-            |name: &str| self.instance.iter().any(|instance| is_sibling(&instance.id, name));
+            |name: &str| self.instances.iter().any(|instance| is_same_statefulset(&instance.id, name));
         let unlisted = self.views.iter().filter(|view| {
             let is_ready = matches!(view.process.readiness, None | Some(Readiness::Ready));
             view.own_id.is_none() && is_ready && is_named_like_ingester(&view.name)
         });
         let unlisted: Vec<_> = unlisted.map(|view| view.name.as_str()).collect();
         let first_name = unlisted.first()?;
-        let are_running = match unlisted.len() {
+        let verb_phrase = match unlisted.len() {
             1 => "is running but isn’t in the ring",
             _ => "are running but aren’t in the ring",
         };
         let finding = Finding::new(
             "unlisted",
             Verdict::CantTell,
-            format!("{} {are_running}.", format_names(&unlisted)),
+            format!("{} {verb_phrase}.", format_names(&unlisted)),
             "That’s normal for a minute or two after a start. Otherwise a pod may have joined with the instance_id of \
              another one. Then the two overwrite each other’s entry, and queries miss logs.",
             NextStep::with_command(
@@ -40,21 +40,21 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that neither respond nor have a ring entry. They were shut down for good, or fail
     /// before they join.
-    pub(crate) fn down_and_unregistered(&self) -> Option<Finding> {
+    pub(crate) fn check_down_unregistered(&self) -> Option<Finding> {
         let addresses: Vec<_> = self
-            .instance
+            .instances
             .iter()
             .flat_map(|instance| instance.addrs.iter().map(move |addr| (&instance.id, &**addr)))
             .collect();
         let is_down_ring_member =
             |process: &&ProcessEvidence| process.is_unresponsive() && role::runs_loki(&process.name);
         let unresponsive = self.processes.iter().filter(is_down_ring_member);
-        let absent = unresponsive.filter(|process| instance_of(process, addresses.iter().copied()).is_none());
+        let absent = unresponsive.filter(|process| instance_id_of(process, addresses.iter().copied()).is_none());
         let names = PodNames::new(self);
         let absent: Vec<_> = absent.map(|process| (names.resolve(&process.name), process.pod())).collect();
         let (first_name, pod) = absent.first()?;
         let ids = || absent.iter().map(|(name, _)| *name);
-        let (are_absent, explanation) = match absent.len() {
+        let (verb_phrase, explanation) = match absent.len() {
             1 => (
                 "isn’t responding and isn’t in any ring",
                 "Either it crashed and its entry was forgotten, or it fails before it joins. Its own log says why. If you \
@@ -69,7 +69,7 @@ impl ClusterEvidence<'_> {
         let finding = Finding::new(
             "absent",
             Verdict::CantTell,
-            format!("{} {are_absent}.", format_names(ids())),
+            format!("{} {verb_phrase}.", format_names(ids())),
             explanation,
             pod.and_then(|pod| step_for_pod(pod, first_name)).unwrap_or_else(|| {
                 NextStep::with_command(

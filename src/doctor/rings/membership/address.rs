@@ -10,9 +10,9 @@ use crate::doctor::rings::wording::{format_names, shell_safe_host};
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 
 impl ClusterEvidence<'_> {
-    /// Requests go to the address in an ingester's entry, but heartbeats travel by gossip, so the ring can't
-    /// detect a wrong address.
-    pub(crate) fn wrong_address(&self) -> Option<Finding> {
+    /// Reports ingesters whose ring entry has a wrong address. Requests go to that address, but heartbeats
+    /// travel by gossip, so the ring itself can't detect the mistake.
+    pub(crate) fn check_wrong_address(&self) -> Option<Finding> {
         let find_mismatch = |view: &ProcessView<'_>| {
             let id = view.own_id.clone()?;
             let advertised = host_of(&view.page.desc.ingesters.get(&id)?.addr).to_owned();
@@ -26,7 +26,7 @@ impl ClusterEvidence<'_> {
             (is_elsewhere || self.is_local_only(&advertised)).then_some((id, advertised, actual))
         };
         let is_settled = |view: &&ProcessView<'_>| {
-            self.instance
+            self.instances
                 .iter()
                 .any(|instance| Some(&instance.id) == view.own_id.as_ref() && !self.is_rejoining(instance))
         };
@@ -35,23 +35,23 @@ impl ClusterEvidence<'_> {
         let has_wrong_address =
             |instance: &InstanceEvidence| mismatches.iter().any(|(id, ..)| *id == instance.id);
         let worst = self.worst_outcome(|view| {
-            process_outcome::if_down(view, &self.assumptions.ring, &self.instance, |instance| {
+            process_outcome::outcome_if_down(view, &self.assumptions.ring, &self.instances, |instance| {
                 instance.is_down() || has_wrong_address(instance)
             })
         })?;
         let ids = format_names(mismatches.iter().map(|(id, ..)| id));
-        let (has, it) = if mismatches.len() == 1 { ("has", "it") } else { ("have", "they") };
-        let responded_at =
+        let (verb, pronoun) = if mismatches.len() == 1 { ("has", "it") } else { ("have", "they") };
+        let actual_address_note =
             if actual.is_empty() { String::new() } else { format!(" {id} answered at {actual}.") };
         let finding = Finding::new(
             "address",
             Verdict::Act,
             Headline::new(
-                format!("{ids} {has} the address {advertised} in the ring."),
-                &format!("If {it} can’t be reached there, {}.", worst.describe()),
+                format!("{ids} {verb} the address {advertised} in the ring."),
+                &format!("If {pronoun} can’t be reached there, {}.", worst.describe()),
             ),
             format!(
-                "Pushes and queries go to that address.{responded_at} Loki takes it from ingester.lifecycler.address, otherwise from the \
+                "Pushes and queries go to that address.{actual_address_note} Loki takes it from ingester.lifecycler.address, otherwise from the \
                  first network interface in common.instance_interface_names that exists."
             ),
             NextStep::with_command(
@@ -65,7 +65,7 @@ impl ClusterEvidence<'_> {
     /// Whether `advertised` is a local address, such as 127.0.0.1, in a cluster that spans several machines.
     fn is_local_only(&self, advertised: &str) -> bool {
         let is_local = |host: &str| matches!(host, "127.0.0.1" | "localhost" | "[::1]" | "0.0.0.0");
-        let mut addrs = self.instance.iter().flat_map(|instance| &instance.addrs);
+        let mut addrs = self.instances.iter().flat_map(|instance| &instance.addrs);
         is_local(advertised) && addrs.any(|addr| !is_local(host_of(addr)))
     }
 }

@@ -1,5 +1,5 @@
-//! Diagnoses a cluster without any ring page, from the members of memberlist and the ingester counts in
-//! metrics.
+//! Diagnoses a cluster without any `/ring` response, from the members of memberlist and the ingester counts
+//! in metrics.
 
 use std::cmp::Reverse;
 
@@ -12,12 +12,12 @@ use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, RingAssumptions, 
 use crate::dskit::ring::{push_quorum, query_quorum};
 use crate::loki::service::describe_failures;
 
-/// The single finding that is possible without a ring page.
+/// Returns the one finding that can be made without a `/ring` response, if there is any.
 pub(crate) fn diagnose_without_rings(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
 ) -> Option<Finding> {
-    if let Some(finding) = processes.iter().find_map(|process| too_few_ingesters(process, assumptions)) {
+    if let Some(finding) = processes.iter().find_map(|process| check_ingester_counts(process, assumptions)) {
         return Some(finding);
     }
     let unresponsive: Vec<_> = processes.iter().filter(|process| process.is_unresponsive()).collect();
@@ -25,27 +25,27 @@ pub(crate) fn diagnose_without_rings(
     let not_responding =
         || format!("{} {}.", format_names(unresponsive_ids()), not_responding_text(unresponsive.len()));
     let memberlists = processes.iter().filter_map(|process| Some((process, process.memberlist()?)));
-    let Some((process, largest)) = memberlists.max_by_key(|(_, list)| list.members.len()) else {
-        if let Some(finding) = pods::not_running(processes) {
+    let Some((process, largest)) = memberlists.max_by_key(|(_, memberlist)| memberlist.members.len()) else {
+        if let Some(finding) = pods::check_not_running(processes) {
             return Some(finding);
         }
-        let Some(first) = unresponsive.first() else {
-            return find(processes).or_else(|| pods::all_running(processes));
+        let Some(first_unresponsive) = unresponsive.first() else {
+            return check_no_memberlist(processes).or_else(|| pods::check_all_running(processes));
         };
         // One failure may be a wrong address, but several point to the cluster.
-        let (verdict, consequence, they_are, they) = match unresponsive.len() {
+        let (verdict, consequence, subject_and_verb, pronoun) = match unresponsive.len() {
             1 => (Verdict::CantTell, "", "it is", "it"),
             _ => (Verdict::Act, "If they are down, pushes and queries fail.", "they are", "they"),
         };
-        let error = first.answer.as_ref().err().filter(|error| !error.is_empty());
-        let error_note = error.map_or_else(String::new, |error_note| format!(" The error is: {error_note}."));
+        let error = first_unresponsive.answer.as_ref().err().filter(|error| !error.is_empty());
+        let error_note = error.map_or_else(String::new, |error| format!(" The error is: {error}."));
         let finding = Finding::new(
             "silence",
             verdict,
             Headline::new(not_responding(), consequence),
-            format!("Either {they_are} down, or {they} can’t be reached from here.{error_note}"),
+            format!("Either {subject_and_verb} down, or {pronoun} can’t be reached from here.{error_note}"),
             NextStep::with_command(
-                format!("See whether {they_are} running"),
+                format!("See whether {subject_and_verb} running"),
                 "kubectl -n loki get pods -o wide",
             ),
         );
@@ -53,9 +53,9 @@ pub(crate) fn diagnose_without_rings(
     };
     let count = largest.members.len();
     let factor = assumptions.ring.replication_factor;
-    let needed = push_quorum(factor);
+    let required = push_quorum(factor);
     // The remaining members are fewer than a push needs.
-    let is_quorum_lost = !unresponsive.is_empty() && count < needed;
+    let is_quorum_lost = !unresponsive.is_empty() && count < required;
     let members_text = match count {
         1 => format!("{} sees no other process in memberlist.", process.name),
         _ => format!("{count} processes are in memberlist."),
@@ -81,7 +81,7 @@ pub(crate) fn diagnose_without_rings(
     };
     let explanation = format!(
         "Memberlist still lists a process for half a minute after it died, and not every process is in a ring. With replication \
-         factor {factor}, pushes need {needed} ingesters."
+         factor {factor}, pushes need {required} ingesters."
     );
     Some(Finding::new(
         "no-ring",
@@ -93,16 +93,16 @@ pub(crate) fn diagnose_without_rings(
 }
 
 /// Reports the ingester counts in a process's metrics if they prove that requests fail.
-fn too_few_ingesters(process: &ProcessEvidence, assumptions: &RingAssumptions) -> Option<Finding> {
-    let page = process.pages()?.metrics.as_ref()?;
+fn check_ingester_counts(process: &ProcessEvidence, assumptions: &RingAssumptions) -> Option<Finding> {
+    let metrics = process.pages()?.metrics.as_ref()?;
     let count = |states: &[&str]| -> usize {
-        let matching = page.ring_members.iter().filter(|((ring, state), _)| {
+        let matching = metrics.ring_members.iter().filter(|((ring, state), _)| {
             ring == "ingester" && states.iter().any(|wanted| wanted.eq_ignore_ascii_case(state))
         });
         matching.map(|(_, count)| *count as usize).sum()
     };
     let factor = assumptions.ring.replication_factor;
-    let needed = push_quorum(factor);
+    let required = push_quorum(factor);
     let (unhealthy, active) = (count(&["Unhealthy"]), count(&["ACTIVE"]));
     let readable = active + count(&["LEAVING", "PENDING"]);
     let total = readable + unhealthy + count(&["JOINING"]);
@@ -114,18 +114,18 @@ fn too_few_ingesters(process: &ProcessEvidence, assumptions: &RingAssumptions) -
     };
     let consequence = if total == 0 {
         return None;
-    } else if active < needed {
+    } else if active < required {
         format!("{}.", capitalize(describe_failures(true, do_queries_fail)))
     } else if do_queries_fail {
         "If zone awareness is off, queries fail, and so do pushes to some streams.".to_owned()
     } else {
         return None;
     };
-    let headline = if active == total && active < needed {
+    let headline = if active == total && active < required {
         [
             format!("{} sees only {}.", process.name, plain_plural(total, "ingester")),
             format!(
-                "Replication factor {factor} needs {needed}, so {}.",
+                "Replication factor {factor} needs {required}, so {}.",
                 describe_failures(true, do_queries_fail)
             ),
         ]
@@ -146,7 +146,7 @@ fn too_few_ingesters(process: &ProcessEvidence, assumptions: &RingAssumptions) -
         Verdict::Act,
         Headline::from_sentences(headline),
         format!(
-            "Pushes need {needed} of them with replication factor {factor}. Metrics only have numbers; a ring page has the names."
+            "Pushes need {required} of them with replication factor {factor}. Metrics only have numbers; a ring page has the names."
         ),
         NextStep::with_command(
             "Ask the same process for its ring, which names them",
@@ -159,16 +159,16 @@ fn has_no_memberlist(process: &ProcessEvidence) -> bool {
     process.answer.as_ref().is_ok_and(|pages| pages.has_no_memberlist)
 }
 
-/// Used when there is no ring page.
-pub(crate) fn find(processes: &[ProcessEvidence]) -> Option<Finding> {
+/// Reports processes that don't use memberlist. This is only used when there is no `/ring` response.
+pub(crate) fn check_no_memberlist(processes: &[ProcessEvidence]) -> Option<Finding> {
     let matching: Vec<_> = processes.iter().filter(|process| has_no_memberlist(process)).collect();
     let first = matching.first()?;
-    let (do_not, their) = if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
+    let (negation, possessive) = if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
     let names = format_names(matching.iter().map(|process| &process.name));
     Some(Finding::new(
         "no-memberlist",
         Verdict::CantTell,
-        format!("{names} {do_not} use memberlist: {their} rings are in memory, in Consul or in etcd."),
+        format!("{names} {negation} use memberlist: {possessive} rings are in memory, in Consul or in etcd."),
         "kvstore.store on /config says which. Rings in memory only work for a single process: several wouldn’t see each other.",
         NextStep::with_command("Ask the same process for its ring", fetch_ring_command(Some(first))),
     ))

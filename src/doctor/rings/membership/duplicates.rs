@@ -34,17 +34,17 @@ pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item =
 
 impl ClusterEvidence<'_> {
     /// Reports two processes with one `instance_id`: both respond, or both write the entry.
-    pub(crate) fn duplicate_instance_id(&self) -> Option<Finding> {
-        let hosts = |id: &Arc<str>| {
+    pub(crate) fn check_duplicate_id(&self) -> Option<Finding> {
+        let responding_hosts = |id: &Arc<str>| {
             let own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(id));
             own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)).collect::<BTreeSet<_>>()
         };
-        let hosts_by_id = self.instance.iter().map(|instance| (&instance.id, hosts(&instance.id)));
+        let hosts_by_id = self.instances.iter().map(|instance| (&instance.id, responding_hosts(&instance.id)));
         let duplicate = hosts_by_id
             .into_iter()
             .find(|(_, hosts)| hosts.len() > 1)
             .or_else(|| self.entry_with_two_writers());
-        // A single page shows the entry of only one of them, but the history shows both.
+        // A single response shows the entry of only one of the two processes, but the history shows both.
         let mut history_findings = self.processes.iter().flat_map(|process| &process.over_time);
         match duplicate {
             Some((id, addrs)) => Some(duplicate_id_finding(id, addrs)),
@@ -55,34 +55,34 @@ impl ClusterEvidence<'_> {
     /// Finds an entry that has recent heartbeats under two addresses.
     fn entry_with_two_writers(&self) -> Option<(&Arc<str>, BTreeSet<&str>)> {
         let period = self.assumptions.heartbeat_period.as_secs() as i64;
-        let duplicate = self.instance.iter().find(|instance| {
+        let duplicate = self.instances.iter().find(|instance| {
             // After a restart, the old address has no recent heartbeat.
             let entries = self.views.iter().filter_map(|view| view.page.desc.ingesters.get(&instance.id));
             let is_fresh = |addr: &Arc<str>| {
-                let newest =
+                let newest_heartbeat =
                     entries.clone().filter(|desc| desc.addr == *addr).map(|desc| desc.timestamp).max();
-                newest.is_some_and(|heartbeat| instance.heartbeat - heartbeat < 2 * period)
+                newest_heartbeat.is_some_and(|heartbeat| instance.heartbeat_at - heartbeat < 2 * period)
             };
             instance.addrs.len() > 1 && instance.addrs.iter().all(is_fresh)
         })?;
         Some((&duplicate.id, duplicate.addrs.iter().map(|addr| &**addr).collect()))
     }
 
-    pub(crate) fn mismatched_factors(&self) -> Option<Finding> {
+    pub(crate) fn check_factor_mismatch(&self) -> Option<Finding> {
         let mut factors = BTreeMap::<usize, Vec<&str>>::new();
         for view in &self.views {
             let names = view.replication_factor().map(|factor| factors.entry(factor).or_default());
             names.into_iter().for_each(|names| names.push(&view.name));
         }
-        let (lowest, names) = factors.pop_first()?;
-        let (highest, others) = factors.pop_last()?;
+        let (lowest, lowest_names) = factors.pop_first()?;
+        let (highest, highest_names) = factors.pop_last()?;
         let finding = Finding::new(
             "factors",
             Verdict::Act,
             format!(
                 "Replication factors differ: {lowest} on {}, {highest} on {}.",
-                format_names(&names),
-                format_names(&others)
+                format_names(&lowest_names),
+                format_names(&highest_names)
             ),
             "Each distributor writes as many copies as its own factor says, and each querier expects as many, so queries can miss \
              logs. During a rollout that ends when the last pod has restarted.",
@@ -91,14 +91,14 @@ impl ClusterEvidence<'_> {
                 "kubectl -n loki get pods -o custom-columns=NAME:.metadata.name,STARTED:.status.startTime,CONFIG:.metadata.annotations",
             ),
         );
-        Some(finding.with_instances(names.into_iter().chain(others)))
+        Some(finding.with_instances(lowest_names.into_iter().chain(highest_names)))
     }
 
     /// Reports two processes with one memberlist name. Each member knows only one of them by that name.
-    pub(crate) fn duplicate_member_name(&self) -> Option<Finding> {
-        let lists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
+    pub(crate) fn check_duplicate_member(&self) -> Option<Finding> {
+        let memberlists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
         let mut addrs = BTreeMap::<&str, BTreeSet<&str>>::new();
-        for member in lists.flat_map(|list| &list.members).filter(|member| !member.addr.is_empty()) {
+        for member in memberlists.flat_map(|memberlist| &memberlist.members).filter(|member| !member.addr.is_empty()) {
             addrs.entry(&member.name).or_default().insert(&member.addr);
         }
         let responding = self.processes.iter().filter(|process| process.pages().is_some());

@@ -1,4 +1,4 @@
-//! Findings about who is in the ring and in memberlist.
+//! Findings about the membership of the ring and of memberlist.
 
 mod absent;
 mod address;

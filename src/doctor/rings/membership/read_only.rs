@@ -8,7 +8,7 @@ use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::dskit::lifecycle::RingKind;
 
 /// Names the read-only instances of a ring and explains the effect.
-pub(crate) fn find(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
+pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
     let read_only = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only);
     let read_only: Vec<_> = read_only.into_iter().collect();
     let oldest = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
@@ -42,10 +42,10 @@ mod tests {
         let page = r#"{"shards":[{"id":"a","state":"ACTIVE","read_only":true,"read_only_updated_timestamp":1000},
             {"id":"b","state":"ACTIVE"}],"now":4600}"#;
         let page = ring::parse(page).unwrap();
-        let finding_for = |kind| find(&page, kind, WallTime::from_unix_secs(4_600)).unwrap();
+        let finding_for = |kind| check_read_only(&page, kind, WallTime::from_unix_secs(4_600)).unwrap();
         assert!(finding_for(None).what.starts_with("a ") && finding_for(None).what.contains("1h0m0s"));
         assert_ne!(finding_for(Some(RingKind::Ingester)).why, finding_for(None).why);
         let without_read_only = ring::parse(r#"{"shards":[{"id":"b","state":"ACTIVE"}]}"#).unwrap();
-        assert_eq!(find(&without_read_only, None, WallTime::from_unix_secs(5)), None);
+        assert_eq!(check_read_only(&without_read_only, None, WallTime::from_unix_secs(5)), None);
     }
 }

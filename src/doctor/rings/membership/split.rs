@@ -24,7 +24,7 @@ const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same 
 
 impl ClusterEvidence<'_> {
     /// The sides of a split cluster, largest first. A cluster that isn't split has one side.
-    pub(crate) fn sides(&self) -> Vec<Vec<&ProcessView<'_>>> {
+    pub(crate) fn split_sides(&self) -> Vec<Vec<&ProcessView<'_>>> {
         let mut sides = Vec::<Vec<&ProcessView<'_>>>::new();
         // The others may not know a new process yet, and a new process must not merge two sides that have
         // lost each other.
@@ -51,7 +51,7 @@ impl ClusterEvidence<'_> {
         sides
     }
 
-    /// Whether gossip from `other` reaches `view`, judging by their pages.
+    /// Whether gossip from `other` reaches `view`, according to their responses.
     fn receives_gossip(&self, view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
         let max_age = max_heartbeat_age(self.assumptions).as_secs() as i64;
         // A process that is starting or was paused catches up in a moment.
@@ -60,7 +60,7 @@ impl ClusterEvidence<'_> {
             && view
                 .own_id
                 .as_ref()
-                .is_none_or(|own| view.heartbeat_age(own).is_none_or(|age| age <= max_age));
+                .is_none_or(|own_id| view.heartbeat_age(own_id).is_none_or(|age| age <= max_age));
         let are_ready =
             [view, other].iter().all(|side_view| side_view.process.readiness == Some(Readiness::Ready));
         let Some(id) = other.own_id.as_ref().filter(|_| is_awake) else {
@@ -73,8 +73,8 @@ impl ClusterEvidence<'_> {
         match view.page.desc.ingesters.get(id) {
             _ if !is_settled => true,
             None => false,
-            Some(_) if are_ready && let Some(is_cut) = is_cut(view, other) => !is_cut,
-            // Allow for pages that were fetched at different times, or for clock skew, but not for both.
+            Some(_) if are_ready && let Some(is_disconnected) = is_cut_off(view, other) => !is_disconnected,
+            // Allow for responses that were fetched at different times, or for clock skew, but not for both.
             Some(received) => {
                 own_entry.timestamp - received.timestamp <= max_age
                     || view.heartbeat_age(id).is_some_and(|age| age <= max_age)
@@ -89,8 +89,8 @@ impl ClusterEvidence<'_> {
         };
         let can_push = |view: &&ProcessView<'_>| {
             let outcome =
-                process_outcome::if_down(view, &self.assumptions.ring, &self.instance, |instance| {
-                    instance.responds && !is_on_largest_side(instance)
+                process_outcome::outcome_if_down(view, &self.assumptions.ring, &self.instances, |instance| {
+                    instance.is_responding && !is_on_largest_side(instance)
                 });
             outcome.push != Availability::Fails
         };
@@ -99,8 +99,8 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports a split cluster and names its sides.
-    pub(crate) fn split_brain(&self) -> Option<Finding> {
-        let sides = self.sides();
+    pub(crate) fn check_split_brain(&self) -> Option<Finding> {
+        let sides = self.split_sides();
         let (largest_side, others) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
         let names = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
         let headline = match others {
@@ -117,15 +117,15 @@ impl ClusterEvidence<'_> {
                 if shared.len() > MAX_NAMES {
                     clauses.push(format!("{} more are shared", shared.len() - MAX_NAMES));
                 }
-                let each = if alone.len() == 1 { "is" } else { "are each" };
+                let verb_phrase = if alone.len() == 1 { "is" } else { "are each" };
                 let ids = format_names(alone.iter().flat_map(|side| side.iter().map(|view| &view.name)));
-                clauses.extend((!alone.is_empty()).then(|| format!("{ids} {each} alone")));
+                clauses.extend((!alone.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
                 format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
             }
         };
         let has_new_process = self.views.iter().any(is_new);
         let blocked_port = self.blocked_gossip_port();
-        let reason = match self.views.iter().find_map(|view| Some((view, misadvertised(view)?))) {
+        let reason = match self.views.iter().find_map(|view| Some((view, advertised_addr_mismatch(view)?))) {
             Some((view, (advertised, actual))) => format!(
                 "{} advertises {advertised} but answers at {actual}. Check memberlist.advertise_addr.",
                 view.name
@@ -148,12 +148,12 @@ impl ClusterEvidence<'_> {
             )
         } else {
             let smaller: Vec<_> = others.iter().flatten().copied().collect();
-            let restart = match (self.tolerates_restarts(largest_side), &smaller[..]) {
+            let restart_advice = match (self.tolerates_restarts(largest_side), &smaller[..]) {
                 (true, _) if others.len() == 1 => "restart the pods in the smaller ring".to_owned(),
                 (true, _) => "restart the pods in the smaller rings".to_owned(),
                 (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
                 (false, views) => {
-                    // List every name, because the reader has to restart each pod.
+                    // List every name, because the user has to restart each pod.
                     let pod_names: Vec<_> = views.iter().map(|view| &view.name).collect();
                     format!(
                         "restart {}, one at a time. Pushes fail while one restarts",
@@ -163,7 +163,7 @@ impl ClusterEvidence<'_> {
             };
             let explanation = format!(
                 "The rings can’t reach each other. {reason} {consequence} The rings don’t merge again by themselves \
-                     unless memberlist.rejoin_interval is set. Fix the cause, then {restart}."
+                     unless memberlist.rejoin_interval is set. Fix the cause, then {restart_advice}."
             );
             (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
         };
@@ -181,7 +181,7 @@ impl ClusterEvidence<'_> {
     /// A running ingester whose gossip port is unreachable according to a log, and a command that tests the
     /// port.
     pub(crate) fn blocked_gossip_port(&self) -> Option<(Arc<str>, NextStep)> {
-        let running = || self.instance.iter().filter(|instance| instance.responds);
+        let running = || self.instances.iter().filter(|instance| instance.is_responding);
         let find_id = |sighting: &AddressSighting<'_>| {
             running()
                 .find(|instance| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
@@ -213,26 +213,26 @@ fn is_new(view: &ProcessView<'_>) -> bool {
 /// Whether `view` is cut off from `other` according to memberlist, which notices that sooner than the ring:
 /// each has dropped the other, or `view` has dropped all other members. A process that was paused isn't cut
 /// off: it still lists the others, and they will list it again in a moment. `None` if each lists the other.
-fn is_cut(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
+fn is_cut_off(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
     let (lists_other, is_listed_by_other) = (has_member(view, other)?, has_member(other, view)?);
-    let list = view.process.memberlist()?;
+    let memberlist = view.process.memberlist()?;
     (!lists_other || !is_listed_by_other)
-        .then_some(!lists_other && (!is_listed_by_other || list.members.len() == 1))
+        .then_some(!lists_other && (!is_listed_by_other || memberlist.members.len() == 1))
 }
 
 /// Whether `view` has `other` in its memberlist. `None` if its members aren't known.
 fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
-    let list = view.process.memberlist()?;
+    let memberlist = view.process.memberlist()?;
     let id = other.own_id.as_ref()?;
     let addr = other.page.desc.ingesters.get(id).map_or("", |entry| &entry.addr);
     // If the ring is in another store, there is no gossip.
-    (!list.members.is_empty()).then(|| list.member_of(id, addr).is_some())
+    (!memberlist.members.is_empty()).then(|| memberlist.member_of(id, addr).is_some())
 }
 
 /// The address that a process advertises and the address at which it responded, if they differ.
-fn misadvertised<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &'v str)> {
+fn advertised_addr_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &'v str)> {
     let actual = machine_ip(view.process.host.as_deref()?)?;
-    let list = view.process.memberlist()?;
-    let advertised = machine_ip(&list.member_of(view.own_id.as_ref()?, "")?.addr)?;
+    let memberlist = view.process.memberlist()?;
+    let advertised = machine_ip(&memberlist.member_of(view.own_id.as_ref()?, "")?.addr)?;
     (advertised != actual).then_some((advertised, actual))
 }

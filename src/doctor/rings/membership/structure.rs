@@ -9,9 +9,9 @@ use super::read_only;
 use crate::base::text::{capitalize, format_short_percent, is_or_are, plain_plural, plural};
 use crate::base::time::{WallTime, format_age};
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::pods::next_step::check_progress;
+use crate::doctor::rings::pods::next_step::progress_step;
 use crate::doctor::rings::wording::{
-    all_pods_command, fetch_page_command, fetch_ring_command, format_names, shell_safe_name,
+    all_pods_command, fetch_endpoint_command, fetch_ring_command, format_names, shell_safe_name,
 };
 use crate::doctor::rings::{Finding, NextStep, Readiness, RingAssumptions, Verdict};
 use crate::dskit::lifecycle::RingKind;
@@ -24,15 +24,15 @@ const TOKEN_SETTLE_SECS: i64 = 60;
 /// Products that use the same ring code, as substrings of their instances' names.
 const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "enterprise-logs"];
 
-/// A finding that replaces any other verdict: the ring is empty, or the page may be old and doesn't say when
-/// it was fetched.
-pub(crate) fn empty_or_stale_ring(
+/// Reports a ring that is empty, or a response that may be old and has no timestamp. This finding replaces
+/// any other verdict.
+pub(crate) fn check_empty_or_stale_ring(
     views: &[ProcessView<'_>],
     assumptions: &RingAssumptions,
 ) -> Option<Finding> {
-    let first = views.first()?;
+    let first_view = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
-        let name = &first.name;
+        let name = &first_view.name;
         if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
             let names = format_names(views.iter().map(|view| &view.name));
             return Some(Finding::new(
@@ -41,7 +41,7 @@ pub(crate) fn empty_or_stale_ring(
                 format!("{names} {} starting, and no ingester is in the ring yet.", is_or_are(views.len())),
                 "An ingester replays its write-ahead log before it registers, which can take minutes. Until then, pushes and queries \
                  fail.",
-                check_progress(name),
+                progress_step(name),
             ));
         }
         return Some(Finding::new(
@@ -52,7 +52,7 @@ pub(crate) fn empty_or_stale_ring(
              hasn’t heard of them.",
             NextStep::with_command(
                 "See whether it has found the others",
-                fetch_page_command(Some(first.process), "memberlist", ""),
+                fetch_endpoint_command(Some(first_view.process), "memberlist", ""),
             ),
         ));
     }
@@ -70,7 +70,7 @@ pub(crate) fn empty_or_stale_ring(
         "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
         NextStep::with_command(
             "Get the ring together with its time",
-            fetch_ring_command(Some(first.process)),
+            fetch_ring_command(Some(first_view.process)),
         ),
     );
     Some(finding.with_warning("Leave all entries in the ring."))
@@ -83,22 +83,22 @@ pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptio
     };
     let ring = Ring::new(&view.page.desc, assumptions.ring.clone());
     let mut findings = Vec::new();
-    findings.extend(foreign_instances(view));
-    findings.extend(shared_address(view, assumptions));
-    findings.extend(without_tokens(view));
-    findings.extend(contested_tokens(view, &ring));
+    findings.extend(check_foreign_instances(view));
+    findings.extend(check_shared_address(view, assumptions));
+    findings.extend(check_missing_tokens(view));
+    findings.extend(check_contested_tokens(view, &ring));
     if assumptions.ring.zone_awareness_enabled {
-        findings.extend(zone_faults(view, &ring));
+        findings.extend(check_zones(view, &ring));
     }
-    findings.extend(uneven_ownership(view, &ring));
-    findings.extend(read_only::find(view.page, Some(RingKind::Ingester), view.now));
+    findings.extend(check_uneven_ownership(view, &ring));
+    findings.extend(read_only::check_read_only(view.page, Some(RingKind::Ingester), view.now));
     findings
 }
 
 /// Reports instances that are named after a different product than the majority.
-fn foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
+fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let ids = || view.page.desc.ingesters.keys();
-    let product = |id: &str| PRODUCTS.into_iter().find(|product| id.to_ascii_lowercase().contains(product));
+    let product = |id: &str| PRODUCTS.into_iter().find(|home| id.to_ascii_lowercase().contains(home));
     let count = |wanted: &str| ids().filter(|id| product(id) == Some(wanted)).count();
     let main_product = PRODUCTS
         .into_iter()
@@ -109,21 +109,21 @@ fn foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
     let foreign_product = product(foreign_ids.first()?)?;
     let (foreign_product, main_product) = (capitalize(foreign_product), capitalize(main_product));
-    let are_named = match foreign_ids.len() {
+    let verb_phrase = match foreign_ids.len() {
         1 => format!("is in {main_product}’s ring but has the name of a {foreign_product} pod"),
         _ => format!("are in {main_product}’s ring but have the names of {foreign_product} pods"),
     };
     let finding = Finding::new(
         "foreign",
         Verdict::Act,
-        format!("{} {are_named}.", format_names(&foreign_ids)),
+        format!("{} {verb_phrase}.", format_names(&foreign_ids)),
         "2 clusters have merged through gossip: a pod of one got an address that the other still knew, and neither has a \
          memberlist.cluster_label. Pushes to streams with copies on the foreign pods fail.",
         NextStep::with_command(
             "See which processes are in memberlist",
             format!(
                 "{} | jq -r '.SortedMembers[] | .Name, .Addr'",
-                fetch_page_command(Some(view.process), "memberlist", "-H 'Accept: application/json' ")
+                fetch_endpoint_command(Some(view.process), "memberlist", "-H 'Accept: application/json' ")
             ),
         ),
     );
@@ -131,7 +131,7 @@ fn foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
 }
 
 /// Reports two entries with one address. The cause is a renamed pod, a reused address or a wrong setting.
-fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Finding> {
+fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Finding> {
     /// A process may take this long to move to another address.
     const MAX_MOVE_SECS: u64 = 600;
 
@@ -139,7 +139,7 @@ fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Opti
     let mut entries: Vec<_> = addressed.into_iter().collect();
     entries.sort_by_key(|(_, desc)| (&desc.addr, desc.timestamp));
     let pair = entries.windows(2).find(|pair| pair[0].1.addr == pair[1].1.addr)?;
-    let ((old, old_entry), (new, new_entry)) = (pair[0], pair[1]);
+    let ((old_id, old_entry), (new_id, new_entry)) = (pair[0], pair[1]);
     let next_step =
         NextStep::with_command("List the pods with their addresses", "kubectl -n loki get pods -o wide");
     // An instance that took over the address registered after the old instance's last heartbeat.
@@ -149,25 +149,25 @@ fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Opti
         let finding = Finding::new(
             "shared-address",
             Verdict::Act,
-            format!("{old} and {new} have the same address, {}.", old_entry.addr),
+            format!("{old_id} and {new_id} have the same address, {}.", old_entry.addr),
             "Both send heartbeats, so requests for one reach the other. Give each its own address.",
             next_step,
         );
-        return Some(finding.with_instances([old, new]));
+        return Some(finding.with_instances([old_id, new_id]));
     }
-    let is_unhealthy = view.page.shown_state(old) == DisplayedState::Unhealthy;
+    let is_unhealthy = view.page.shown_state(old_id) == DisplayedState::Unhealthy;
     // A process that moves corrects its entry within minutes.
     let reason = match view
-        .heartbeat_age(old)
+        .heartbeat_age(old_id)
         .and_then(|age| u64::try_from(age).ok())
         .filter(|age| *age > MAX_MOVE_SECS)
     {
         Some(age) => format!(
-            "{old} has been silent for {}, so its entry is probably a leftover: its pod came back as {new}.",
+            "{old_id} has been silent for {}, so its entry is probably a leftover: its pod came back as {new_id}.",
             format_age(Duration::from_secs(age))
         ),
         None => format!(
-            "Either {old} is moving to another address and will correct its entry, or its pod came back as {new} and the old entry \
+            "Either {old_id} is moving to another address and will correct its entry, or its pod came back as {new_id} and the old entry \
              stays."
         ),
     };
@@ -175,14 +175,14 @@ fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Opti
         "shared-address",
         // A leftover entry costs one replica, which can wait until working hours.
         if is_unhealthy { Verdict::NoSpare } else { Verdict::Wait },
-        format!("{new} now has the old address of {old}, {}.", old_entry.addr),
+        format!("{new_id} now has the old address of {old_id}, {}.", old_entry.addr),
         format!("{reason} Forget the old entry only if you know that its process is gone for good."),
         next_step,
     );
-    Some(finding.with_instances([old, new]))
+    Some(finding.with_instances([old_id, new_id]))
 }
 
-fn without_tokens(view: &ProcessView<'_>) -> Option<Finding> {
+fn check_missing_tokens(view: &ProcessView<'_>) -> Option<Finding> {
     let is_active_without_tokens = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
         desc.tokens.is_empty()
             && desc.state == InstanceState::Active
@@ -204,11 +204,11 @@ fn without_tokens(view: &ProcessView<'_>) -> Option<Finding> {
 }
 
 /// Reports tokens that several entries claim.
-fn contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let entries = || view.page.desc.ingesters.iter();
-    let claimed: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
-    let contested = claimed - ring.topology().tokens().len();
-    if contested == 0 {
+    let claimed_count: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
+    let contested_count = claimed_count - ring.topology().tokens().len();
+    if contested_count == 0 {
         return None;
     }
     let owner = |token: u32| {
@@ -224,12 +224,12 @@ fn contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let finding = Finding::new(
         "contested-tokens",
         if is_settling { Verdict::Wait } else { Verdict::Harmless },
-        format!("{id} and {other} claim the same {}.", if contested == 1 { "token" } else { "tokens" }),
+        format!("{id} and {other} claim the same {}.", if contested_count == 1 { "token" } else { "tokens" }),
         format!(
             "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s normal for seconds \
              after 2 ingesters start at once. If it stays, they started with copies of one token file.",
-            plural(contested as u64, "token"),
-            is_or_are(contested)
+            plural(contested_count as u64, "token"),
+            is_or_are(contested_count)
         ),
         NextStep::with_command("Look again in a minute", fetch_ring_command(Some(view.process))),
     );
@@ -237,7 +237,7 @@ fn contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
 }
 
 /// Reports zones that are missing or differ in size. Only relevant with zone awareness.
-fn zone_faults(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let mut zones = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
         zones.entry(&desc.zone).or_default().push(id);
@@ -264,7 +264,7 @@ fn zone_faults(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
         return Some(finding.with_instances(zoneless));
     }
     if zones.len() < factor {
-        let (verdict, pushes) = match zones.len().checked_sub(push_quorum(factor)) {
+        let (verdict, push_outcome_text) = match zones.len().checked_sub(push_quorum(factor)) {
             None => (Verdict::Act, "fail"),
             Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
             Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
@@ -273,7 +273,7 @@ fn zone_faults(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
             "zones",
             verdict,
             format!(
-                "There {} only {} for replication factor {factor}: pushes {pushes}.",
+                "There {} only {} for replication factor {factor}: pushes {push_outcome_text}.",
                 is_or_are(zones.len()),
                 plain_plural(zones.len(), "zone")
             ),
@@ -311,7 +311,7 @@ fn zone_faults(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
 }
 
 /// Reports an ingester that owns far more than its fair share of the ring.
-fn uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let shares = tally::instance_stats(ring, view.now);
     let ratio = |share: &tally::InstanceStats| share.percent / share.expected_percent;
     let candidates = shares.iter().filter(|share| share.expected_percent > 0.0);
@@ -344,7 +344,7 @@ mod tests {
     /// A ring entry: name, address, zone, heartbeat age in seconds, and tokens.
     type Row = (&'static str, &'static str, &'static str, i64, &'static [u32]);
 
-    fn page(rows: &[Row]) -> String {
+    fn ring_json(rows: &[Row]) -> String {
         let shard = |(id, address, zone, age, tokens): &Row| {
             let state = if *age > 60 { "UNHEALTHY" } else { "ACTIVE" };
             let heartbeat = NOW - age;
@@ -358,7 +358,7 @@ mod tests {
 
     fn faults_in(rows: &[Row], assumptions: &RingAssumptions) -> Vec<(Verdict, &'static str, Vec<String>)> {
         let mut processes = Vec::new();
-        assert!(gather::add_pages(&mut processes, "loki-0", &page(rows)));
+        assert!(gather::add_pages(&mut processes, "loki-0", &ring_json(rows)));
         let findings = find_faults(&view::collect_views(&processes), assumptions);
         findings.into_iter().map(|finding| (finding.verdict, finding.key, finding.about)).collect()
     }
@@ -369,8 +369,8 @@ mod tests {
         ("loki-2", "c:1", "", 3, &[500_000_000, 2_000_000_000, 4_000_000_000]),
     ];
 
-    fn expected(verdict: Verdict, key: &'static str, about: &[&str]) -> (Verdict, &'static str, Vec<String>) {
-        (verdict, key, about.iter().map(|id| (*id).to_owned()).collect())
+    fn expected(verdict: Verdict, key: &'static str, instance_ids: &[&str]) -> (Verdict, &'static str, Vec<String>) {
+        (verdict, key, instance_ids.iter().map(|id| (*id).to_owned()).collect())
     }
 
     /// `HEALTHY_ROWS` with the last row replaced.
@@ -451,7 +451,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_without_a_time_may_be_old_and_an_empty_one_is_a_fault() {
+    fn undated_ring_may_be_stale_and_empty_ring_needs_action() {
         let verdict_for = |page: &str| {
             let mut processes = Vec::new();
             gather::add_pages(&mut processes, "loki-0", page);
@@ -461,8 +461,8 @@ mod tests {
             let diagnosis = diagnose(&processes, &RingAssumptions::default());
             (diagnosis.verdict, diagnosis.findings[0].key)
         };
-        let old = page(&HEALTHY_ROWS).replace(&format!(",\"now\":{NOW}"), "");
-        assert_eq!(verdict_for(&old), (Verdict::CantTell, "old-copy"));
-        assert_eq!(verdict_for(&page(&[])), (Verdict::Act, "empty-ring"));
+        let undated_ring = ring_json(&HEALTHY_ROWS).replace(&format!(",\"now\":{NOW}"), "");
+        assert_eq!(verdict_for(&undated_ring), (Verdict::CantTell, "old-copy"));
+        assert_eq!(verdict_for(&ring_json(&[])), (Verdict::Act, "empty-ring"));
     }
 }

@@ -6,8 +6,8 @@ use crate::base::time::WallTime;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::pods::next_step::{check_progress, step_for_lost_instance};
-use crate::doctor::rings::wording::{fetch_page_command, format_names};
+use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
+use crate::doctor::rings::wording::{fetch_endpoint_command, format_names};
 use crate::doctor::rings::{Finding, NextStep, Readiness, Verdict};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
@@ -17,36 +17,36 @@ pub(crate) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes
 
 impl ClusterEvidence<'_> {
     /// Reports that all queried processes are still starting, and so get no requests.
-    pub(crate) fn none_ready(&self) -> Option<Finding> {
+    pub(crate) fn check_none_ready(&self) -> Option<Finding> {
         const MAX_STARTUP_SECS: i64 = 180;
 
         let is_waiting = |view: &ProcessView<'_>| {
             matches!(view.process.readiness, Some(Readiness::NotYet | Readiness::Starting))
         };
         let is_any_unresponsive =
-            self.instance.iter().any(|instance| instance.connection_failure().is_some());
-        if is_any_unresponsive || !self.views.iter().all(is_waiting) || self.readiness_blocked().is_some() {
+            self.instances.iter().any(|instance| instance.connection_failure().is_some());
+        if is_any_unresponsive || !self.views.iter().all(is_waiting) || self.check_readiness_blocked().is_some() {
             return None;
         }
         let age = |view: &ProcessView<'_>| {
             let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
             Some(view.now.unix_secs() - own_entry.registered_timestamp)
         };
-        let oldest = self.views.iter().filter_map(age).max();
+        let max_age = self.views.iter().filter_map(age).max();
         let names = || self.views.iter().map(|view| view.name.as_str());
-        let (ready, until) = match self.views.len() {
+        let (not_ready_phrase, until_phrase) = match self.views.len() {
             1 => ("isn’t ready yet and gets", "it is"),
             _ => ("aren’t ready yet and get", "they are"),
         };
         let finding = Finding::new(
             "nobody-ready",
-            if oldest.is_some_and(|age| age > MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait },
-            format!("{} {ready} no requests until {until}.", format_names(names())),
+            if max_age.is_some_and(|age| age > MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait },
+            format!("{} {not_ready_phrase} no requests until {until_phrase}.", format_names(names())),
             "An ingester first replays its write-ahead log and joins the ring. It is ready once all ingesters in the ring are healthy \
              and another 15 seconds have passed.",
             NextStep::with_command(
                 format!("See what {} is waiting for", self.views[0].name),
-                fetch_page_command(Some(self.views[0].process), "ready", ""),
+                fetch_endpoint_command(Some(self.views[0].process), "ready", ""),
             ),
         );
         Some(finding.with_instances(names()))
@@ -54,7 +54,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that can't become ready while another ingester's entry is UNHEALTHY. Waiting doesn't
     /// help.
-    pub(crate) fn readiness_blocked(&self) -> Option<Finding> {
+    pub(crate) fn check_readiness_blocked(&self) -> Option<Finding> {
         let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
         let waiting: Vec<_> = self.views.iter().filter(is_waiting).collect();
         let timeout = self.assumptions.ring.heartbeat_timeout;
@@ -62,7 +62,7 @@ impl ClusterEvidence<'_> {
             instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
         };
         let blockers = self.instances_where(is_blocking);
-        let first = blockers.first()?;
+        let first_blocker = blockers.first()?;
         let names = || waiting.iter().map(|view| view.name.as_str());
         let finding = Finding::new(
             "held-up",
@@ -76,9 +76,9 @@ impl ClusterEvidence<'_> {
             format!(
                 "A starting ingester waits until all others are healthy (readiness_check_ring_health), so a rollout stops here. \
                  It continues once {0} is back. If {0} is gone for good, forget its entry on /ring.",
-                first.id
+                first_blocker.id
             ),
-            step_for_lost_instance(first),
+            step_for_lost_instance(first_blocker),
         );
         Some(finding.with_instances(names()))
     }
@@ -102,7 +102,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// The instances that have just joined and that another process doesn't know yet.
-    pub(crate) fn newcomers(&self) -> Vec<&InstanceEvidence> {
+    pub(crate) fn newly_joined_instances(&self) -> Vec<&InstanceEvidence> {
         let now = self.now().map_or(0, WallTime::unix_secs);
         let is_missing_somewhere = |instance: &InstanceEvidence| {
             let lacks_entry = |view: &ProcessView<'_>| {
@@ -112,9 +112,9 @@ impl ClusterEvidence<'_> {
             self.views.iter().any(lacks_entry)
         };
         let is_new = |instance: &InstanceEvidence| {
-            instance.responds
+            instance.is_responding
                 && instance.state == InstanceState::Active
-                && now - instance.registered <= PROPAGATION_SECS
+                && now - instance.registered_at <= PROPAGATION_SECS
                 && is_missing_somewhere(instance)
         };
         self.instances_where(is_new)
@@ -127,14 +127,14 @@ impl ClusterEvidence<'_> {
         let now = self.now().map_or(0, WallTime::unix_secs);
         let has_just_registered = |instance: &&InstanceEvidence| {
             matches!(instance.state, InstanceState::Pending | InstanceState::Joining)
-                && now - instance.registered <= MAX_JOIN_SECS
+                && now - instance.registered_at <= MAX_JOIN_SECS
         };
         let transient = self.transient_instances();
         !transient.is_empty() && transient.iter().all(has_just_registered)
     }
 
     /// Reports instances that are joining or leaving.
-    pub(crate) fn transient_states(&self) -> Option<Finding> {
+    pub(crate) fn check_transient_states(&self) -> Option<Finding> {
         let instances = self.transient_instances();
         let first = instances.first()?;
         let reason = |state| match state {
@@ -150,13 +150,13 @@ impl ClusterEvidence<'_> {
         let explanation = Some(join_sentences(reasons)).filter(|explanation| !explanation.is_empty())?;
         let headline = format!("{}.", describe_states(&instances));
         Some(
-            Finding::new("passing", Verdict::Wait, headline, explanation, check_progress(&first.id))
+            Finding::new("passing", Verdict::Wait, headline, explanation, progress_step(&first.id))
                 .with_instances(&instances),
         )
     }
 }
 
-/// `loki-1 and loki-2 are LEAVING, and loki-3 is JOINING`
+/// Returns a clause such as `loki-1 and loki-2 are LEAVING, and loki-3 is JOINING`.
 pub(crate) fn describe_states(instances: &[&InstanceEvidence]) -> String {
     join_clauses(&state_clauses(instances))
 }
@@ -168,7 +168,7 @@ pub(crate) fn describe_states_and(instances: &[&InstanceEvidence], last: String)
     join_clauses(&parts)
 }
 
-/// `a, and b`, `a, b, and c`
+/// Joins clauses as in `a, and b` or `a, b, and c`.
 fn join_clauses(clauses: &[String]) -> String {
     match clauses {
         [first @ .., last] if !first.is_empty() => format!("{}, and {last}", first.join(", ")),

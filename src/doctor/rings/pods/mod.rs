@@ -1,9 +1,9 @@
-//! Diagnoses a cluster from a pod list, when there is no ring page.
+//! Diagnoses a cluster from a pod list, when there is no `/ring` response.
 
 pub(super) mod next_step;
 mod reasons;
 
-use next_step::{check_progress, step_for_pod};
+use next_step::{progress_step, step_for_pod};
 use reasons::CauseLocation;
 
 use super::facts::role;
@@ -27,7 +27,7 @@ fn pod_names<'w>(pods: &'w [PodEvidence<'w>]) -> impl Iterator<Item = &'w str> {
 }
 
 /// Reports the pods that aren't running, and why.
-pub(super) fn not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
+pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
     let (down, others) = listed_pods(processes).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
     // Rank starting pods last, because they may be up in a moment, and optional pods such as caches after
     // required ones.
@@ -35,23 +35,23 @@ pub(super) fn not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
         let is_needed = role::impact_of_loss(&process.name).is_none_or(|(is_needed, _)| is_needed);
         (reasons::lookup(pod).at == CauseLocation::Start, !is_needed)
     };
-    let (first, pod) = down.iter().min_by_key(|entry| rank(entry))?;
+    let (first_down, pod) = down.iter().min_by_key(|entry| rank(entry))?;
     let has_same_reason = |other: &ListedPod| {
         (&other.is_down, other.is_killed_by_probe) == (&pod.is_down, pod.is_killed_by_probe)
     };
-    let not_running = if down.len() == 1 { "isn’t running" } else { "aren’t running" };
+    let verb_phrase = if down.len() == 1 { "isn’t running" } else { "aren’t running" };
     let headline = if down.iter().all(|(_, other)| has_same_reason(other)) {
-        format!("{} {not_running}: {}.", format_names(pod_names(&down)), down_reason(pod))
+        format!("{} {verb_phrase}: {}.", format_names(pod_names(&down)), down_reason(pod))
     } else {
         let descriptions =
             down.iter().map(|(process, pod)| format!("{} ({})", process.name, down_reason(pod)));
         format!(
-            "{} {not_running}.",
+            "{} {verb_phrase}.",
             format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_NAMES)
         )
     };
     let reason = reasons::lookup(pod);
-    let (verdict, consequence) = match role::impact_of_loss(&first.name) {
+    let (verdict, consequence) = match role::impact_of_loss(&first_down.name) {
         Some((is_needed, consequence)) => {
             (if is_needed { Verdict::Act } else { Verdict::CantTell }, consequence)
         }
@@ -61,12 +61,12 @@ pub(super) fn not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
         }
         None => (Verdict::Act, NEEDS_RING_PAGES),
     };
-    let step = step_for_pod(pod, &first.name).unwrap_or_else(fetch_all_rings_step);
+    let step = step_for_pod(pod, &first_down.name).unwrap_or_else(fetch_all_rings_step);
     let finding = Finding::new(
         "not-running",
         verdict,
         headline,
-        format!("{} {consequence}", reason.explain(&first.name)),
+        format!("{} {consequence}", reason.explain(&first_down.name)),
         step,
     );
     Some(finding.with_instances(pod_names(&down)))
@@ -82,9 +82,9 @@ pub(super) fn down_reason(pod: &ListedPod) -> &str {
 }
 
 /// Reports that all pods are running, which doesn't show whether requests work.
-pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
+pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
     let pods: Vec<_> = listed_pods(processes).collect();
-    let (_, first) = pods.first()?;
+    let (_, first_pod) = pods.first()?;
     let pods_where = |predicate: fn(&ListedPod) -> bool| {
         pods.iter().copied().filter(|(_, pod)| predicate(pod)).collect::<Vec<_>>()
     };
@@ -102,7 +102,7 @@ pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
         );
         let headline = Headline::new(headline, NEEDS_RING_PAGES);
         let finding =
-            Finding::new("listed", Verdict::CantTell, headline, explanation, check_progress(&process.name));
+            Finding::new("listed", Verdict::CantTell, headline, explanation, progress_step(&process.name));
         return Some(finding.with_instances(pod_names(&starting)));
     }
     let restarted_pods = pods_where(ListedPod::has_restarted);
@@ -151,7 +151,7 @@ pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
         return Some(finding.with_instances(pod_names(&unready)));
     }
     let subject = if pods.len() == 1 { "The pod is" } else { "All pods are" };
-    let headline = format!("{subject} running, according to {}.", first.tool().platform_name());
+    let headline = format!("{subject} running, according to {}.", first_pod.cli().platform_name());
     Some(Finding::new(
         "listed",
         Verdict::CantTell,

@@ -12,9 +12,9 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
     if pod.is_down.is_none() && !pod.has_restarted() {
         return None;
     }
-    let PodReason { look, at, .. } = reasons::lookup(pod);
-    let description = look.replace("{}", name);
-    if pod.is_described && *at == CauseLocation::Events {
+    let PodReason { look: step_template, at: location, .. } = reasons::lookup(pod);
+    let description = step_template.replace("{}", name);
+    if pod.is_described && *location == CauseLocation::Events {
         return Some(NextStep {
             what: format!("{description}. The events at the end of its description say so"),
             command: None,
@@ -29,7 +29,7 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
     };
     let logs_command =
         format!("kubectl -n loki logs {}{container} --previous --tail=50", shell_safe_name(name));
-    let command = match at {
+    let command = match location {
         CauseLocation::Log => logs_command,
         CauseLocation::LogAndLimits => {
             format!("{logs_command}; {} | grep -A 2 Limits", describe_pod_command(name))
@@ -48,8 +48,8 @@ pub(crate) fn describe_pod_command(name: &str) -> String {
 }
 
 impl ClusterEvidence<'_> {
-    /// A step that checks for a missing ingester that no page names.
-    pub(crate) fn check_for_missing_pods(&self) -> NextStep {
+    /// A step that looks for a missing ingester that no response names.
+    pub(crate) fn missing_pods_step(&self) -> NextStep {
         if !self.processes.iter().any(ProcessEvidence::is_only_listed) {
             return NextStep::with_command(
                 "See whether all ingesters are running",
@@ -58,9 +58,9 @@ impl ClusterEvidence<'_> {
         }
         // The user already gave a pod list. If a pod is running but isn't in any ring, its log says why.
         let is_in_ring =
-            |process: &ProcessEvidence| self.instance.iter().any(|instance| *instance.id == *process.name);
+            |process: &ProcessEvidence| self.instances.iter().any(|instance| *instance.id == *process.name);
         let is_named_like_ingester = |process: &ProcessEvidence| {
-            self.instance.iter().any(|instance| is_sibling(&instance.id, &process.name))
+            self.instances.iter().any(|instance| is_same_statefulset(&instance.id, &process.name))
         };
         let absent = self.processes.iter().find(|process| {
             process.is_only_listed() && !is_in_ring(process) && is_named_like_ingester(process)
@@ -70,7 +70,7 @@ impl ClusterEvidence<'_> {
                 format!("See why {} isn’t in the ring", absent.name),
                 format!("kubectl -n loki logs {} --tail=100", shell_safe_name(&absent.name)),
             ),
-            None if self.instance.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
+            None if self.instances.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
             None => NextStep::with_command(
                 "See whether there should be more ingesters",
                 "kubectl -n loki get statefulsets -o wide",
@@ -80,7 +80,7 @@ impl ClusterEvidence<'_> {
 }
 
 /// Whether two pods belong to one StatefulSet, like `loki-write-0` and `loki-write-1`.
-pub(crate) fn is_sibling(a: &str, b: &str) -> bool {
+pub(crate) fn is_same_statefulset(a: &str, b: &str) -> bool {
     a.rsplit_once('-')
         .zip(b.rsplit_once('-'))
         .is_some_and(|((a_prefix, _), (b_prefix, _))| a_prefix == b_prefix)
@@ -96,14 +96,14 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
         return step;
     }
     if instance.is_stopping() {
-        return check_progress(&instance.id);
+        return progress_step(&instance.id);
     }
     let problem = if instance.is_starting() { "isn’t ready yet" } else { "isn’t coming back" };
     NextStep::with_command(format!("See why {} {problem}", instance.id), describe_pod_command(&instance.id))
 }
 
 /// A step that shows whether a starting or stopping process is making progress.
-pub(crate) fn check_progress(name: &str) -> NextStep {
+pub(crate) fn progress_step(name: &str) -> NextStep {
     NextStep::with_command(
         format!("See whether {name} is making progress"),
         format!("kubectl -n loki logs {} --tail=50", shell_safe_name(name)),

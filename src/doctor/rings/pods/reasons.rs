@@ -18,6 +18,7 @@ struct ReasonTable {
     killed_by_probe: PodReason,
     /// For a restart whose reason isn't in the pod list.
     restarted: PodReason,
+    /// For any other status.
     other: PodReason,
 }
 
@@ -28,10 +29,11 @@ pub(crate) struct PodReason {
     /// The prefixes of the statuses that this entry matches.
     #[serde(default)]
     words: Vec<String>,
+    /// Where to look for the cause.
     pub(crate) at: CauseLocation,
-    /// An explanation in one or two sentences. `{}` stands for the pod's name.
+    /// An explanation in one or two sentences. `{}` is a placeholder for the pod's name.
     means: String,
-    /// The first step. `{}` stands for the pod's name.
+    /// The description of the first step. `{}` is a placeholder for the pod's name.
     pub(crate) look: String,
 }
 

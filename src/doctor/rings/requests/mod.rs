@@ -1,4 +1,4 @@
-//! Whether pushes and queries work, and why not.
+//! Findings about whether pushes and queries work, and if they don't, why.
 
 mod partitions;
 pub(super) mod service;

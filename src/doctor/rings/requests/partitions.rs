@@ -11,10 +11,10 @@ use crate::doctor::finding::Headline;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::pods::next_step::{describe_pod_command, step_for_lost_instance};
-use crate::doctor::rings::wording::{all_of, fetch_ring_command, format_names, shell_safe_name};
+use crate::doctor::rings::wording::{all_instances_subject, fetch_ring_command, format_names, shell_safe_name};
 use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
-use crate::loki::partitions::{instance_of, is_queried, partition_of};
+use crate::loki::partitions::{owner_instance_id, is_queried, extract_partition_id};
 use crate::loki::service::Availability;
 
 /// An owner that has just registered activates its partition within this time.
@@ -36,14 +36,14 @@ enum OwnerHealth {
 }
 
 impl ClusterEvidence<'_> {
-    /// Whether any page shows the ingesters' partitions.
+    /// Whether any response shows the ingesters' partitions.
     pub(crate) fn shows_partitions(&self) -> bool {
         self.processes.iter().any(|process| ingester_partitions(process).is_some())
     }
 
-    /// Whether requests work when they are routed by partition. `None` if no page shows partitions, or if a
-    /// log contradicts the result.
-    pub(crate) fn partition_service(&self) -> Option<Finding> {
+    /// The finding on whether requests work when they are routed by partition. `None` if no response shows
+    /// partitions, or if a log contradicts the result.
+    pub(crate) fn partition_availability(&self) -> Option<Finding> {
         let now = self.now()?;
         let mut partition_sets: Vec<_> = self.processes.iter().filter_map(ingester_partitions).collect();
         // Most processes show the same partitions.
@@ -54,7 +54,7 @@ impl ClusterEvidence<'_> {
     }
 
     fn diagnose_partitions(&self, partitions: &[Partition], now: WallTime) -> Finding {
-        if let Some(finding) = no_active_partition(partitions, Some(now)) {
+        if let Some(finding) = check_no_active_partition(partitions, Some(now)) {
             return finding;
         }
         let queried: Vec<_> = partitions.iter().filter(|partition| is_queried(partition, now)).collect();
@@ -69,13 +69,13 @@ impl ClusterEvidence<'_> {
                 .collect::<Vec<_>>()
         };
         let names: BTreeSet<_> =
-            partitions.iter().flat_map(Partition::owners).map(|id| instance_of(id)).collect();
-        let owners = || self.instance.iter().filter(|instance| names.contains(&*instance.id));
+            partitions.iter().flat_map(Partition::owners).map(|id| owner_instance_id(id)).collect();
+        let owners = || self.instances.iter().filter(|instance| names.contains(&*instance.id));
         let down: Vec<_> = owners().filter(|instance| instance.is_unreachable()).collect();
         let loss_text = (!down.is_empty()).then(|| self.describe_lost(&down));
 
         let unserved = with_best_owner(OwnerHealth::Down);
-        if let Some(first) = unserved.first() {
+        if let Some(first_unserved) = unserved.first() {
             let query_text =
                 format!("Queries fail: no healthy ingester reads {}.", format_partitions(&unserved));
             let push_text = "Pushes don’t need an ingester: they go to Kafka.".to_owned();
@@ -86,7 +86,7 @@ impl ClusterEvidence<'_> {
             let step = down
                 .first()
                 .map(|instance| step_for_lost_instance(instance))
-                .or_else(|| check_owner_step(partitions, first));
+                .or_else(|| owner_step(partitions, first_unserved));
             let finding =
                 Finding::new("service", Verdict::Act, headline, explanation, step.unwrap_or_default());
             return self.with_loss_details(finding, &down);
@@ -108,14 +108,14 @@ impl ClusterEvidence<'_> {
         }
         // Owners that weren't queried may have died a moment ago.
         if !with_best_owner(OwnerHealth::Unverified).is_empty()
-            && let Some(mut finding) = self.unverified_ingesters(Availability::Works)
+            && let Some(mut finding) = self.check_unverified_ingesters(Availability::Works)
         {
             if !down.is_empty() {
                 finding.append_consequence("Every partition still has an owner.");
             }
             return finding;
         }
-        self.all_partitions_served(&queried, &down, loss_text)
+        self.all_served_finding(&queried, &down, loss_text)
     }
 
     /// Adds to a finding the evidence that these ingesters are down, since when, and a warning.
@@ -123,14 +123,14 @@ impl ClusterEvidence<'_> {
         if down.is_empty() {
             return finding;
         }
-        let since = down.iter().map(|instance| instance.heartbeat).max().filter(|_| self.skews.is_empty());
+        let since = down.iter().map(|instance| instance.heartbeat_at).max().filter(|_| self.skews.is_empty());
         let since = since.map(WallTime::from_unix_secs);
         let explanation = format!("{} {}", self.explain_losses(down), finding.why);
         Finding { since, why: explanation, ..finding }.with_instances(down).with_warning(FORGET_WARNING)
     }
 
     /// The finding for a cluster in which every partition has a healthy owner.
-    fn all_partitions_served(
+    fn all_served_finding(
         &self,
         queried: &[&Partition],
         down: &[&InstanceEvidence],
@@ -140,27 +140,27 @@ impl ClusterEvidence<'_> {
             partition.owners().iter().filter(|id| self.owner_health(id) > OwnerHealth::Down).count() < 2
         };
         let without_spare: Vec<_> = queried.iter().filter(has_no_spare).copied().collect();
-        let service = if without_spare.is_empty() { Availability::Works } else { Availability::NoSpare };
-        let service_text = match service {
+        let availability = if without_spare.is_empty() { Availability::Works } else { Availability::NoSpare };
+        let availability_text = match availability {
             Availability::Works => "Pushes and queries work.".to_owned(),
             _ if without_spare.len() == queried.len() => {
                 "Pushes and queries work, but each partition has only 1 healthy owner. Losing one breaks queries.".to_owned()
             }
             _ => {
-                let have = if without_spare.len() == 1 { "has only 1 healthy owner left" } else { "have only 1 healthy owner each" };
-                format!("Pushes and queries work, but {} {have}.", format_partitions(&without_spare))
+                let verb_phrase = if without_spare.len() == 1 { "has only 1 healthy owner left" } else { "have only 1 healthy owner each" };
+                format!("Pushes and queries work, but {} {verb_phrase}.", format_partitions(&without_spare))
             }
         };
-        let total = self.instance.len();
+        let total = self.instances.len();
         let are_active =
-            down.is_empty() && self.instance.iter().all(|instance| instance.state == InstanceState::Active);
+            down.is_empty() && self.instances.iter().all(|instance| instance.state == InstanceState::Active);
         let active_text = are_active
-            .then(|| format!("{} {} ACTIVE.", all_of(total, "ingester", "ingesters"), is_or_are(total)));
+            .then(|| format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total)));
         // The ingester ring may block requests that would work if they were routed by partition.
-        let classic = self
+        let ring_failure = self
             .worst_if_down(InstanceEvidence::is_unreachable)
             .filter(|worst| worst.outcome.worst() == Availability::Fails);
-        let (classic, settings) = match classic {
+        let (ring_failure_text, settings_note) = match ring_failure {
             None => (None, ""),
             Some(worst) => (
                 Some(format!("For requests that still use the ring of the ingesters, {}.", worst.describe())),
@@ -169,17 +169,17 @@ impl ClusterEvidence<'_> {
             ),
         };
         let headline = Headline::from_sentences(
-            active_text.or(loss_text).into_iter().chain([service_text]).chain(classic),
+            active_text.or(loss_text).into_iter().chain([availability_text]).chain(ring_failure_text),
         );
         let explanation =
-            format!("Pushes go to Kafka, and a query asks an owner of every partition.{settings}");
+            format!("Pushes go to Kafka, and a query asks an owner of every partition.{settings_note}");
         let step = down.first().map_or_else(NextStep::default, |instance| step_for_lost_instance(instance));
-        self.with_loss_details(Finding::new("service", service.into(), headline, explanation, step), down)
+        self.with_loss_details(Finding::new("service", availability.into(), headline, explanation, step), down)
     }
 
     fn owner_health(&self, id: &str) -> OwnerHealth {
-        let position = self.instance.binary_search_by(|instance| (*instance.id).cmp(instance_of(id)));
-        match position.map(|index| &self.instance[index]) {
+        let position = self.instances.binary_search_by(|instance| (*instance.id).cmp(owner_instance_id(id)));
+        match position.map(|index| &self.instances[index]) {
             Err(_) => OwnerHealth::Down,
             Ok(instance) if instance.is_unreachable() || !Operation::READ.is_healthy(instance.state) => {
                 OwnerHealth::Down
@@ -190,21 +190,21 @@ impl ClusterEvidence<'_> {
         }
     }
 
-    /// The findings that a process's partition page supports by itself, each with its key.
+    /// The findings that a process's partition ring response supports by itself, each with its key.
     pub(crate) fn partition_findings(
         &self,
         process: &ProcessEvidence,
     ) -> impl Iterator<Item = (&'static str, Finding)> {
         let now = process.answer.as_ref().ok().and_then(|pages| pages.at);
         let now = self.now().or(now);
-        let partitions_shown = ingester_partitions(process);
-        // If there is an ingester ring, `partition_service` gives a better answer.
-        let standalone = partitions_shown
+        let process_partitions = ingester_partitions(process);
+        // If there is an ingester ring, `partition_availability` gives a better answer.
+        let standalone = process_partitions
             .filter(|_| self.views.is_empty())
             .map(|partitions| diagnose_without_ring(partitions, now, process));
-        let anomalies = partitions_shown
+        let anomalies = process_partitions
             .into_iter()
-            .flat_map(move |partitions| [stuck_pending(partitions, now), unknown_partitions(partitions)]);
+            .flat_map(move |partitions| [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]);
         standalone.into_iter().chain(anomalies.flatten()).map(|finding| (finding.key, finding))
     }
 }
@@ -217,7 +217,7 @@ fn ingester_partitions(process: &ProcessEvidence) -> Option<&[Partition]> {
     (!are_owners_dataobj).then_some(partitions)
 }
 
-/// `partition 2`, `partitions 2, 5 and 7`
+/// Returns text such as `partition 2` or `partitions 2, 5 and 7`.
 fn format_partitions(partitions: &[&Partition]) -> String {
     let ids: Vec<_> = partitions.iter().map(|partition| partition.id.to_string()).collect();
     let noun = if ids.len() == 1 { "partition" } else { "partitions" };
@@ -225,7 +225,7 @@ fn format_partitions(partitions: &[&Partition]) -> String {
 }
 
 /// Reports failing pushes if no partition is active.
-fn no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
+fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
     if partitions.iter().any(Partition::is_active) {
         return None;
     }
@@ -252,14 +252,14 @@ fn diagnose_without_ring(
     now: Option<WallTime>,
     process: &ProcessEvidence,
 ) -> Finding {
-    if let Some(finding) = no_active_partition(partitions, now) {
+    if let Some(finding) = check_no_active_partition(partitions, now) {
         return finding;
     }
     let gets_queries =
         |partition: &&Partition| now.map_or_else(|| partition.is_active(), |now| is_queried(partition, now));
     let unserved: Vec<_> =
         partitions.iter().filter(gets_queries).filter(|partition| partition.owners().is_empty()).collect();
-    let Some(first) = unserved.first() else {
+    let Some(first_unserved) = unserved.first() else {
         return Finding::new(
             "unasked",
             Verdict::CantTell,
@@ -274,23 +274,23 @@ fn diagnose_without_ring(
             ),
         );
     };
-    let has = if unserved.len() == 1 { "has" } else { "have" };
+    let verb = if unserved.len() == 1 { "has" } else { "have" };
     Finding::new(
         "service",
         Verdict::Act,
-        format!("Queries fail: {} {has} no owner.", format_partitions(&unserved)),
+        format!("Queries fail: {} {verb} no owner.", format_partitions(&unserved)),
         NO_OWNER_EXPLANATION,
-        check_owner_step(partitions, first).unwrap_or_default(),
+        owner_step(partitions, first_unserved).unwrap_or_default(),
     )
 }
 
 /// A step that checks the ingester that should own a partition. The ingester's name ends in the partition's
 /// number.
-fn check_owner_step(partitions: &[Partition], lost: &Partition) -> Option<NextStep> {
-    let registered_name = lost.owners().first().map(|owner| instance_of(owner).to_owned());
+fn owner_step(partitions: &[Partition], lost: &Partition) -> Option<NextStep> {
+    let registered_name = lost.owners().first().map(|owner| owner_instance_id(owner).to_owned());
     let guess_name = || {
         let other =
-            partitions.iter().flat_map(Partition::owners).find(|owner| partition_of(owner).is_some())?;
+            partitions.iter().flat_map(Partition::owners).find(|owner| extract_partition_id(owner).is_some())?;
         Some(format!("{}-{}", other.rsplit_once('-')?.0, lost.id))
     };
     let name = registered_name.or_else(guess_name)?;
@@ -298,14 +298,14 @@ fn check_owner_step(partitions: &[Partition], lost: &Partition) -> Option<NextSt
 }
 
 /// Reports a partition that has been Pending for too long.
-fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
+fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
     let pending_age = |partition: &Partition| {
         let age = now?.since(WallTime::from_unix_secs(partition.state_timestamp))?;
         (partition.state == PartitionState::Pending && partition.state_timestamp > 0).then_some(age)
     };
     // Without an active partition, pushes fail, and that finding is more useful.
     let has_active = partitions.iter().any(Partition::is_active);
-    let (first, age) = partitions
+    let (stuck, age) = partitions
         .iter()
         .filter(|_| has_active)
         .find_map(|partition| Some((partition, pending_age(partition)?)))?;
@@ -313,43 +313,43 @@ fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Find
         return None;
     }
     let lock_note =
-        if first.state_change_locked { " Its state is locked, and has to be unlocked first." } else { "" };
-    let owner = first.owners().first().map_or("", |owner| instance_of(owner));
+        if stuck.state_change_locked { " Its state is locked, and has to be unlocked first." } else { "" };
+    let owner = stuck.owners().first().map_or("", |owner| owner_instance_id(owner));
     let step = match owner {
-        "" => check_owner_step(partitions, first).unwrap_or_default(),
-        _ => check_partition_logs(owner),
+        "" => owner_step(partitions, stuck).unwrap_or_default(),
+        _ => partition_logs_step(owner),
     };
     let age = format_age(Duration::from_secs(age.as_secs()));
     let finding = Finding::new(
         "partition-pending",
         Verdict::CantTell,
-        format!("Partition {} has been Pending for {age} and gets no logs.", first.id),
+        format!("Partition {} has been Pending for {age} and gets no logs.", stuck.id),
         format!("{PENDING_EXPLANATION}{lock_note} Meanwhile the other partitions take its share."),
         step,
     );
-    Some(finding.with_instances([first.id.to_string()]))
+    Some(finding.with_instances([stuck.id.to_string()]))
 }
 
 /// Reports owners of partitions that don't exist.
-fn unknown_partitions(partitions: &[Partition]) -> Option<Finding> {
+fn check_unknown_partitions(partitions: &[Partition]) -> Option<Finding> {
     let missing: Vec<_> =
         partitions.iter().filter(|partition| partition.state == PartitionState::Unknown).collect();
     let owners: Vec<_> =
-        missing.iter().flat_map(|partition| partition.owners()).map(|owner| instance_of(owner)).collect();
-    let first = owners.first()?;
-    let own = if owners.len() == 1 { "owns" } else { "own" };
-    let exist = if missing.len() == 1 { "doesn’t exist" } else { "don’t exist" };
+        missing.iter().flat_map(|partition| partition.owners()).map(|owner| owner_instance_id(owner)).collect();
+    let first_owner = owners.first()?;
+    let owns_verb = if owners.len() == 1 { "owns" } else { "own" };
+    let exist_phrase = if missing.len() == 1 { "doesn’t exist" } else { "don’t exist" };
     let finding = Finding::new(
         "partition-unknown",
         Verdict::CantTell,
-        format!("{} {own} {}, which {exist}.", format_names(&owners), format_partitions(&missing)),
+        format!("{} {owns_verb} {}, which {exist_phrase}.", format_names(&owners), format_partitions(&missing)),
         "Pushes and queries skip such a partition, so its owner gets no logs from Kafka.",
-        check_partition_logs(first),
+        partition_logs_step(first_owner),
     );
     Some(finding.with_instances(owners))
 }
 
-fn check_partition_logs(owner: &str) -> NextStep {
+fn partition_logs_step(owner: &str) -> NextStep {
     NextStep::with_command(
         format!("See what {owner} logs about its partition"),
         format!("kubectl -n loki logs {} | grep -i partition | tail", shell_safe_name(owner)),

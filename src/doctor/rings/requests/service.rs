@@ -1,9 +1,10 @@
-//! Builds the service finding: whether pushes and queries work, and which lost ingesters explain it.
+//! Builds the availability finding (key `service`): whether pushes and queries work, and which lost ingesters
+//! explain it.
 
 use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, WallTime, format_age};
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, DownSign, InstanceEvidence};
+use crate::doctor::rings::facts::instances::{ConnectionFailure, DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
@@ -15,9 +16,9 @@ use crate::doctor::rings::membership::transient::{
     LEAVING_EXPLANATION, describe_states, describe_states_and,
 };
 use crate::doctor::rings::pods::down_reason;
-use crate::doctor::rings::pods::next_step::{check_progress, step_for_lost_instance};
+use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
 use crate::doctor::rings::wording::{
-    MAX_NAMES, all_of, describe_requests, fetch_all_rings_step, format_names, format_until,
+    MAX_NAMES, all_instances_subject, describe_requests, fetch_all_rings_step, format_names, format_until,
     not_responding_text, requests_at_risk,
 };
 use crate::doctor::rings::{Finding, NextStep, Verdict};
@@ -35,7 +36,7 @@ const WAIT_WARNING: &str = "Don’t restart other ingesters meanwhile.";
 
 /// Whether requests work, and which ingesters may be the reason.
 struct ServiceState<'a> {
-    service: Availability,
+    availability: Availability,
     /// Whether `service` assumes that the ingesters in `maybe_down` are down.
     is_uncertain: bool,
     /// Failures that a log shows and the rings don’t explain.
@@ -68,44 +69,44 @@ impl ClusterEvidence<'_> {
     /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If no ingester is
     /// lost, `cause` explains the failing requests, so their description is appended to it and the result is
     /// `None`.
-    pub(crate) fn service_finding(&self, cause: Option<&mut Finding>) -> Option<Finding> {
+    pub(crate) fn check_availability(&self, cause: Option<&mut Finding>) -> Option<Finding> {
         // Once a log shows failing requests, unknown settings are irrelevant.
         let depends_on_settings = || {
-            self.depends_on_factor()
-                .or_else(|| self.depends_on_zones())
+            self.check_unknown_factor()
+                .or_else(|| self.check_unknown_zone_awareness())
                 .filter(|_| !self.log_failures.do_requests_fail())
         };
         let special_case =
-            self.none_ready().or_else(|| self.partition_service()).or_else(depends_on_settings);
+            self.check_none_ready().or_else(|| self.partition_availability()).or_else(depends_on_settings);
         if special_case.is_some() {
             return special_case;
         }
-        let certain = self.worst_if_down(InstanceEvidence::is_unreachable)?;
-        let has_suspects = self.instance.iter().any(|instance| instance.may_be_down() && !instance.is_down());
-        let possible =
+        let certain_outcome = self.worst_if_down(InstanceEvidence::is_unreachable)?;
+        let has_suspects = self.instances.iter().any(|instance| instance.may_be_down() && !instance.is_down());
+        let possible_outcome =
             if has_suspects { self.worst_if_down(InstanceEvidence::may_be_unreachable) } else { None };
-        let possible = possible.filter(|possible| possible.outcome.worst() < certain.outcome.worst());
-        let is_uncertain = possible.is_some();
-        let worst = possible.unwrap_or(certain);
+        let possible_outcome = possible_outcome.filter(|possible| possible.outcome.worst() < certain_outcome.outcome.worst());
+        let is_uncertain = possible_outcome.is_some();
+        let worst = possible_outcome.unwrap_or(certain_outcome);
         let logged_failure = self.failure_only_in_log(&worst.outcome);
-        let service = if logged_failure.is_some() { Availability::Fails } else { worst.outcome.worst() };
-        if service != Availability::Fails
-            && let Some(finding) = self.unverified_ingesters(service)
+        let availability = if logged_failure.is_some() { Availability::Fails } else { worst.outcome.worst() };
+        if availability != Availability::Fails
+            && let Some(finding) = self.check_unverified_ingesters(availability)
         {
             return Some(finding);
         }
         let down = self.instances_where(InstanceEvidence::is_down);
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let request_text = logged_failure.map_or_else(|| worst.describe(), str::to_owned);
-        let state = ServiceState { service, is_uncertain, logged_failure, down, maybe_down, request_text };
+        let state = ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, request_text };
         let headline = match (is_uncertain, state.down.is_empty()) {
             (true, _) => self.uncertain_headline(&state.down, &state.maybe_down, &state.request_text),
             (false, false) => self.headline_with_losses(&state),
             (false, true) => match cause {
-                Some(cause) if service != Availability::Works => {
+                Some(cause) if availability != Availability::Works => {
                     let consequence = self.consequence_of(cause, &state);
                     cause.append_consequence(&consequence);
-                    cause.avoid.extend(self.warnings(service, false));
+                    cause.avoid.extend(self.warnings(availability, false));
                     return None;
                 }
                 _ if let Some(failure) = logged_failure => {
@@ -118,7 +119,7 @@ impl ClusterEvidence<'_> {
     }
 
     fn headline_with_losses(&self, state: &ServiceState<'_>) -> Headline {
-        let ServiceState { service, ref down, ref request_text, .. } = *state;
+        let ServiceState { availability, ref down, ref request_text, .. } = *state;
         let starting: Vec<_> = down.iter().filter(|instance| instance.is_starting()).collect();
         let ids = format_names(&starting);
         // The outcome that remains once the starting ingesters are ready.
@@ -131,29 +132,29 @@ impl ClusterEvidence<'_> {
             (starting_count, down_count) if starting_count == down_count => {
                 format_until("they are ready", request_text)
             }
-            (1.., _) if let Some(lasting) = lasting_outcome().filter(|lasting| lasting != request_text) => {
+            (1.., _) if let Some(lasting_text) = lasting_outcome().filter(|lasting| lasting != request_text) => {
                 format!(
                     "{}. Until {ids} {} ready, {request_text}",
-                    capitalize(&lasting),
+                    capitalize(&lasting_text),
                     is_or_are(starting.len())
                 )
             }
             _ => capitalize(request_text),
         };
-        let obstacles = if service == Availability::Fails { self.other_obstacles() } else { String::new() };
+        let other_causes = if availability == Availability::Fails { self.describe_other_causes() } else { String::new() };
         Headline::new(
             self.describe_lost(down),
-            &join_sentences([&*obstacles, &state.describe_others(&[]), &format!("{request_text}.")]),
+            &join_sentences([&*other_causes, &state.describe_others(&[]), &format!("{request_text}.")]),
         )
     }
 
     /// Describes what `cause` does to requests while no ingester is lost.
     fn consequence_of(&self, cause: &Finding, state: &ServiceState<'_>) -> String {
-        let ServiceState { service, ref request_text, .. } = *state;
+        let ServiceState { availability, ref request_text, .. } = *state;
         let with_others =
             |text: &str| join_sentences([&*state.describe_others(&cause.about), &format!("{text}.")]);
         // Each ring answers queries, but only with the logs that were pushed to it.
-        let misses_logs = cause.key == "split" && service != Availability::Fails;
+        let misses_logs = cause.key == "split" && availability != Availability::Fails;
         match cause.verdict {
             Verdict::Wait if misses_logs => {
                 "Pushes work, but until the rings merge, each query misses the logs of the other rings."
@@ -162,23 +163,23 @@ impl ClusterEvidence<'_> {
             _ if misses_logs => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
             Verdict::Wait => format!("{}.", format_until("the rings merge", request_text)),
             // An isolated process shows nothing about requests through the others.
-            _ if service == Availability::Fails
+            _ if availability == Availability::Fails
                 && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) =>
             {
                 "Pushes and queries through it fail.".to_owned()
             }
             // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each
             // heartbeat.
-            _ if service == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
+            _ if availability == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
                 with_others(&format!("While it does, {request_text}"))
             }
             // A process whose clock is far ahead refuses pushes, so this sentence is about the
             // others.
-            _ if service != Availability::Fails && self.is_any_clock_far_ahead() => {
+            _ if availability != Availability::Fails && self.is_any_clock_far_ahead() => {
                 let request_text = request_text.replacen(" work", " through other pods work", 1);
-                with_others(&self.with_shortage_note(service, &request_text))
+                with_others(&self.with_shortage_note(availability, &request_text))
             }
-            _ => with_others(&self.with_shortage_note(service, request_text)),
+            _ => with_others(&self.with_shortage_note(availability, request_text)),
         }
     }
 
@@ -189,53 +190,53 @@ impl ClusterEvidence<'_> {
         outcome: &RequestOutcome,
         headline: Headline,
     ) -> Finding {
-        let ServiceState { service, is_uncertain, logged_failure, down, maybe_down, .. } = state;
+        let ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, .. } = state;
         // Requests survive a process that is down, but time out on one that is hung.
         let may_hang =
             is_uncertain && maybe_down.iter().any(|instance| instance.connection_failure().is_none());
         let lost: Vec<_> = down.into_iter().chain(maybe_down.into_iter().filter(|_| is_uncertain)).collect();
-        let since = lost.iter().map(|instance| instance.heartbeat).max().filter(|_| self.skews.is_empty());
+        let since = lost.iter().map(|instance| instance.heartbeat_at).max().filter(|_| self.skews.is_empty());
         let are_stopping = are_all_stopping(&lost);
         let (explanation, warnings) = match logged_failure.filter(|_| lost.is_empty()) {
             Some(_) => (self.explain_logged_failure(), Vec::new()),
             None if are_stopping => {
-                let is_fragile = service == Availability::NoSpare;
+                let is_fragile = availability == Availability::NoSpare;
                 (
                     LEAVING_EXPLANATION.to_owned(),
                     is_fragile.then(|| WAIT_WARNING.to_owned()).into_iter().collect(),
                 )
             }
-            None => (self.explain_losses(&lost), self.warnings(service, !lost.is_empty()).collect()),
+            None => (self.explain_losses(&lost), self.warnings(availability, !lost.is_empty()).collect()),
         };
         // A starting process will be up in a moment.
         let verdict = match lost.iter().all(|instance| instance.is_starting()) {
             true if is_uncertain => Verdict::Wait,
-            true if service == Availability::Fails
+            true if availability == Availability::Fails
                 && (self.is_joining()
                     || !self.rejoining_instances().is_empty()
-                    || !self.newcomers().is_empty()) =>
+                    || !self.newly_joined_instances().is_empty()) =>
             {
                 Verdict::Wait
             }
-            _ if may_hang && service != Availability::Fails => Verdict::CantTell,
-            _ if are_stopping && service != Availability::Fails => Verdict::Wait,
-            _ => service.into(),
+            _ if may_hang && availability != Availability::Fails => Verdict::CantTell,
+            _ if are_stopping && availability != Availability::Fails => Verdict::Wait,
+            _ => availability.into(),
         };
         let transient = self.transient_instances();
         let next_step = match lost.first() {
             Some(instance) => step_for_lost_instance(instance),
             None if logged_failure.is_some() => self.unexplained_failure_step(),
-            None if service == Availability::Fails
-                && let Some(first) = transient.first() =>
+            None if availability == Availability::Fails
+                && let Some(first_transient) = transient.first() =>
             {
-                check_progress(&first.id)
+                progress_step(&first_transient.id)
             }
-            None if service == Availability::Fails => self.check_for_missing_pods(),
+            None if availability == Availability::Fails => self.missing_pods_step(),
             None => NextStep::default(),
         };
         let since = since.map(WallTime::from_unix_secs);
         let finding = Finding::new("service", verdict, headline, explanation, next_step);
-        let is_single_replica = lost.is_empty() && verdict == Verdict::Act && self.instance.len() == 1;
+        let is_single_replica = lost.is_empty() && verdict == Verdict::Act && self.instances.len() == 1;
         let is_outage = lost.len() > 1 && verdict == Verdict::Act;
         let scenario = if is_outage {
             if lost.iter().all(|instance| instance.is_starting()) {
@@ -252,18 +253,18 @@ impl ClusterEvidence<'_> {
 
     /// The next step if requests fail and no ring shows why.
     fn unexplained_failure_step(&self) -> NextStep {
-        let RecentLogFailures { last, newest_page_at: asked, .. } = self.log_failures;
-        let query_all = fetch_all_rings_step();
-        if last > asked {
+        let RecentLogFailures { last_failure_at, newest_page_at: newest_page_at, .. } = self.log_failures;
+        let fetch_all_step = fetch_all_rings_step();
+        if last_failure_at > newest_page_at {
             NextStep {
                 what: format!(
                     "Ask all pods again and paste the output. The {} older than the log, so what fails now may not show there",
                     if self.views.len() == 1 { "ring page is" } else { "ring pages are" }
                 ),
-                ..query_all
+                ..fetch_all_step
             }
-        } else if self.instance.iter().any(InstanceEvidence::is_unverified) {
-            query_all
+        } else if self.instances.iter().any(InstanceEvidence::is_unverified) {
+            fetch_all_step
         } else {
             NextStep::with_command(
                 "Find the error in the logs of the pods that take pushes",
@@ -274,15 +275,15 @@ impl ClusterEvidence<'_> {
 
     /// Describes the requests that a log shows failing although the rings say that they should work.
     fn failure_only_in_log(&self, outcome: &RequestOutcome) -> Option<&'static str> {
-        let (pushes, queries) = (outcome.push == Availability::Fails, outcome.query == Availability::Fails);
+        let (ring_fails_pushes, ring_fails_queries) = (outcome.push == Availability::Fails, outcome.query == Availability::Fails);
         let RecentLogFailures { pushes_fail, queries_fail, .. } = self.log_failures;
-        let contradicts_rings = pushes_fail && !pushes || queries_fail && !queries;
-        contradicts_rings.then(|| describe_failures(pushes || pushes_fail, queries || queries_fail))
+        let contradicts_rings = pushes_fail && !ring_fails_pushes || queries_fail && !ring_fails_queries;
+        contradicts_rings.then(|| describe_failures(ring_fails_pushes || pushes_fail, ring_fails_queries || queries_fail))
     }
 
     /// Explains why a ring may show an ingester as healthy although it takes no requests.
     fn explain_logged_failure(&self) -> String {
-        let unhealthy = self.instance.iter().filter(|instance| {
+        let unhealthy = self.instances.iter().filter(|instance| {
             self.log_failures
                 .unhealthy
                 .iter()
@@ -314,10 +315,10 @@ impl ClusterEvidence<'_> {
         let is_single = maybe_down.len() == 1;
         let loss_text = (!down.is_empty()).then(|| self.describe_lost(down));
         if maybe_down.iter().all(|instance| instance.is_starting()) {
-            let they = if is_single { "it takes" } else { "they take" };
+            let subject_and_verb = if is_single { "it takes" } else { "they take" };
             let rest = [
                 format!("{ids} {} starting.", is_or_are(maybe_down.len())),
-                format!("If {they} no requests yet, {request_text}."),
+                format!("If {subject_and_verb} no requests yet, {request_text}."),
             ];
             return Headline::from_sentences(loss_text.into_iter().chain(rest));
         }
@@ -328,43 +329,43 @@ impl ClusterEvidence<'_> {
                 [self.describe_subset(maybe_down, state_text), format!("{}.", capitalize(request_text))];
             return Headline::from_sentences(loss_text.into_iter().chain(rest));
         }
-        let they = if is_single { "it is" } else { "they are" };
+        let subject_and_verb = if is_single { "it is" } else { "they are" };
         let is_harmful = ["fail", "time out"].iter().any(|phrase| request_text.contains(*phrase));
-        let even_if = if is_harmful { "If" } else { "Even if" };
+        let conjunction = if is_harmful { "If" } else { "Even if" };
         // An ingester that wasn't queried may also be hung, which only a request to it would show.
-        let or_hung =
-            if are_unresponsive { String::new() } else { format!(" If {they} hung, queries time out.") };
+        let hung_note =
+            if are_unresponsive { String::new() } else { format!(" If {subject_and_verb} hung, queries time out.") };
         match loss_text {
             None => {
-                let consequence = format!("{even_if} {they} down, {request_text}.{or_hung}");
+                let consequence = format!("{conjunction} {subject_and_verb} down, {request_text}.{hung_note}");
                 Headline::new(self.describe_subset(maybe_down, state_text), &consequence)
             }
             Some(loss_text) => Headline::new(
                 loss_text,
-                &format!("{ids} {state_text}. {even_if} {they} also down, {request_text}.{or_hung}"),
+                &format!("{ids} {state_text}. {conjunction} {subject_and_verb} also down, {request_text}.{hung_note}"),
             ),
         }
     }
 
     /// Warnings against actions that would turn a loss into an outage, or that wouldn't help.
-    fn warnings(&self, service: Availability, is_any_lost: bool) -> impl Iterator<Item = String> + use<> {
+    fn warnings(&self, availability: Availability, is_any_lost: bool) -> impl Iterator<Item = String> + use<> {
         let factor = self.assumptions.ring.replication_factor;
         let has_no_spare =
-            service == Availability::NoSpare && factor > 2 && (is_any_lost || self.instance.len() < factor);
+            availability == Availability::NoSpare && factor > 2 && (is_any_lost || self.instances.len() < factor);
         let candidates = [has_no_spare.then_some(RESTART_WARNING), is_any_lost.then_some(FORGET_WARNING)];
         candidates.into_iter().flatten().map(str::to_owned)
     }
 
     /// Capitalizes `request_text`, and adds a note if requests work with fewer ingesters than the replication
     /// factor.
-    fn with_shortage_note(&self, service: Availability, request_text: &str) -> String {
-        if self.instance.len() >= self.assumptions.ring.replication_factor || service == Availability::Fails {
+    fn with_shortage_note(&self, availability: Availability, request_text: &str) -> String {
+        if self.instances.len() >= self.assumptions.ring.replication_factor || availability == Availability::Fails {
             return capitalize(request_text);
         }
         format!(
             "{}. There {} {}",
             capitalize(request_text),
-            is_or_are(self.instance.len()),
+            is_or_are(self.instances.len()),
             self.shortage_text()
         )
     }
@@ -375,10 +376,10 @@ impl ClusterEvidence<'_> {
         self.skews.iter().any(|skew| skew.isolation == Isolation::Connected && skew.seconds > timeout)
     }
 
-    /// Describes what, apart from the lost ingesters, makes requests fail: `loki-3 is JOINING.`
-    fn other_obstacles(&self) -> String {
+    /// Describes what, apart from the lost ingesters, makes requests fail, such as `loki-3 is JOINING.`
+    fn describe_other_causes(&self) -> String {
         // While ingesters are starting, the headline attributes the failure to them alone.
-        if self.instance.iter().any(InstanceEvidence::is_starting) {
+        if self.instances.iter().any(InstanceEvidence::is_starting) {
             return String::new();
         }
         let timeout = self.assumptions.ring.heartbeat_timeout;
@@ -386,7 +387,7 @@ impl ClusterEvidence<'_> {
             self.views.iter().all(|view| view.unhealthy_after(&instance.id, timeout).is_some())
         };
         let running_unhealthy = self.instances_where(|instance| {
-            instance.responds && (instance.is_marked_unhealthy() || is_expired_everywhere(instance))
+            instance.is_responding && (instance.is_marked_unhealthy() || is_expired_everywhere(instance))
         });
         let ids = format_names(&running_unhealthy);
         let unhealthy_text = match running_unhealthy.len() {
@@ -395,8 +396,8 @@ impl ClusterEvidence<'_> {
             _ => format!("{ids} are running, but show as UNHEALTHY."),
         };
         let transient = self.transient_instances();
-        let has_too_few = self.instance.len() < self.assumptions.ring.replication_factor;
-        let shortage = format!("{} {}", is_or_are(self.instance.len()), self.shortage_text());
+        let has_too_few = self.instances.len() < self.assumptions.ring.replication_factor;
+        let shortage = format!("{} {}", is_or_are(self.instances.len()), self.shortage_text());
         let rest = match (transient.is_empty(), has_too_few) {
             (true, false) => String::new(),
             (true, true) => format!("There {shortage}."),
@@ -406,11 +407,11 @@ impl ClusterEvidence<'_> {
         join_sentences([&*unhealthy_text, &rest])
     }
 
-    /// `only 2 ingesters for replication factor 3`
+    /// Returns text such as `only 2 ingesters for replication factor 3`.
     fn shortage_text(&self) -> String {
-        let (total, factor) = (self.instance.len(), self.assumptions.ring.replication_factor);
-        let ingesters = if total == 1 { "ingester" } else { "ingesters" };
-        format!("only {total} {ingesters} for replication factor {factor}")
+        let (total, factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
+        let noun = if total == 1 { "ingester" } else { "ingesters" };
+        format!("only {total} {noun} for replication factor {factor}")
     }
 
     /// The instances that have just restarted after the ring marked them UNHEALTHY.
@@ -420,18 +421,18 @@ impl ClusterEvidence<'_> {
 
     /// The headline if no ingester is known to be down.
     fn headline_without_losses(&self, worst: &WorstOutcome<'_>, request_text: &str) -> Headline {
-        let (total, factor) = (self.instance.len(), self.assumptions.ring.replication_factor);
+        let (total, factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
         let all_active =
-            || format!("{} {} ACTIVE.", all_of(total, "ingester", "ingesters"), is_or_are(total));
+            || format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total));
         if worst.outcome.worst() == Availability::Works {
             return Headline::new(all_active(), "Pushes and queries work.");
         }
-        let newcomers = self.newcomers();
+        let newcomers = self.newly_joined_instances();
         if worst.outcome.worst() == Availability::Fails && !newcomers.is_empty() {
             let ids = format_names(&newcomers);
-            let them = if newcomers.len() == 1 { "it" } else { "them" };
+            let pronoun = if newcomers.len() == 1 { "it" } else { "them" };
             let consequence =
-                format!("{}.", format_until(&format!("all processes have heard of {them}"), request_text));
+                format!("{}.", format_until(&format!("all processes have heard of {pronoun}"), request_text));
             return Headline::new(format!("{ids} joined a moment ago."), &consequence);
         }
         let transient = self.transient_instances();
@@ -441,16 +442,16 @@ impl ClusterEvidence<'_> {
             && self.is_joining()
             && total >= push_quorum(factor)
         {
-            let they = if transient.len() == 1 { "it is" } else { "they are" };
+            let subject_and_verb = if transient.len() == 1 { "it is" } else { "they are" };
             return Headline::new(
                 states_text(),
-                &format!("{}.", format_until(&format!("{they} ACTIVE"), request_text)),
+                &format!("{}.", format_until(&format!("{subject_and_verb} ACTIVE"), request_text)),
             );
         }
-        let obstacles =
-            if worst.outcome.worst() == Availability::Fails { self.other_obstacles() } else { String::new() };
-        if !obstacles.is_empty() {
-            return Headline::new(obstacles, &format!("{}.", capitalize(request_text)));
+        let other_causes =
+            if worst.outcome.worst() == Availability::Fails { self.describe_other_causes() } else { String::new() };
+        if !other_causes.is_empty() {
+            return Headline::new(other_causes, &format!("{}.", capitalize(request_text)));
         }
         if total < factor {
             return Headline::new(
@@ -461,23 +462,23 @@ impl ClusterEvidence<'_> {
         let rejoining = self.rejoining_instances();
         if !rejoining.is_empty() {
             let ids = format_names(&rejoining);
-            let (it_shows, its) =
+            let (subject_and_verb, possessive) =
                 if rejoining.len() == 1 { ("It shows", "its") } else { ("They show", "their") };
             let until_text = format_until("then", request_text);
-            let consequence = format!("{it_shows} as UNHEALTHY until {its} first heartbeat. {until_text}.");
+            let consequence = format!("{subject_and_verb} as UNHEALTHY until {possessive} first heartbeat. {until_text}.");
             return Headline::new(format!("{ids} {} back.", is_or_are(rejoining.len())), &consequence);
         }
         if !transient.is_empty() {
             return Headline::new(states_text(), &format!("{}.", capitalize(request_text)));
         }
         if factor < 3 && worst.is_everywhere() && worst.outcome.worst() == Availability::NoSpare {
-            let any = match total {
+            let object_phrase = match total {
                 1 => "it",
                 2 => "either of them",
                 _ => "any of them",
             };
             let affected = requests_at_risk(&worst.outcome, "pushes and queries");
-            let consequence = format!("With replication factor {factor}, losing {any} breaks {affected}.");
+            let consequence = format!("With replication factor {factor}, losing {object_phrase} breaks {affected}.");
             return Headline::new(all_active(), &consequence);
         }
         format!("{}.", capitalize(request_text)).into()
@@ -487,7 +488,7 @@ impl ClusterEvidence<'_> {
     pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
         if lost.is_empty() {
             let factor = self.assumptions.ring.replication_factor;
-            let missing_note = if self.instance.len() < factor {
+            let missing_note = if self.instances.len() < factor {
                 "An ingester that was shut down or forgotten is no longer in the ring. "
             } else {
                 ""
@@ -497,22 +498,22 @@ impl ClusterEvidence<'_> {
                  anyway, read the log of a distributor."
             );
         }
-        let signs = lost.iter().take(MAX_NAMES).map(|instance| {
+        let evidence_texts = lost.iter().take(MAX_NAMES).map(|instance| {
             let remaining = self
-                .time_until_unhealthy(instance)
+                .format_time_to_unhealthy(instance)
                 .map(|remaining| format!("; the ring marks it UNHEALTHY in {remaining}"));
-            let entry_note = if instance.signs.contains(&DownSign::Leaving) {
+            let entry_note = if instance.down_evidence.contains(&DownEvidence::Leaving) {
                 " With unregister_on_shutdown off, its entry stays."
             } else {
                 ""
             };
-            format!("{}{}.{entry_note}", describe_signs(instance), remaining.unwrap_or_default())
+            format!("{}{}.{entry_note}", describe_down_evidence(instance), remaining.unwrap_or_default())
         });
-        let signs = signs.into_iter().collect::<Vec<_>>().join(" ");
+        let evidence_text = evidence_texts.into_iter().collect::<Vec<_>>().join(" ");
         let is_shown_active = |instance: &&&InstanceEvidence| {
             instance.closed_port().is_some() && !instance.is_marked_unhealthy()
         };
-        let until_then = match lost.iter().filter(is_shown_active).count() {
+        let still_active_note = match lost.iter().filter(is_shown_active).count() {
             0 => "",
             1 => " Until then it still shows as ACTIVE, because the ring only sees heartbeats.",
             _ => " Until then they still show as ACTIVE, because the ring only sees heartbeats.",
@@ -536,7 +537,7 @@ impl ClusterEvidence<'_> {
                 format_names(&hung)
             ),
         };
-        format!("{signs}{until_then}{hung_note}")
+        format!("{evidence_text}{still_active_note}{hung_note}")
     }
 
     /// Suggests forgetting entries whose processes are known to be down, if requests would work without them.
@@ -557,11 +558,11 @@ impl ClusterEvidence<'_> {
         let outcome_after = |zone_awareness_enabled: bool| {
             let ring = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
             let view_outcome = |view: &ProcessView<'_>| {
-                process_outcome::after_forgetting(
+                process_outcome::outcome_after_forgetting(
                     view,
                     &ring,
-                    &self.instance,
-                    |instance| !instance.responds,
+                    &self.instances,
+                    |instance| !instance.is_responding,
                     is_dead,
                 )
             };
@@ -574,7 +575,7 @@ impl ClusterEvidence<'_> {
             return None;
         }
         let ids = format_names(&dead);
-        let (entry, pods, explanation) = match dead.len() {
+        let (entry_noun, pods_phrase, explanation) = match dead.len() {
             1 => (
                 "entry",
                 "its pod is",
@@ -594,7 +595,7 @@ impl ClusterEvidence<'_> {
             "forget",
             Verdict::Act,
             format!(
-                "Forget the {entry} of {ids} on /ring only if {pods} gone for good. After that, {}.",
+                "Forget the {entry_noun} of {ids} on /ring only if {pods_phrase} gone for good. After that, {}.",
                 describe_requests(&worse)
             ),
             format!("{explanation}{leaving_note}"),
@@ -613,26 +614,26 @@ pub(crate) fn are_all_stopping(lost: &[&InstanceEvidence]) -> bool {
 }
 
 /// Describes the evidence that an ingester is down: `loki-3 refuses connections and is gone from memberlist`.
-fn describe_signs(instance: &InstanceEvidence) -> String {
-    let heartbeat_age = instance.signs.iter().find_map(|sign| match sign {
-        DownSign::LateHeartbeat(age) => Some(format_age(*age)),
+fn describe_down_evidence(instance: &InstanceEvidence) -> String {
+    let heartbeat_age = instance.down_evidence.iter().find_map(|evidence| match evidence {
+        DownEvidence::LateHeartbeat(age) => Some(format_age(*age)),
         _ => None,
     });
-    let signs =
-        instance.signs.iter().filter(|sign| !matches!(sign, DownSign::LateHeartbeat(_) | DownSign::Leaving));
-    let signs = format_list(&signs.map(|sign| describe_sign(sign, instance)).collect::<Vec<_>>());
+    let other_evidence =
+        instance.down_evidence.iter().filter(|evidence| !matches!(evidence, DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving));
+    let evidence_text = format_list(&other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect::<Vec<_>>());
     let id = &instance.id;
-    let sentence = if instance.signs.contains(&DownSign::Leaving) {
-        if signs.is_empty() {
+    let sentence = if instance.down_evidence.contains(&DownEvidence::Leaving) {
+        if evidence_text.is_empty() {
             format!("{id} was shutting down")
         } else {
-            format!("{id} was shutting down. Now it {signs}")
+            format!("{id} was shutting down. Now it {evidence_text}")
         }
     } else {
-        format!("{id} {signs}")
+        format!("{id} {evidence_text}")
     };
     match heartbeat_age {
-        Some(age) if signs.is_empty() && sentence.ends_with(' ') => {
+        Some(age) if evidence_text.is_empty() && sentence.ends_with(' ') => {
             format!("{id} sent its last heartbeat {age} ago, so the next one is overdue")
         }
         Some(age) => format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue"),
@@ -640,21 +641,21 @@ fn describe_signs(instance: &InstanceEvidence) -> String {
     }
 }
 
-/// Describes a sign as the predicate of a sentence, such as `refuses connections`.
-fn describe_sign(sign: &DownSign, instance: &InstanceEvidence) -> String {
-    match sign {
-        DownSign::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
+/// Describes one piece of evidence as the predicate of a sentence, such as `refuses connections`.
+fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> String {
+    match evidence {
+        DownEvidence::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
             format!("is down ({})", down_reason(pod))
         }
-        DownSign::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
-        DownSign::Unresponsive(_) => "isn’t responding".to_owned(),
-        DownSign::PortClosed(true) => "refuses connections (see the log)".to_owned(),
-        DownSign::PortClosed(false) => "doesn’t accept connections (see the log)".to_owned(),
-        DownSign::Stopping => "is stopping".to_owned(),
-        DownSign::Starting => "is starting".to_owned(),
-        DownSign::Leaving => "was shutting down".to_owned(),
-        DownSign::NotInMemberlist => "is gone from memberlist".to_owned(),
-        DownSign::LateHeartbeat(age) | DownSign::Unhealthy(age) => {
+        DownEvidence::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
+        DownEvidence::Unresponsive(_) => "isn’t responding".to_owned(),
+        DownEvidence::PortClosed(true) => "refuses connections (see the log)".to_owned(),
+        DownEvidence::PortClosed(false) => "doesn’t accept connections (see the log)".to_owned(),
+        DownEvidence::Stopping => "is stopping".to_owned(),
+        DownEvidence::Starting => "is starting".to_owned(),
+        DownEvidence::Leaving => "was shutting down".to_owned(),
+        DownEvidence::NotInMemberlist => "is gone from memberlist".to_owned(),
+        DownEvidence::LateHeartbeat(age) | DownEvidence::Unhealthy(age) => {
             format!("sent its last heartbeat {} ago", format_age(*age))
         }
     }

@@ -6,20 +6,20 @@ use crate::doctor::rings::wording::{format_names, shell_safe_host};
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 
 impl ClusterEvidence<'_> {
-    /// Reports processes that are running according to their pages or heartbeats, but whose gRPC port is
+    /// Reports processes that are running according to their responses or heartbeats, but whose gRPC port is
     /// closed according to a recent log.
-    pub(crate) fn blocked_grpc_port(&self) -> Option<Finding> {
+    pub(crate) fn check_grpc_port(&self) -> Option<Finding> {
         let cut_off = self.instances_where(|instance| instance.is_cut_off);
-        let first = cut_off.first()?;
+        let first_cut_off = cut_off.first()?;
         let ids = format_names(&cut_off);
-        // Only a page proves that a process is running. A heartbeat may come from a clock that is ahead.
-        let headline = match (cut_off.iter().all(|instance| instance.responds), cut_off.len()) {
+        // Only a response proves that a process is running. A heartbeat may come from a clock that is ahead.
+        let headline = match (cut_off.iter().all(|instance| instance.is_responding), cut_off.len()) {
             (true, 1) => format!("{ids} is running, but requests can’t reach its gRPC port."),
             (true, _) => format!("{ids} are running, but requests can’t reach their gRPC port."),
             (false, 1) => format!("{ids} sends heartbeats, but requests can’t reach its gRPC port."),
             (false, _) => format!("{ids} send heartbeats, but requests can’t reach their gRPC port."),
         };
-        let (host, port) = first.addrs.first().map_or(("LOKI", DEFAULT_GRPC_PORT), |addr| {
+        let (host, port) = first_cut_off.addrs.first().map_or(("LOKI", DEFAULT_GRPC_PORT), |addr| {
             let port = addr.rsplit_once(':').map(|(_, port)| port);
             (host_of(addr), port.filter(|port| port.parse::<u16>().is_ok()).unwrap_or(DEFAULT_GRPC_PORT))
         });

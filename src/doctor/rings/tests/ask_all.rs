@@ -34,7 +34,7 @@ fn run(folder: &Path, command: &str) -> String {
 }
 
 #[test]
-fn the_command_for_all_rings_keeps_its_errors_in_a_file() {
+fn fetch_all_rings_command_writes_errors_to_its_output() {
     let folder = std::env::temp_dir().join(format!("ringside-asked-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
     let output = run(&folder, &fetch_all_rings_step().command.unwrap());
@@ -60,6 +60,6 @@ fn empty_output_counts_as_down_only_if_another_pod_responded() {
     };
     let one_empty = format!("==> pod/loki-0 <==\n{ring}\n\n==> pod/loki-1 <==\n\n");
     assert_eq!(responses(&one_empty), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);
-    // If no pod returns a page, the user may lack permission.
+    // If no pod returns a response, the user may lack permission.
     assert_eq!(responses("==> pod/loki-0 <==\n\n==> pod/loki-1 <==\n\n"), []);
 }

@@ -1,6 +1,6 @@
 //! Snapshots of the diagnosis for three ingesters in every combination of conditions, for the auxiliary
-//! rings, and for every count in metrics. The tables are meant to be read, so that errors in the arithmetic
-//! stand out.
+//! rings, and for every count in metrics. The snapshots are laid out for review, so that wrong quorum
+//! calculations stand out.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -19,15 +19,14 @@ struct IngesterCondition {
     error: Option<&'static str>,
     /// The state in the ring, or `None` if the ingester has no entry.
     state: Option<&'static str>,
-    /// Seconds since the last heartbeat.
-    age: i64,
+    heartbeat_age_secs: i64,
     skew_secs: i64,
     is_member: bool,
 }
 
 impl IngesterCondition {
-    const fn new(name: &'static str, error: Option<&'static str>, state: &'static str, age: i64) -> Self {
-        Self { name, error, state: Some(state), age, skew_secs: 0, is_member: error.is_none() }
+    const fn new(name: &'static str, error: Option<&'static str>, state: &'static str, heartbeat_age_secs: i64) -> Self {
+        Self { name, error, state: Some(state), heartbeat_age_secs, skew_secs: 0, is_member: error.is_none() }
     }
 }
 
@@ -53,18 +52,18 @@ const NAMES: [&str; 3] = ["loki-1", "loki-2", "loki-3"];
 
 /// The responses of the first `count` of the three ingesters.
 fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<ProcessEvidence> {
-    let to_process = |(name, own): (&str, &IngesterCondition)| {
-        if let Some(error) = own.error {
+    let to_process = |(name, own_condition): (&str, &IngesterCondition)| {
+        if let Some(error) = own_condition.error {
             return unresponsive_process(name, error);
         }
         let rows = NAMES.into_iter().zip(conditions).filter_map(|(id, other)| {
-            let (state, age) = (other.state?, other.age + own.skew_secs - other.skew_secs);
+            let (state, age) = (other.state?, other.heartbeat_age_secs + own_condition.skew_secs - other.skew_secs);
             Some((id, if age > 60 { "UNHEALTHY" } else { state }, age))
         });
         let members =
             NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_member).map(|(name, _)| name);
         with_members(
-            process_with_skew(name, own.skew_secs, &rows.into_iter().collect::<Vec<Row>>()),
+            process_with_skew(name, own_condition.skew_secs, &rows.into_iter().collect::<Vec<Row>>()),
             &members.into_iter().collect::<Vec<_>>(),
         )
     };
@@ -128,13 +127,13 @@ fn diagnoses_of_three_ingesters_in_every_mix_of_faults_match_their_snapshots() {
 #[test]
 fn diagnoses_of_every_count_in_metrics_match_their_snapshots() {
     let mut tables = SnapshotTables::default();
-    for (factor, is_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
+    for (factor, is_zone_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
         let mut assumptions =
             RingAssumptions { is_factor_known: true, is_awareness_known: true, ..RingAssumptions::default() };
-        (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) = (factor, is_aware);
+        (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) = (factor, is_zone_aware);
         tables.begin_family(format_args!(
             "replication factor {factor}{}",
-            if is_aware { ", with zones" } else { "" }
+            if is_zone_aware { ", with zones" } else { "" }
         ));
         for active in 0..=4 {
             for (unhealthy, joining) in [(0, 0), (0, 1), (1, 0), (1, 1), (2, 0), (3, 0)] {

@@ -1,4 +1,4 @@
-//! Tests small inputs of a few lines each, as people paste them. Each case in `tests/fixtures/inputs` starts
+//! Tests small inputs of a few lines each, as users paste them. Each case in `tests/fixtures/inputs` starts
 //! with what its output must contain: the verdict, the key of a finding, names or commands. Text after
 //! `never:` must not appear.
 
@@ -7,7 +7,7 @@ use std::fs;
 
 use super::recorded::incidents::render_diagnosis;
 use super::situations::{NOW, keys_of};
-use super::snapshots::{file_name, fixtures, sorted_entries};
+use super::snapshots::{file_name, fixtures_path, sorted_entries};
 use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
@@ -24,14 +24,14 @@ struct DiagnosedInput {
 
 fn diagnose_inputs() -> Vec<DiagnosedInput> {
     let mut cases = Vec::new();
-    for file in sorted_entries(&fixtures().join("inputs")) {
+    for file in sorted_entries(&fixtures_path().join("inputs")) {
         let text = fs::read_to_string(&file).unwrap();
         for input in text.split("## ").skip(1) {
             let (title, rest) = input.split_once('\n').unwrap();
             let (expected, input) = rest.split_once('\n').unwrap();
-            let mut case = ClusterInputs::default();
-            case.add_input("pasted text", input.trim_end().as_bytes()).unwrap();
-            let diagnosis = case.diagnose(WallTime::from_unix_secs(NOW)).situation;
+            let mut inputs = ClusterInputs::default();
+            inputs.add_input("pasted text", input.trim_end().as_bytes()).unwrap();
+            let diagnosis = inputs.diagnose(WallTime::from_unix_secs(NOW)).situation;
             cases.push(DiagnosedInput {
                 title: format!("{} {title}", file_name(&file).trim_end_matches(".txt")),
                 expected: expected.trim_start_matches("> ").to_owned(),
@@ -50,7 +50,7 @@ fn diagnoses_of_small_inputs_match_their_snapshots() {
 }
 
 #[test]
-fn small_inputs_get_the_right_answer() {
+fn small_inputs_get_the_expected_diagnosis() {
     let mut failures = String::new();
     for DiagnosedInput { title, expected, verdict, keys, output } in diagnose_inputs() {
         let is_satisfied = |part: &&str| match part.strip_prefix("never: ") {

@@ -20,21 +20,21 @@ fn two_processes(change: impl Fn(usize, &mut InstanceMap)) -> Vec<ProcessEvidenc
 
 #[test]
 fn memberlist_distinguishes_clock_skew_from_isolation() {
-    let page = || {
+    let process = || {
         process_with_ring(
             "loki-3",
             &[("loki-1", "UNHEALTHY", 95), ("loki-2", "UNHEALTHY", 98), ("loki-3", "ACTIVE", 1)],
         )
     };
-    let diagnosis = assert_diagnosis(&[page()], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+    let diagnosis = assert_diagnosis(&[process()], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
     assert!(diagnosis.headline.contains("1m35s"), "{diagnosis:#?}");
-    let unnamed = ProcessEvidence { name: "your paste".into(), host: None, ..page() };
+    let unnamed = ProcessEvidence { name: "your paste".into(), host: None, ..process() };
     assert_diagnosis(&[unnamed], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-    let with_all_members = with_members(page(), &["loki-1", "loki-2", "loki-3"]);
+    let with_all_members = with_members(process(), &["loki-1", "loki-2", "loki-3"]);
     assert_diagnosis(&[with_all_members], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-    let alone = with_members(page(), &["loki-3"]);
+    let alone = with_members(process(), &["loki-3"]);
     assert_diagnosis(&[alone], Verdict::Act, ("alone", &["loki-3"]), &["clock", FORGET]);
-    let one_left = with_members(page(), &["loki-1", "loki-3"]);
+    let one_left = with_members(process(), &["loki-1", "loki-3"]);
     assert_diagnosis(&[one_left], Verdict::Act, ("service", &["loki-1", "loki-2"]), &["clock", FORGET]);
 }
 
@@ -42,8 +42,8 @@ fn memberlist_distinguishes_clock_skew_from_isolation() {
 fn memberlist_name_is_a_duplicate_if_both_addresses_respond() {
     let with_shared_name = |name: &str, other: &str| {
         let mut process = with_members(process_with_ring(name, &HEALTHY_RING), &[name, other]);
-        let list = process.answer.as_mut().unwrap().memberlist.as_mut().unwrap();
-        list.members.iter_mut().for_each(|member| member.name = "loki".into());
+        let memberlist = process.answer.as_mut().unwrap().memberlist.as_mut().unwrap();
+        memberlist.members.iter_mut().for_each(|member| member.name = "loki".into());
         process
     };
     assert!(

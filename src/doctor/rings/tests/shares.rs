@@ -1,5 +1,5 @@
-//! Small pages that are easy to get wrong: shares must be shares of keys, and no sentence may claim more than
-//! its numbers show.
+//! Tests small responses that are easy to misdiagnose: percentages must be shares of the key space, and no
+//! sentence may claim more than its numbers show.
 
 use crate::base::text::format_percent;
 use crate::base::time::WallTime;
@@ -9,10 +9,10 @@ use crate::doctor::rings::{ClusterDiagnosis, Verdict};
 use crate::dskit::ring::{Ring, RingConfig};
 use crate::loki::tally::RingStats;
 
-fn check(text: &str) -> ClusterDiagnosis {
-    let mut case = ClusterInputs::default();
-    case.add_input("saved", text.as_bytes()).unwrap();
-    case.diagnose(WallTime::from_unix_secs(1_800_000_000)).situation
+fn diagnose_text(text: &str) -> ClusterDiagnosis {
+    let mut inputs = ClusterInputs::default();
+    inputs.add_input("saved", text.as_bytes()).unwrap();
+    inputs.diagnose(WallTime::from_unix_secs(1_800_000_000)).situation
 }
 
 /// A ring with few tokens, which are unevenly spaced.
@@ -25,17 +25,17 @@ const UNEVEN_RING: &str = r#"{"shards": [
 
 #[test]
 fn failing_share_counts_keys_and_working_queries_are_not_reported() {
-    let diagnosis = check(UNEVEN_RING);
+    let diagnosis = diagnose_text(UNEVEN_RING);
     let page = crate::cluster::endpoints::ring::parse(UNEVEN_RING).unwrap();
-    let failing = [true, false].map(|zone_awareness_enabled| {
+    let failing_percentages = [true, false].map(|zone_awareness_enabled| {
         let ring = Ring::new(&page.desc, RingConfig { zone_awareness_enabled, ..RingConfig::default() });
-        let tally = RingStats::new(&ring, page.now.unwrap());
-        assert!(tally.reads.unwrap().outcome.is_ok());
-        format_percent(tally.writes.failing_percent())
+        let stats = RingStats::new(&ring, page.now.unwrap());
+        assert!(stats.reads.unwrap().outcome.is_ok());
+        format_percent(stats.writes.failing_percent())
     });
     assert!(
-        failing.iter().all(|share| diagnosis.headline.contains(share)),
-        "no {failing:?} in {}",
+        failing_percentages.iter().all(|share| diagnosis.headline.contains(share)),
+        "no {failing_percentages:?} in {}",
         diagnosis.headline
     );
     assert_eq!((diagnosis.verdict, diagnosis.findings[0].key), (Verdict::Act, "zones-or-not"));
@@ -44,12 +44,12 @@ fn failing_share_counts_keys_and_working_queries_are_not_reported() {
 #[test]
 fn process_without_memberlist_is_reported() {
     let page = "This instance doesn't use memberlist.";
-    let diagnosis = check(page);
+    let diagnosis = diagnose_text(page);
     assert_eq!((diagnosis.verdict, diagnosis.findings[0].key), (Verdict::CantTell, "no-memberlist"));
 }
 
 #[test]
-fn page_of_a_disabled_ring_is_not_mistaken_for_a_login_page() {
+fn disabled_ring_response_is_not_mistaken_for_a_login_page() {
     let page = "<!DOCTYPE html><html><body><h1>Ruler Status</h1><p>Ruler running with shards disabled</p></body></html>";
     let error = ClusterInputs::default().add_input("ruler", page.as_bytes()).unwrap_err();
     assert!(

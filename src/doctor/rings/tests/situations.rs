@@ -1,5 +1,5 @@
-//! Tests the diagnosis of typical incidents, each with as few pages as possible. Also holds the helpers that
-//! build such pages.
+//! Tests the diagnosis of typical incidents, each with as few responses as possible. Also holds the helpers
+//! that build such responses.
 
 use serde_json::json;
 
@@ -17,7 +17,8 @@ use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceMap;
 use crate::loki::service::Availability;
 
-/// A row of a ring page: the instance, its state, and its heartbeat's age in seconds by the reader's clock.
+/// An entry of a `/ring` response: the instance, its state, and its heartbeat's age in seconds by the
+/// responding process's clock.
 pub(super) type Row = (&'static str, &'static str, i64);
 
 pub(super) const NOW: i64 = 1_800_000_000;
@@ -25,13 +26,13 @@ pub(super) const NOW: i64 = 1_800_000_000;
 pub(super) const HEALTHY_RING: [Row; 3] =
     [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "ACTIVE", 12)];
 
-/// `loki-2` is at `10.0.0.2`.
-fn address(name: &str) -> String {
+/// Returns a pod's IP address. For example, `loki-2` is at `10.0.0.2`.
+fn address_of(name: &str) -> String {
     format!("10.0.0.{}", name.trim_start_matches(|c: char| !c.is_ascii_digit()))
 }
 
 pub(super) fn process_with_response(name: &str, path: &str, status: &str, body: &str) -> ProcessEvidence {
-    let host = format!("{}:3100", address(name));
+    let host = format!("{}:3100", address_of(name));
     let text =
         format!("### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}");
     let mut processes = Vec::new();
@@ -55,7 +56,7 @@ pub(super) fn process_with_ring_at(name: &str, path: &str, skew_secs: i64, rows:
     let shard = |(index, (id, state, age)): (u32, &Row)| {
         let tokens: Vec<_> = (0..64).map(|token| token * 60_000_000 + index * 7_000_001).collect();
         json!({
-            "id": id, "state": state, "address": format!("{}:9095", address(id)), "zone": "", "tokens": tokens,
+            "id": id, "state": state, "address": format!("{}:9095", address_of(id)), "zone": "", "tokens": tokens,
             "timestamp": time(now - age), "registered_timestamp": time(NOW - 9_000),
         })
     };
@@ -71,18 +72,18 @@ pub(super) fn ring_entries_mut(process: &mut ProcessEvidence) -> &mut InstanceMa
     &mut process.answer.as_mut().unwrap().ring.as_mut().unwrap().desc.ingesters
 }
 
-/// A process that shows this ring, in which `id` registered `ago` seconds ago.
-fn with_registration(name: &str, rows: &[Row], id: &str, ago: i64) -> ProcessEvidence {
+/// A process that shows this ring, in which `id` registered `secs_ago` seconds ago.
+fn with_registration(name: &str, rows: &[Row], id: &str, secs_ago: i64) -> ProcessEvidence {
     let mut process = process_with_ring(name, rows);
-    ring_entries_mut(&mut process).get_mut(id).unwrap().registered_timestamp = NOW - ago;
+    ring_entries_mut(&mut process).get_mut(id).unwrap().registered_timestamp = NOW - secs_ago;
     process
 }
 
-/// Adds a memberlist page with these members.
+/// Adds a `/memberlist` response with these members.
 pub(super) fn with_members(mut process: ProcessEvidence, members: &[&str]) -> ProcessEvidence {
-    let members = members.iter().map(|name| json!({ "Name": name, "Addr": address(name), "Port": 7946 }));
-    let list = json!({ "SortedMembers": members.into_iter().collect::<Vec<_>>() }).to_string();
-    let with_memberlist = process_with_response(&process.name, "/memberlist", "200 OK", &list);
+    let members = members.iter().map(|name| json!({ "Name": name, "Addr": address_of(name), "Port": 7946 }));
+    let body = json!({ "SortedMembers": members.into_iter().collect::<Vec<_>>() }).to_string();
+    let with_memberlist = process_with_response(&process.name, "/memberlist", "200 OK", &body);
     process.answer.as_mut().unwrap().memberlist = with_memberlist.answer.unwrap().memberlist;
     process
 }
@@ -93,9 +94,9 @@ pub(super) fn diagnose_pages(processes: &[ProcessEvidence]) -> ClusterDiagnosis 
 
 /// Diagnoses these processes together with a log, with the current time set to a day later.
 pub(super) fn diagnose_with_log(processes: &[ProcessEvidence], name: &str, lines: &str) -> ClusterDiagnosis {
-    let mut case = ClusterInputs::new(processes.to_vec(), &[], None);
-    case.add_input(name, lines.as_bytes()).unwrap();
-    case.diagnose(WallTime::from_unix_secs(NOW + 86_400)).situation
+    let mut inputs = ClusterInputs::new(processes.to_vec(), &[], None);
+    inputs.add_input(name, lines.as_bytes()).unwrap();
+    inputs.diagnose(WallTime::from_unix_secs(NOW + 86_400)).situation
 }
 
 pub(super) fn keys_of(diagnosis: &ClusterDiagnosis) -> Vec<&'static str> {
@@ -112,15 +113,15 @@ fn finding_by_key<'s>(diagnosis: &'s ClusterDiagnosis, key: &str) -> &'s Finding
 pub(super) fn assert_top_finding(
     diagnosis: &ClusterDiagnosis,
     verdict: Verdict,
-    (key, about): (&str, &[&str]),
+    (key, instance_ids): (&str, &[&str]),
     forbidden_keys: &[&str],
 ) {
-    let first = diagnosis.findings.first();
-    let names = first.map_or(&[][..], |first| &first.about[..]);
-    let is_expected = first.map_or("", |first| first.key) == key && names == about;
+    let top_finding = diagnosis.findings.first();
+    let names = top_finding.map_or(&[][..], |finding| &finding.about[..]);
+    let is_expected = top_finding.map_or("", |finding| finding.key) == key && names == instance_ids;
     assert!(
         diagnosis.verdict == verdict && is_expected,
-        "no {verdict:?}, {key}, {about:?} in {diagnosis:#?}"
+        "no {verdict:?}, {key}, {instance_ids:?} in {diagnosis:#?}"
     );
     assert!(
         keys_of(diagnosis).iter().all(|key| !forbidden_keys.contains(key)),
@@ -153,16 +154,16 @@ const HANGS: &str = "timed out";
 pub(super) const FORGET: &str = "forget";
 
 #[test]
-fn unresponsive_ingesters_are_suspect_at_once_and_down_with_a_second_sign() {
+fn unresponsive_ingesters_count_as_down_only_with_more_evidence() {
     use ProcessState::{Down, Unknown, Up};
 
-    let late = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 48), ("loki-3", "ACTIVE", 41)];
-    let old = [("loki-1", "ACTIVE", 3), ("loki-2", "UNHEALTHY", 70), ("loki-3", "UNHEALTHY", 75)];
+    let late_rows = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 48), ("loki-3", "ACTIVE", 41)];
+    let unhealthy_rows = [("loki-1", "ACTIVE", 3), ("loki-2", "UNHEALTHY", 70), ("loki-3", "UNHEALTHY", 75)];
     for (first, state) in [
         (process_with_ring("loki-1", &HEALTHY_RING), Unknown),
         (with_members(process_with_ring("loki-1", &HEALTHY_RING), &["loki-1"]), Down),
-        (process_with_ring("loki-1", &late), Down),
-        (process_with_ring("loki-1", &old), Down),
+        (process_with_ring("loki-1", &late_rows), Down),
+        (process_with_ring("loki-1", &unhealthy_rows), Down),
     ] {
         let all = [first, unresponsive_process("loki-2", REFUSED), unresponsive_process("loki-3", REFUSED)];
         assert_diagnosis(&all, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET]);
@@ -181,7 +182,7 @@ fn one_lost_ingester_leaves_no_spare_and_a_hung_one_stops_queries() {
 }
 
 #[test]
-fn one_page_alone_is_never_enough_for_healthy() {
+fn a_single_response_never_gives_a_healthy_verdict() {
     let diagnosis = assert_diagnosis(
         &[process_with_ring("loki-1", &HEALTHY_RING)],
         Verdict::CantTell,
@@ -202,8 +203,8 @@ fn split_names_both_sides() {
     ];
     assert_diagnosis(&processes, Verdict::Act, ("split", &["loki-1", "loki-2", "loki-3"]), &[FORGET]);
     let assumptions = RingAssumptions::default();
-    let overview = ClusterEvidence::new(&processes, &assumptions, None);
-    assert!(overview.tolerates_restarts(&overview.sides()[0]), "the smaller side may restart");
+    let evidence = ClusterEvidence::new(&processes, &assumptions, None);
+    assert!(evidence.tolerates_restarts(&evidence.split_sides()[0]), "the smaller side may restart");
     let queriers = ["querier-8", "querier-9"].map(|name| process_with_ring(name, &HEALTHY_RING));
     assert!(
         !keys_of(&diagnose_pages(&queriers)).contains(&"split"),
@@ -253,7 +254,7 @@ fn unresponsive_process_outside_a_healthy_ring_is_not_reported() {
 }
 
 #[test]
-fn short_timeout_is_blamed_on_the_reader_not_on_the_ingesters() {
+fn short_timeout_is_attributed_to_the_observing_process() {
     let premature_rows = [("loki-1", "UNHEALTHY", 22), ("loki-2", "UNHEALTHY", 21), ("loki-3", "ACTIVE", 4)];
     let normal_rows = [("loki-1", "ACTIVE", 22), ("loki-2", "ACTIVE", 21), ("loki-3", "ACTIVE", 4)];
     let processes = [
@@ -267,7 +268,7 @@ fn short_timeout_is_blamed_on_the_reader_not_on_the_ingesters() {
 }
 
 #[test]
-fn a_wrong_clock_is_named_before_its_consequences_and_no_entry_is_to_be_forgotten() {
+fn clock_skew_is_the_top_finding_and_forget_is_not_advised() {
     for skew_secs in [90, -90, 700] {
         let state = |age: i64| if age > 60 { "UNHEALTHY" } else { "ACTIVE" };
         let skewed_row = |age| ("loki-3", state(age - skew_secs), age - skew_secs);
@@ -283,15 +284,15 @@ fn a_wrong_clock_is_named_before_its_consequences_and_no_entry_is_to_be_forgotte
         assert_diagnosis(&all, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
         let assumptions = RingAssumptions::default();
         assert_eq!(ClusterEvidence::new(&all, &assumptions, None).skews[0].seconds, skew_secs);
-        // Pages give the same result under any file name.
-        let nameless = all.clone().map(|page| ProcessEvidence { name: "page".into(), host: None, ..page });
+        // Responses give the same result under any file name.
+        let nameless = all.clone().map(|process| ProcessEvidence { name: "page".into(), host: None, ..process });
         assert_diagnosis(&nameless, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
         assert_eq!(
             ClusterEvidence::new(&nameless, &assumptions, None).skews[0].seconds.signum(),
             skew_secs.signum()
         );
-        // With only its own page, it is unclear whether this clock is the wrong one. Heartbeats only reveal
-        // skew if they are in the future.
+        // With only its own response, it is unclear whether this clock is the wrong one. Heartbeats only
+        // reveal skew if they are in the future.
         let alone = diagnose_pages(&[skewed_process]);
         assert!(alone.verdict != Verdict::Healthy && !keys_of(&alone).contains(&FORGET), "{alone:#?}");
     }
@@ -394,7 +395,7 @@ fn an_entry_that_stays_leaving_counts_as_lost() {
 }
 
 #[test]
-fn heartbeats_that_come_too_rarely_are_named_at_the_first_flap() {
+fn long_heartbeat_period_is_reported_at_the_first_timeout() {
     let rows = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "UNHEALTHY", 62)];
     let processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &rows));
     let diagnosis = assert_diagnosis(&processes, Verdict::Act, ("unheard", &["loki-3"]), &[FORGET]);
@@ -431,9 +432,9 @@ fn memberlist_or_metrics_alone_give_a_partial_diagnosis() {
 #[test]
 fn log_reveals_a_blocked_grpc_port_despite_healthy_pages() {
     let diagnose_with_age = |ago| {
-        let at = WallTime::from_unix_secs(NOW - ago).to_rfc3339();
+        let timestamp = WallTime::from_unix_secs(NOW - ago).to_rfc3339();
         let line = format!(
-            "level=warn ts={at} caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
+            "level=warn ts={timestamp} caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
              addr=10.0.0.3:9095 reason=\"rpc error: code = DeadlineExceeded desc = context deadline exceeded\"\n"
         );
         diagnose_with_log(
@@ -462,9 +463,9 @@ fn missing_process_supplies_the_first_step_unless_a_log_has_one() {
         [asks_for_log(&diagnose_pages(&processes)), asks_for_log(&diagnose_pages(&two))],
         [true, false]
     );
-    let at = WallTime::from_unix_secs(NOW - 20).to_rfc3339();
+    let timestamp = WallTime::from_unix_secs(NOW - 20).to_rfc3339();
     let line =
-        format!("level=error ts={at} msg=\"error running loki\" err=\"mkdir : no such file or directory\"\n");
+        format!("level=error ts={timestamp} msg=\"error running loki\" err=\"mkdir : no such file or directory\"\n");
     let log_diagnosis = diagnose_with_log(&processes, "loki-3.log", &line);
     assert!(log_diagnosis.first.what.contains("path_prefix"), "{log_diagnosis:#?}");
 }
@@ -499,7 +500,7 @@ fn view_that_lags_behind_a_join_is_tolerated() {
 }
 
 #[test]
-fn pushes_do_not_fail_because_one_reader_does_not_know_a_new_ingester_yet() {
+fn lagging_view_of_a_new_ingester_does_not_fail_pushes() {
     let view_with = |name: &'static str, state: &'static str, age: i64| {
         with_registration(name, &[HEALTHY_RING[0], ("loki-2", state, age)], "loki-2", 5)
     };
@@ -560,7 +561,7 @@ fn joining_ingester_only_needs_action_if_it_is_stuck() {
 }
 
 #[test]
-fn a_starting_process_may_take_no_requests_yet() {
+fn starting_process_gives_a_wait_verdict() {
     let mut starting = process_with_ring("loki-3", &HEALTHY_RING);
     starting.readiness = Some(Readiness::Starting);
     let processes =

@@ -12,7 +12,7 @@ use super::simulated::{assumptions_for, harmless_advice, query_pods};
 use crate::base::prng::Prng;
 use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
-use crate::doctor::logs::LogDecoder;
+use crate::doctor::logs::LogAnalyzer;
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{
     ClusterDiagnosis, Finding, NextStep, ProcessEvidence, RingAssumptions, diagnose, diagnose_all,
@@ -24,7 +24,7 @@ use crate::sim::{Simulation, WorkloadOptions};
 struct Snapshot {
     text: String,
     /// The previous diagnosis, without its digits.
-    last: String,
+    last_fingerprint: String,
     /// Explanations and advice that are already in `text`.
     seen: BTreeSet<String>,
 }
@@ -36,14 +36,14 @@ pub(super) fn without_digits(text: &str) -> String {
 
 /// Formats a finding's explanation, its first step and its follow-up on one line.
 pub(super) fn format_reason(finding: &Finding) -> String {
-    let (explanation, NextStep { what, command }) = (finding.reason_without(None), &finding.first);
+    let (explanation, NextStep { what: step_description, command }) = (finding.reason_without(None), &finding.first);
     let follow_up = finding.follow_up().map_or_else(String::new, |(label, fix)| format!(" > {label}: {fix}"));
-    format!("{explanation} > {what}: {}{follow_up}", command.as_deref().unwrap_or("-"))
+    format!("{explanation} > {step_description}: {}{follow_up}", command.as_deref().unwrap_or("-"))
 }
 
 impl Snapshot {
     /// Adds a diagnosis, unless it only differs from the previous one in its numbers.
-    fn add(&mut self, at: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
+    fn add(&mut self, label: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
         let findings = diagnosis.findings.iter();
         let lines = findings.map(|finding| format!("{} {:?} {}", finding.key, finding.verdict, finding.what));
         let fingerprint = without_digits(&format!(
@@ -51,15 +51,15 @@ impl Snapshot {
             diagnosis.verdict,
             lines.into_iter().collect::<Vec<_>>().join("\n")
         ));
-        if std::mem::replace(&mut self.last, fingerprint.clone()) == fingerprint {
+        if std::mem::replace(&mut self.last_fingerprint, fingerprint.clone()) == fingerprint {
             return;
         }
-        let _ = writeln!(self.text, "{at} {}: {}", diagnosis.verdict.key(), diagnosis.headline);
+        let _ = writeln!(self.text, "{label} {}: {}", diagnosis.verdict.key(), diagnosis.headline);
         for finding in &diagnosis.findings {
-            let Finding { key, verdict, what, since, .. } = finding;
-            let what = if *what == diagnosis.headline { "" } else { what };
+            let Finding { key, verdict, what: headline, since, .. } = finding;
+            let headline = if *headline == diagnosis.headline { "" } else { headline };
             let since = if since.is_some() { " since" } else { "" };
-            let _ = writeln!(self.text, "  [{key}] {}{since} {what}", verdict.key());
+            let _ = writeln!(self.text, "  [{key}] {}{since} {headline}", verdict.key());
             let details = format_reason(finding);
             if self.seen.insert(without_digits(&details)) {
                 let _ = writeln!(self.text, "    {details}");
@@ -71,13 +71,13 @@ impl Snapshot {
     }
 }
 
-pub(super) fn fixtures() -> &'static Path {
+pub(super) fn fixtures_path() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures"))
 }
 
 #[test]
 fn diagnoses_of_recorded_clusters_match_their_snapshots() {
-    let cases = replay::replay_paths(&fixtures().join("replays")).into_iter().map(|path| {
+    let cases = replay::replay_paths(&fixtures_path().join("replays")).into_iter().map(|path| {
         let (replay, mut snapshot) = (read_replay(&path), Snapshot::default());
         for probe in &replay.probes {
             let processes = replay::query_all(&replay, probe.at);
@@ -99,7 +99,7 @@ fn diagnoses_of_simulated_clusters_match_their_snapshots() {
 
 fn diagnose_random_cluster(seed: u64) -> String {
     let mut scenario = harmless_advice::random_scenario(seed, seed % 4 == 3);
-    // Pages don't depend on the workload.
+    // The responses don't depend on the workload.
     scenario.options.workload = WorkloadOptions::default();
     let mut simulation = match Simulation::from_scenario(&scenario) {
         Ok(simulation) => simulation,
@@ -108,13 +108,13 @@ fn diagnose_random_cluster(seed: u64) -> String {
     let mut prng = Prng::stream(seed, "said", 0);
     let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
     let mut snapshots = [Snapshot::default(), Snapshot::default()];
-    for at in (10..scenario.until.0.as_secs()).step_by(13) {
-        simulation.run_until(Instant::START + Duration::from_secs(at));
+    for second in (10..scenario.until.0.as_secs()).step_by(13) {
+        simulation.run_until(Instant::START + Duration::from_secs(second));
         for (snapshot, is_all) in snapshots.iter_mut().zip([true, false]) {
             let is_queried =
-                |pod: u32| is_all || is_queried.get(pod as usize).is_some_and(|is_queried| *is_queried);
+                |pod: u32| is_all || is_queried.get(pod as usize).is_some_and(|is_asked| *is_asked);
             let processes = query_pods(&mut simulation, is_queried);
-            snapshot.add(at, &diagnose(&processes, &assumptions_for(&scenario)));
+            snapshot.add(second, &diagnose(&processes, &assumptions_for(&scenario)));
         }
     }
     let [all, some] = snapshots;
@@ -129,8 +129,8 @@ pub(super) fn file_name(path: &Path) -> &str {
     path.file_name().unwrap().to_str().unwrap()
 }
 
-/// Reads all pages in a folder and groups them by process.
-fn pages_in(folder: &Path) -> Vec<ProcessEvidence> {
+/// Reads all saved responses in a folder and groups them by process.
+fn read_processes(folder: &Path) -> Vec<ProcessEvidence> {
     let mut processes = Vec::new();
     for page in sorted_entries(folder) {
         gather::add_pages(&mut processes, file_name(&page), &std::fs::read_to_string(&page).unwrap());
@@ -141,7 +141,7 @@ fn pages_in(folder: &Path) -> Vec<ProcessEvidence> {
 #[test]
 fn diagnoses_of_saved_pages_match_their_snapshots() {
     let mut cases = Vec::new();
-    for folder in sorted_entries(&fixtures().join("pages")).into_iter().filter(|path| path.is_dir()) {
+    for folder in sorted_entries(&fixtures_path().join("pages")).into_iter().filter(|path| path.is_dir()) {
         let mut snapshot = Snapshot::default();
         for page in sorted_entries(&folder) {
             let mut single = Vec::new();
@@ -153,7 +153,7 @@ fn diagnoses_of_saved_pages_match_their_snapshots() {
                 );
             }
         }
-        let processes = pages_in(&folder);
+        let processes = read_processes(&folder);
         snapshot.add("all", &diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
         cases.push((file_name(&folder).to_owned(), snapshot.text));
     }
@@ -163,23 +163,23 @@ fn diagnoses_of_saved_pages_match_their_snapshots() {
 #[test]
 fn diagnoses_of_logs_with_and_without_pages_match_their_snapshots() {
     let mut cases = Vec::new();
-    for folder in sorted_entries(&fixtures().join("captures")).into_iter().filter(|path| path.is_dir()) {
+    for folder in sorted_entries(&fixtures_path().join("captures")).into_iter().filter(|path| path.is_dir()) {
         let mut snapshot = Snapshot::default();
-        let mut log = LogDecoder::new();
+        let mut analyzer = LogAnalyzer::new();
         for file in sorted_entries(&folder).iter().filter(|file| file_name(file).starts_with("log-")) {
-            log.begin_file(file_name(file));
-            log.feed(&std::fs::read(file).unwrap());
+            analyzer.begin_file(file_name(file));
+            analyzer.feed(&std::fs::read(file).unwrap());
         }
-        let report = log.finish();
+        let report = analyzer.finish();
         snapshot.add("log", &diagnose_all(&[], &RingAssumptions::default(), Some(&report), &[]));
-        // Pages that were saved in the same situation have the same number in their folder's name.
+        // Responses that were saved during the same incident have the same number in their folder's name.
         let (number, _) = file_name(&folder).split_once('_').unwrap();
         let has_same_number =
             |path: &PathBuf| file_name(path).split_once('_').is_some_and(|(prefix, _)| prefix == number);
-        for pages in sorted_entries(&fixtures().join("pages")).into_iter().filter(has_same_number) {
-            let processes = pages_in(&pages);
+        for pages_dir in sorted_entries(&fixtures_path().join("pages")).into_iter().filter(has_same_number) {
+            let processes = read_processes(&pages_dir);
             snapshot.add(
-                file_name(&pages),
+                file_name(&pages_dir),
                 &diagnose_all(
                     &processes,
                     &RingAssumptions::from_evidence([].iter(), &processes),

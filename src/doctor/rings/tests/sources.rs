@@ -2,28 +2,28 @@
 
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::{memberlist, metrics, ring};
-use crate::cluster::watch::{Source, SourceKind, heartbeat_gap};
+use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
 
-fn at(second: i64) -> WallTime {
+fn time_at(second: i64) -> WallTime {
     WallTime::from_unix_secs(1_790_000_000 + second)
 }
 
-fn polled_source(page_times: &[i64], miss_times: &[i64]) -> Source {
+fn polled_source(response_times: &[i64], failure_times: &[i64]) -> Source {
     let mut source = Source::new("loki-1", "http://10.0.0.1:3100/ring", SourceKind::Polled);
-    for &second in page_times {
-        let page = format!(r#"{{"shards":[],"now":{}}}"#, at(second).unix_secs());
-        let gap = heartbeat_gap(RingAssumptions::default().ring.heartbeat_timeout);
-        source.history.record(at(second), &ring::parse(&page).unwrap(), gap);
+    for &second in response_times {
+        let page = format!(r#"{{"shards":[],"now":{}}}"#, time_at(second).unix_secs());
+        let gap = max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout);
+        source.history.record(time_at(second), &ring::parse(&page).unwrap(), gap);
     }
-    miss_times.iter().for_each(|second| source.history.record_failure(at(*second), "no answer"));
+    failure_times.iter().for_each(|second| source.history.record_failure(time_at(*second), "no answer"));
     source
 }
 
 #[test]
 fn unresponsive_process_counts_for_as_long_as_it_is_polled() {
     let responds_at = |source: &Source, second| {
-        ProcessEvidence::from_source(source, at(second)).map(|process| process.answer.is_ok())
+        ProcessEvidence::from_source(source, time_at(second)).map(|process| process.answer.is_ok())
     };
     let dying = polled_source(&[0, 5], &[10, 15, 20, 70, 120]);
     assert_eq!(
@@ -46,7 +46,7 @@ fn saved_pages_are_kept_but_readiness_is_dropped_when_polling() {
     source.memberlist = memberlist::parse(r#"{"SortedMembers":[{"Name":"loki-1"}]}"#);
     source.metrics = metrics::parse("loki_distributor_replication_factor 3");
     let summarize = |source: &Source| {
-        let process = ProcessEvidence::from_source(source, at(0)).unwrap();
+        let process = ProcessEvidence::from_source(source, time_at(0)).unwrap();
         let pages = process.answer.unwrap();
         let has_all = pages.partitions.is_some() && pages.memberlist.is_some() && pages.metrics.is_some();
         (has_all, process.readiness)

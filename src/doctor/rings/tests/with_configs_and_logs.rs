@@ -1,4 +1,4 @@
-//! Tests what configs and logs add to ring pages, and when a cluster counts as all clear.
+//! Tests what configs and logs add to `/ring` responses, and when a cluster counts as all clear.
 
 use std::fmt::Write as _;
 
@@ -35,7 +35,7 @@ fn uninformative_log_adds_no_finding_to_pages() {
 }
 
 #[test]
-fn a_join_that_failed_at_first_is_over_once_all_are_in_one_ring() {
+fn failed_fast_join_counts_as_resolved_once_all_are_in_one_ring() {
     let line = "level=info caller=memberlist_client.go:782 msg=\"fast-joining node failed\" node=10.0.0.2:7946 \
                 err=\"failed to join 10.0.0.2:7946: dial tcp 10.0.0.2:7946: connect: connection refused\"\n";
     let verdicts = |processes: &[ProcessEvidence]| {
@@ -101,9 +101,9 @@ fn verdict_keys_are_stable() {
     assert_eq!(all.map(Verdict::key), ["act", "no-spare", "wait", "cant-tell", "harmless", "healthy"]);
 }
 
-/// Diagnoses the pages together with a distributor's log, in which `pods` refuse connections during
-/// `seconds`. The range is relative to the time of the pages.
-fn diagnose_with_refusals(
+/// Diagnoses the processes together with a distributor's log, in which `pods` refuse connections during
+/// `seconds`. The range is relative to the time of the responses.
+fn diagnose_with_refused_connections(
     processes: &[ProcessEvidence],
     seconds: std::ops::Range<i64>,
     pods: &[&str],
@@ -111,11 +111,11 @@ fn diagnose_with_refusals(
     let mut lines = String::new();
     for second in seconds {
         for pod in pods {
-            let at = WallTime::from_unix_secs(NOW + second).to_rfc3339();
+            let timestamp = WallTime::from_unix_secs(NOW + second).to_rfc3339();
             let address = format!("10.0.0.{}:9095", pod.trim_start_matches("loki-"));
             let _ = writeln!(
                 lines,
-                "level=error ts={at} caller=ratestore.go:306 msg=\"unable to get stream rates from ingester\" ingester={address} \
+                "level=error ts={timestamp} caller=ratestore.go:306 msg=\"unable to get stream rates from ingester\" ingester={address} \
                  err=\"rpc error: code = Unavailable desc = connection error: desc = \\\"transport: Error while dialing: dial tcp \
                  {address}: connect: connection refused\\\"\""
             );
@@ -125,28 +125,28 @@ fn diagnose_with_refusals(
 }
 
 #[test]
-fn refusals_after_the_last_heartbeat_override_an_active_state() {
+fn refused_connections_after_the_last_heartbeat_override_active() {
     let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    let diagnosis = diagnose_with_refusals(&three, 4..9, &["loki-2", "loki-3"]);
+    let diagnosis = diagnose_with_refused_connections(&three, 4..9, &["loki-2", "loki-3"]);
     assert_top_finding(&diagnosis, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[]);
-    let one_down = diagnose_with_refusals(&three, 4..9, &["loki-3"]);
+    let one_down = diagnose_with_refused_connections(&three, 4..9, &["loki-3"]);
     assert_top_finding(&one_down, Verdict::NoSpare, ("service", &["loki-3"]), &[]);
 }
 
 #[test]
-fn brief_refusals_by_a_running_ingester_count_as_a_restart() {
+fn briefly_refused_connections_count_as_a_restart() {
     let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    let diagnosis = diagnose_with_refusals(&three, -60..-45, &["loki-2", "loki-3"]);
+    let diagnosis = diagnose_with_refused_connections(&three, -60..-45, &["loki-2", "loki-3"]);
     assert_eq!(diagnosis.verdict, Verdict::Healthy, "{diagnosis:#?}");
     // The ingesters wrote heartbeats while they refused connections.
-    let diagnosis = diagnose_with_refusals(&three, -40..0, &["loki-2", "loki-3"]);
+    let diagnosis = diagnose_with_refused_connections(&three, -40..0, &["loki-2", "loki-3"]);
     assert_top_finding(&diagnosis, Verdict::Act, ("unreached", &["loki-2", "loki-3"]), &[]);
 }
 
 #[test]
 fn third_clock_decides_which_of_two_is_wrong() {
     let rows: [Row; 2] = [("loki-1", "ACTIVE", 5), ("loki-2", "ACTIVE", 97)];
-    // The page of a process whose clock is 90 seconds behind.
+    // The ring of a process whose clock is 90 seconds behind.
     let behind: [Row; 2] = [("loki-1", "ACTIVE", -85), ("loki-2", "ACTIVE", 7)];
     let two =
         [process_with_ring("loki-1", &rows), super::situations::process_with_skew("loki-2", -90, &behind)];
@@ -156,7 +156,7 @@ fn third_clock_decides_which_of_two_is_wrong() {
     assert_eq!(blamed(&two).split(' ').count(), 2, "it may be either");
     let with_distributor = [&two[..], &[process_with_ring("distributor-7", &rows)]].concat();
     assert_eq!(blamed(&with_distributor), "loki-2");
-    // Pages that were fetched just now also record this machine's clock.
+    // Responses that were fetched just now also record this machine's clock.
     let mut live = two.clone();
     live.iter_mut()
         .for_each(|process| process.answer.as_mut().unwrap().at = Some(WallTime::from_unix_secs(NOW)));

@@ -1,3 +1,5 @@
+//! The configuration of a basic lifecycler, with Loki's defaults for each ring.
+
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,3 +1,6 @@
+//! A port of dskit's `BasicLifecycler`, as a state machine that is driven by timers and compare-and-swap
+//! results.
+
 mod config;
 mod ring;
 mod start_up;
@@ -29,7 +32,7 @@ pub struct BasicLifecycler {
     /// Content of the token file when the process started.
     tokens_file: Option<Tokens>,
     /// The instance's entry as last written or read, or `None` while it is not registered.
-    current: Option<InstanceDesc>,
+    own_instance: Option<InstanceDesc>,
     /// ACTIVE and healthy instances at the last heartbeat. A distributor divides global limits by this number.
     healthy_instances: usize,
 
@@ -40,10 +43,10 @@ pub struct BasicLifecycler {
     /// The delegate's change to LEAVING, which runs in parallel with heartbeats.
     leaving_cas: Option<CasInProgress>,
     /// Whether the delegate has finished its change to LEAVING.
-    has_left: bool,
+    leaving_cas_done: bool,
     stop_requested: bool,
-    heartbeat: Alarm,
-    heartbeats: u64,
+    heartbeat_ticker: Alarm,
+    heartbeat_count: u64,
 }
 
 /// A compare-and-swap in progress, with the instance's entry from its last attempt.
@@ -65,12 +68,13 @@ enum Phase {
     Done,
 }
 
+/// The cases of the `select` statement in the lifecycler's loop.
 #[derive(Debug, Clone, Copy)]
 enum SelectCase {
     Heartbeat,
     Activate,
     Stop,
-    HasLeft,
+    LeavingCasDone,
 }
 
 impl BasicLifecycler {
@@ -84,26 +88,26 @@ impl BasicLifecycler {
             config,
             identity,
             tokens_file,
-            current: None,
+            own_instance: None,
             healthy_instances: 0,
             phase: Phase::New,
             start_up: StartUpState::NotStarted,
             pending_cas: None,
             leaving_cas: None,
-            has_left: false,
+            leaving_cas_done: false,
             stop_requested: false,
-            heartbeat: Alarm::off(LifecyclerTimer::Heartbeat),
-            heartbeats: 0,
+            heartbeat_ticker: Alarm::off(LifecyclerTimer::Heartbeat),
+            heartbeat_count: 0,
         }
     }
 
     /// The instance's last known state, or PENDING while it is not registered.
     pub fn state(&self) -> InstanceState {
-        self.current.as_ref().map_or(InstanceState::Pending, |entry| entry.state)
+        self.own_instance.as_ref().map_or(InstanceState::Pending, |entry| entry.state)
     }
 
     pub fn tokens(&self) -> &Tokens {
-        self.current.as_ref().map_or(&Tokens::EMPTY, |entry| &entry.tokens)
+        self.own_instance.as_ref().map_or(&Tokens::EMPTY, |entry| &entry.tokens)
     }
 
     /// The number of tokens that the instance should own (`ring_member_tokens_to_own`).
@@ -140,10 +144,11 @@ impl BasicLifecycler {
 
     /// Heartbeats written (`ring_member_heartbeats_total`).
     pub const fn heartbeats(&self) -> u64 {
-        self.heartbeats
+        self.heartbeat_count
     }
 
-    /// ACTIVE and healthy instances at the last heartbeat. Only distributors count them; 0 before the first.
+    /// The number of ACTIVE and healthy instances at the last heartbeat. Only distributors count them, and
+    /// the count is 0 before the first heartbeat.
     pub const fn healthy_instances(&self) -> usize {
         self.healthy_instances
     }
@@ -156,16 +161,16 @@ impl BasicLifecycler {
         }
     }
 
-    /// Continues from a state that predates the run, instead of starting.
+    /// Starts in the running state, for a process that was already up when the simulation begins.
     pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         let ResumeState { entry, heartbeats, next_heartbeat } = state;
         self.healthy_instances = self.count_healthy(ctx.watched, ctx.wall);
-        self.current = Some(entry);
+        self.own_instance = Some(entry);
         self.save_tokens(effects);
         self.phase = Phase::Looping;
         self.start_up = StartUpState::Succeeded;
-        self.heartbeats = heartbeats;
-        self.heartbeat = Alarm::every_from(
+        self.heartbeat_count = heartbeats;
+        self.heartbeat_ticker = Alarm::every_from(
             LifecyclerTimer::Heartbeat,
             self.config.heartbeat_period,
             next_heartbeat,
@@ -175,15 +180,15 @@ impl BasicLifecycler {
 
     pub fn on_timer(
         &mut self,
-        on_timer: LifecyclerTimer,
+        timer: LifecyclerTimer,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
         if self.phase == Phase::Done {
             return;
         }
-        match on_timer {
-            LifecyclerTimer::Heartbeat => self.heartbeat.on_timer(ctx.now, effects),
+        match timer {
+            LifecyclerTimer::Heartbeat => self.heartbeat_ticker.on_timer(ctx.now, effects),
             LifecyclerTimer::Poll => {
                 if let StartUpState::Waiting { state, poll, .. } = &mut self.start_up {
                     let state = *state;
@@ -198,11 +203,11 @@ impl BasicLifecycler {
             | LifecyclerTimer::FinalSleep
             | LifecyclerTimer::AutoForget => {}
         }
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
-    /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
-    /// not exist.
+    /// Runs one attempt of a compare-and-swap, and returns the change to make. `view` is the current ring, or
+    /// `None` if the key does not exist.
     pub fn attempt(
         &mut self,
         cas: CasKind,
@@ -210,7 +215,7 @@ impl BasicLifecycler {
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
-        let (entry, answer) = match cas {
+        let (entry, decision) = match cas {
             CasKind::Register => self.register(view, ctx, effects),
             CasKind::Heartbeat => self.write_heartbeat(view, ctx, effects),
             CasKind::ChangeState(state) => self.write_state(state, view, ctx, effects),
@@ -221,7 +226,7 @@ impl BasicLifecycler {
         if let Some(pending) = pending.into_iter().flatten().find(|pending| pending.cas == cas) {
             pending.entry = Some(entry);
         }
-        answer
+        decision
     }
 
     /// Called when a compare-and-swap ends, with the store's error if it failed.
@@ -238,12 +243,12 @@ impl BasicLifecycler {
             return;
         };
         if result.is_ok() && cas != CasKind::Unregister {
-            self.current = pending.entry.or(self.current.take());
+            self.own_instance = pending.entry.or(self.own_instance.take());
         }
         match (cas, result) {
             (CasKind::Register, Ok(())) => self.on_registered(ctx, effects),
             (CasKind::Register, Err(error)) => self.on_register_failed(&error, effects),
-            (CasKind::Heartbeat, Ok(())) => self.heartbeats += 1,
+            (CasKind::Heartbeat, Ok(())) => self.heartbeat_count += 1,
             (CasKind::Heartbeat, Err(error)) => {
                 let line = self.warn("basic_lifecycler.go:527", "failed to heartbeat instance in the ring");
                 effects.push(line.with("ring", self.ring_name()).with("err", error).into());
@@ -252,18 +257,18 @@ impl BasicLifecycler {
                 if let Err(error) = result {
                     self.log_state_change_failed(InstanceState::Leaving, &error, effects);
                     let text = "failed to change instance state to LEAVING in the ring";
-                    let line = self.line(Level::Error, "basic_lifecycler_delegates.go:34", text);
+                    let line = self.log_line(Level::Error, "basic_lifecycler_delegates.go:34", text);
                     effects.push(line.with("err", error).into());
                 }
-                self.has_left = true;
+                self.leaving_cas_done = true;
             }
-            (TO_ACTIVE, Ok(())) => self.wait_until(InstanceState::Active, ctx, effects),
+            (TO_ACTIVE, Ok(())) => self.wait_for_state(InstanceState::Active, ctx, effects),
             (TO_ACTIVE, Err(error)) => {
                 self.log_state_change_failed(InstanceState::Active, &error, effects);
                 self.fail_start_up(format!("switch instance to ACTIVE in the ring: {error}"));
             }
             (CasKind::Unregister, Ok(())) => {
-                self.current = None;
+                self.own_instance = None;
                 let line = self.info("basic_lifecycler.go:305", "instance removed from the ring");
                 effects.push(line.with("ring", self.ring_name()).into());
                 self.finish(effects);
@@ -274,13 +279,13 @@ impl BasicLifecycler {
                 _,
             ) => {}
         }
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
-    /// Asks the service to stop. If its loop is waiting between two attempts of a compare-and-swap, that wait ends.
+    /// Asks the service to stop. A compare-and-swap that is waiting to retry is cancelled.
     pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase == Phase::New {
-            self.end(Effect::Stopped, effects);
+            self.terminate(Effect::Stopped, effects);
         }
         if self.phase == Phase::Done || self.stop_requested {
             return;
@@ -290,28 +295,28 @@ impl BasicLifecycler {
         if matches!(self.start_up, StartUpState::Waiting { .. }) {
             self.start_up = StartUpState::Failed("context canceled".to_owned());
         }
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
     /// Runs the loop until there is something to wait for.
-    fn proceed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+    fn run_until_blocked(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         while self.pending_cas.is_none() && matches!(self.phase, Phase::Looping | Phase::Leaving) {
             let is_looping = self.phase == Phase::Looping;
             let is_activating = matches!(self.start_up, StartUpState::Activating);
             let cases = [
-                (self.heartbeat.has_fired(), SelectCase::Heartbeat),
+                (self.heartbeat_ticker.has_fired(), SelectCase::Heartbeat),
                 (is_looping && is_activating, SelectCase::Activate),
                 (is_looping && self.stop_requested, SelectCase::Stop),
-                (!is_looping && self.has_left, SelectCase::HasLeft),
+                (!is_looping && self.leaving_cas_done, SelectCase::LeavingCasDone),
             ];
             match select(cases, ctx.prng) {
                 Some(SelectCase::Heartbeat) => {
-                    self.heartbeat.take();
+                    self.heartbeat_ticker.take();
                     self.start_cas(CasKind::Heartbeat, effects);
                 }
                 Some(SelectCase::Activate) => self.start_cas(TO_ACTIVE, effects),
-                Some(SelectCase::Stop) => self.leave(ctx, effects),
-                Some(SelectCase::HasLeft) => {
+                Some(SelectCase::Stop) => self.start_leaving(ctx, effects),
+                Some(SelectCase::LeavingCasDone) => {
                     self.phase = Phase::Unregistering;
                     let line = self.info("basic_lifecycler.go:442", "unregistering instance from ring");
                     effects.push(line.with("ring", self.ring_name()).into());
@@ -322,34 +327,35 @@ impl BasicLifecycler {
         }
     }
 
-    /// The transition from `pending` to `stopping`.
-    fn leave(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+    /// Moves from dskit's `running` to `stopping`, and starts the change to LEAVING.
+    fn start_leaving(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if matches!(self.start_up, StartUpState::Activating) {
             let error = "switch instance to ACTIVE in the ring: lifecycler not running";
             self.start_up = StartUpState::Failed(error.to_owned());
         }
         if self.config.starter == StartMode::RingManager {
             let text = format!("stopping {} ring manager", self.ring_name());
-            effects.push(self.line(Level::Debug, "ringmanager.go:226", text).into());
+            effects.push(self.log_line(Level::Debug, "ringmanager.go:226", text).into());
         }
         let line = self.info("basic_lifecycler.go:265", "ring lifecycler is shutting down");
         effects.push(line.with("ring", self.ring_name()).into());
         self.phase = Phase::Leaving;
-        self.heartbeat =
+        self.heartbeat_ticker =
             Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
         self.leaving_cas = Some(CasInProgress { cas: TO_LEAVING, entry: None });
         effects.push(Effect::Cas(TO_LEAVING));
     }
 
+    /// Ends the service after unregistering: as Failed if its start-up failed, and otherwise as Terminated.
     fn finish(&mut self, effects: &mut Vec<Effect>) {
         let final_effect = match &self.start_up {
             StartUpState::Failed(error) => Effect::Failed(error.clone()),
             _ => Effect::Stopped,
         };
-        self.end(final_effect, effects);
+        self.terminate(final_effect, effects);
     }
 
-    fn end(&mut self, final_effect: Effect, effects: &mut Vec<Effect>) {
+    fn terminate(&mut self, final_effect: Effect, effects: &mut Vec<Effect>) {
         self.phase = Phase::Done;
         effects.push(final_effect);
     }
@@ -372,15 +378,15 @@ impl BasicLifecycler {
         self.config.kind.name()
     }
 
-    fn line(&self, level: Level, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {
+    fn log_line(&self, level: Level, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {
         self.config.kind.log_line(level, caller, text)
     }
 
     fn info(&self, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {
-        self.line(Level::Info, caller, text)
+        self.log_line(Level::Info, caller, text)
     }
 
     fn warn(&self, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {
-        self.line(Level::Warn, caller, text)
+        self.log_line(Level::Warn, caller, text)
     }
 }

@@ -33,7 +33,7 @@ impl BasicLifecycler {
         effects.push(line.into());
 
         let kept_tokens = self.tokens_to_keep(existing, effects);
-        let missing = self.config.num_tokens.saturating_sub(kept_tokens.len());
+        let missing_count = self.config.num_tokens.saturating_sub(kept_tokens.len());
         let now = ctx.wall.unix_secs();
         let entry = InstanceDesc {
             addr: self.identity.addr.clone(),
@@ -44,29 +44,31 @@ impl BasicLifecycler {
             read_only: existing.is_some_and(|existing| existing.read_only),
             read_only_updated_timestamp: existing
                 .map_or(0, |existing| existing.read_only_updated_timestamp.max(0)),
-            tokens: top_up_tokens(&kept_tokens, missing, view, ctx.prng),
+            tokens: top_up_tokens(&kept_tokens, missing_count, view, ctx.prng),
         };
         (entry.clone(), CasDecision::Edit(RingEdit::put(id, entry)))
     }
 
-    /// `TokensPersistencyDelegate` before `OnRingInstanceRegister`: tokens from the ring, otherwise from the file.
+    /// The tokens to reuse when registering: those in the ring, or else those in the token file
+    /// (`TokensPersistencyDelegate.OnRingInstanceRegister`).
     fn tokens_to_keep(&self, existing: Option<&InstanceDesc>, effects: &mut Vec<Effect>) -> Tokens {
-        let in_ring = existing.map_or(Tokens::EMPTY, |existing| existing.tokens.clone());
+        let ring_tokens = existing.map_or(Tokens::EMPTY, |existing| existing.tokens.clone());
         if self.config.starter == StartMode::Direct {
-            return in_ring;
+            return ring_tokens;
         }
         let caller_and_text = if self.config.tokens_file_path.is_none() {
             ("basic_lifecycler_delegates.go:63", "not loading tokens from file, tokens file path is empty")
-        } else if !in_ring.is_empty() {
+        } else if !ring_tokens.is_empty() {
             ("basic_lifecycler_delegates.go:69", "not loading tokens from file, instance already in the ring")
         } else {
             return self.tokens_file.clone().unwrap_or_default();
         };
         effects.push(self.info(caller_and_text.0, caller_and_text.1).into());
-        in_ring
+        ring_tokens
     }
 
-    /// `heartbeat`, with the delegates that check the ring at the same time.
+    /// Writes a heartbeat (`heartbeat`). The delegates use the same write to auto-forget instances and to
+    /// count the healthy ones.
     pub(super) fn write_heartbeat(
         &mut self,
         view: Option<DescView<'_>>,
@@ -74,7 +76,7 @@ impl BasicLifecycler {
         effects: &mut Vec<Effect>,
     ) -> (InstanceDesc, CasDecision) {
         let (mut entry, existed) = self.own_entry(view, ctx.wall, effects);
-        let not_forgotten = HeartbeatHealth::at(ctx.wall, self.config.forget_period());
+        let forget_threshold = HeartbeatHealth::at(ctx.wall, self.config.forget_period());
         let health = HeartbeatHealth::at(ctx.wall, self.config.heartbeat_timeout);
         let counts_instances = self.config.kind == RingKind::Distributor;
         let is_counted = |instance: &InstanceDesc, heartbeat| is_counted(instance, heartbeat, health);
@@ -82,7 +84,7 @@ impl BasicLifecycler {
         let mut healthy_instances =
             usize::from(counts_instances && !existed && is_counted(&entry, entry.timestamp));
         for (id, instance, heartbeat) in view.into_iter().flat_map(DescView::heartbeats) {
-            if not_forgotten.is_recent(heartbeat) {
+            if forget_threshold.is_recent(heartbeat) {
                 healthy_instances += usize::from(counts_instances && is_counted(instance, heartbeat));
                 continue;
             }
@@ -106,14 +108,14 @@ impl BasicLifecycler {
         let health = HeartbeatHealth::at(now, self.config.heartbeat_timeout);
         match self.config.kind {
             RingKind::Distributor => {
-                let all = view.heartbeats();
-                all.filter(|(_, instance, heartbeat)| is_counted(instance, *heartbeat, health)).count()
+                let entries = view.heartbeats();
+                entries.filter(|(_, instance, heartbeat)| is_counted(instance, *heartbeat, health)).count()
             }
             _ => 0,
         }
     }
 
-    /// `changeState`.
+    /// Writes a new state for this instance (`changeState`).
     pub(super) fn write_state(
         &self,
         state: InstanceState,
@@ -130,7 +132,7 @@ impl BasicLifecycler {
         (entry.clone(), CasDecision::Edit(RingEdit::put(&self.identity.id, entry)))
     }
 
-    /// `unregisterInstance`.
+    /// Removes this instance from the ring (`unregisterInstance`).
     pub(super) fn unregister(&self, view: Option<DescView<'_>>) -> CasDecision {
         match view {
             Some(_) => CasDecision::Edit(RingEdit::remove(&self.identity.id)),
@@ -152,7 +154,7 @@ impl BasicLifecycler {
         let text = "instance is missing in the ring (e.g. the ring backend storage has been reset), \
                     registering the instance with an updated registration timestamp";
         effects.push(self.warn("basic_lifecycler.go:480", text).with("ring", self.ring_name()).into());
-        let read_only_entry = self.current.as_ref().filter(|entry| entry.read_only);
+        let read_only_entry = self.own_instance.as_ref().filter(|entry| entry.read_only);
         let entry = InstanceDesc {
             addr: self.identity.addr.clone(),
             zone: self.identity.zone.clone(),
@@ -172,7 +174,7 @@ fn is_counted(instance: &InstanceDesc, heartbeat: i64, health: HeartbeatHealth) 
     instance.state == InstanceState::Active && health.is_recent(heartbeat)
 }
 
-/// `time.Time.String` of a timestamp; 0 means "unknown".
+/// Formats a timestamp like Go's `time.Time.String`. A timestamp of 0 is unset, and becomes Go's zero time.
 fn format_optional_time(unix_secs: i64) -> String {
     match unix_secs {
         0 => "0001-01-01 00:00:00 +0000 UTC".to_owned(),

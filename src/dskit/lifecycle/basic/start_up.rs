@@ -10,7 +10,8 @@ use crate::dskit::lifecycle::alarm::Alarm;
 use crate::dskit::lifecycle::{Effect, LifecyclerContext, LifecyclerTimer, StartMode};
 use crate::dskit::ring::InstanceState;
 
-/// Probability that a ring client already sees its own process's write when it is checked. Estimated from real logs.
+/// The probability that the ring client has already seen its own process's write at the first check.
+/// Estimated from real logs.
 const IMMEDIATE_SYNC_CHANCE: Ratio = Ratio::from_millionths(250_000);
 
 /// Progress of `starting` in the ring manager or compactor.
@@ -35,14 +36,14 @@ impl BasicLifecycler {
     pub(super) fn on_registered(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         self.save_tokens(effects);
         self.phase = Phase::Looping;
-        self.heartbeat =
+        self.heartbeat_ticker =
             Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
         match self.parent_service() {
             None => self.start_up_succeeded(effects),
             Some(service) if self.stop_requested => {
                 self.fail_start_up(format!("unable to start {service} subservices: context canceled"));
             }
-            Some(_) => self.wait_until(InstanceState::Joining, ctx, effects),
+            Some(_) => self.wait_for_state(InstanceState::Joining, ctx, effects),
         }
     }
 
@@ -66,30 +67,30 @@ impl BasicLifecycler {
                 )
             }
         };
-        self.end(Effect::Failed(error), effects);
+        self.terminate(Effect::Failed(error), effects);
     }
 
     pub(super) fn on_unregister_failed(&mut self, error: &str, effects: &mut Vec<Effect>) {
         let ring = self.ring_name();
         let error = format!("failed to unregister instance from the ring (ring: {ring}): {error}");
         let StartUpState::Failed(start_error) = &self.start_up else {
-            return self.end(Effect::Failed(error), effects);
+            return self.terminate(Effect::Failed(error), effects);
         };
         let start_error = start_error.clone();
-        let line = match self.config.starter {
+        let caller_and_text = match self.config.starter {
             StartMode::Compactor => ("compactor.go:401", "failed to gracefully stop compactor dependencies"),
             _ => ("ringmanager.go:172", "failed to gracefully stop ring manager dependencies"),
         };
-        let mut line = self.line(Level::Error, line.0, line.1);
+        let mut line = self.log_line(Level::Error, caller_and_text.0, caller_and_text.1);
         if self.config.starter == StartMode::RingManager {
             line = line.with("name", ring);
         }
         effects.push(line.with("err", error).into());
-        self.end(Effect::Failed(start_error), effects);
+        self.terminate(Effect::Failed(start_error), effects);
     }
 
-    /// `ring.WaitInstanceState`: checks the ring client now and again later.
-    pub(super) fn wait_until(
+    /// Polls the ring client until it shows this instance in `state` (`ring.WaitInstanceState`).
+    pub(super) fn wait_for_state(
         &mut self,
         state: InstanceState,
         ctx: &mut LifecyclerContext<'_>,
@@ -119,21 +120,21 @@ impl BasicLifecycler {
 
     pub(super) fn poll_state(
         &mut self,
-        wanted: InstanceState,
+        target_state: InstanceState,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        if ctx.watched.entry(&self.identity.id).is_none_or(|entry| entry.state != wanted) {
+        if ctx.watched.entry(&self.identity.id).is_none_or(|entry| entry.state != target_state) {
             return self.schedule_poll(ctx, effects);
         }
-        let is_joining = wanted == InstanceState::Joining;
+        let is_joining = target_state == InstanceState::Joining;
         let caller = match (self.config.starter, is_joining) {
             (StartMode::Compactor, true) => "compactor.go:420",
             (StartMode::Compactor, false) => "compactor.go:434",
             (_, true) => "ringmanager.go:190",
             (_, false) => "ringmanager.go:203",
         };
-        let text = format!("{} is {wanted} in the ring", self.ring_name());
+        let text = format!("{} is {target_state} in the ring", self.ring_name());
         effects.push(self.info(caller, text).into());
         if is_joining { self.start_up = StartUpState::Activating } else { self.start_up_succeeded(effects) }
     }

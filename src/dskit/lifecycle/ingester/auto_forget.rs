@@ -12,27 +12,28 @@ use crate::dskit::lifecycle::alarm::Alarm;
 use crate::dskit::lifecycle::{CasKind, Effect, InstanceIdentity, LifecyclerContext, LifecyclerTimer};
 use crate::dskit::ring::HeartbeatHealth;
 
-/// Runs in its own loop next to the lifecycler's, and checks the ring every heartbeat period.
+/// The auto-forget loop, which runs alongside the lifecycler's loop and checks the ring every heartbeat
+/// period.
 #[derive(Debug, Clone)]
 pub(super) struct AutoForget {
     ticker: Alarm,
-    is_busy: bool,
+    is_cas_pending: bool,
     forget_list: Vec<Arc<str>>,
-    forgotten: u64,
+    forgotten_count: u64,
 }
 
 impl AutoForget {
     pub(super) const fn new() -> Self {
         Self {
             ticker: Alarm::off(LifecyclerTimer::AutoForget),
-            is_busy: false,
+            is_cas_pending: false,
             forget_list: Vec::new(),
-            forgotten: 0,
+            forgotten_count: 0,
         }
     }
 
-    pub(super) const fn forgotten(&self) -> u64 {
-        self.forgotten
+    pub(super) const fn forgotten_count(&self) -> u64 {
+        self.forgotten_count
     }
 
     pub(super) fn start(
@@ -49,14 +50,14 @@ impl AutoForget {
         self.ticker = Alarm::every(LifecyclerTimer::AutoForget, config.heartbeat_period, ctx.now, effects);
     }
 
-    /// Starts the ticker of a process that predates the run.
-    pub(super) fn resume(&mut self, period: Duration, next: Instant, effects: &mut Vec<Effect>) {
-        self.ticker = Alarm::every_from(LifecyclerTimer::AutoForget, period, next, effects);
+    /// Starts the ticker for a process that was already up when the simulation begins.
+    pub(super) fn resume(&mut self, period: Duration, next_tick: Instant, effects: &mut Vec<Effect>) {
+        self.ticker = Alarm::every_from(LifecyclerTimer::AutoForget, period, next_tick, effects);
     }
 
     pub(super) fn on_timer(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         self.ticker.on_timer(ctx.now, effects);
-        self.proceed(effects);
+        self.start_cas_if_due(effects);
     }
 
     pub(super) fn attempt(
@@ -104,7 +105,7 @@ impl AutoForget {
         result: Result<(), String>,
         effects: &mut Vec<Effect>,
     ) {
-        self.is_busy = false;
+        self.is_cas_pending = false;
         match result {
             Ok(()) => {
                 let timeout = duration::format(config.heartbeat_timeout);
@@ -114,16 +115,16 @@ impl AutoForget {
                     );
                     effects.push(config.kind.log_line(Level::Info, "ingester.go:524", text).into());
                 }
-                self.forgotten += self.forget_list.len() as u64;
+                self.forgotten_count += self.forget_list.len() as u64;
             }
             Err(error) => effects.push(config.kind.log_line(Level::Warn, "ingester.go:519", error).into()),
         }
-        self.proceed(effects);
+        self.start_cas_if_due(effects);
     }
 
-    fn proceed(&mut self, effects: &mut Vec<Effect>) {
-        if !self.is_busy && self.ticker.take() {
-            self.is_busy = true;
+    fn start_cas_if_due(&mut self, effects: &mut Vec<Effect>) {
+        if !self.is_cas_pending && self.ticker.take() {
+            self.is_cas_pending = true;
             effects.push(Effect::Cas(CasKind::AutoForget));
         }
     }

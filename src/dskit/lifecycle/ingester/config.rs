@@ -1,3 +1,5 @@
+//! The configuration of an ingester's lifecycler, with Loki's defaults.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -35,7 +37,7 @@ pub struct IngesterLifecyclerConfig {
 impl IngesterLifecyclerConfig {
     /// Loki's defaults. `common_ring` says whether `common.ring` is set.
     ///
-    /// Differs: pattern ingesters are set to flush when they stop, but that takes no time here.
+    /// Differs: in Loki, pattern ingesters flush when they stop. Here, that takes no time.
     pub const fn new(kind: RingKind, common_ring: bool) -> Self {
         let preset = kind.preset(common_ring);
         Self {

@@ -1,3 +1,6 @@
+//! A port of dskit's `Lifecycler`, which ingesters use, as a state machine that is driven by timers and
+//! compare-and-swap results.
+
 mod auto_forget;
 mod config;
 mod readiness;
@@ -25,7 +28,7 @@ pub struct IngesterLifecycler {
     identity: InstanceIdentity,
     /// Content of the token file when the process started.
     tokens_file: Option<Tokens>,
-    clears_tokens: bool,
+    clear_tokens_on_shutdown: bool,
 
     state: InstanceState,
     tokens: Tokens,
@@ -34,7 +37,7 @@ pub struct IngesterLifecycler {
     read_only: bool,
     /// Unix seconds; 0 if it never changed.
     read_only_updated_at: i64,
-    verified: bool,
+    tokens_verified: bool,
     /// The counts at the last compare-and-swap attempt. They are only valid if that attempt succeeds.
     pending_counts: RingCounts,
     readiness: Readiness,
@@ -43,12 +46,12 @@ pub struct IngesterLifecycler {
     /// The compare-and-swap the loop is waiting for.
     pending_cas: Option<CasKind>,
     stop_requested: bool,
-    heartbeat: Alarm,
-    join_after: Alarm,
-    observe: Alarm,
-    final_sleep: Alarm,
+    heartbeat_ticker: Alarm,
+    join_timer: Alarm,
+    observe_timer: Alarm,
+    final_sleep_timer: Alarm,
     counts: RingCounts,
-    heartbeats: u64,
+    heartbeat_count: u64,
     flush_started_at: Option<Instant>,
     flush_duration: Option<Duration>,
     auto_forget: Option<AutoForget>,
@@ -93,24 +96,24 @@ impl IngesterLifecycler {
             config,
             identity,
             tokens_file,
-            clears_tokens: false,
+            clear_tokens_on_shutdown: false,
             state: InstanceState::Pending,
             tokens: Tokens::EMPTY,
             registered_at: 0,
             read_only: false,
             read_only_updated_at: 0,
-            verified: false,
+            tokens_verified: false,
             pending_counts: RingCounts::default(),
             readiness: Readiness::default(),
             phase: Phase::New,
             pending_cas: None,
             stop_requested: false,
-            heartbeat: Alarm::off(LifecyclerTimer::Heartbeat),
-            join_after: Alarm::off(LifecyclerTimer::JoinAfter),
-            observe: Alarm::off(LifecyclerTimer::Observe),
-            final_sleep: Alarm::off(LifecyclerTimer::FinalSleep),
+            heartbeat_ticker: Alarm::off(LifecyclerTimer::Heartbeat),
+            join_timer: Alarm::off(LifecyclerTimer::JoinAfter),
+            observe_timer: Alarm::off(LifecyclerTimer::Observe),
+            final_sleep_timer: Alarm::off(LifecyclerTimer::FinalSleep),
             counts: RingCounts::default(),
-            heartbeats: 0,
+            heartbeat_count: 0,
             flush_started_at: None,
             flush_duration: None,
         }
@@ -150,7 +153,7 @@ impl IngesterLifecycler {
 
     /// Heartbeats attempted (`member_consul_heartbeats_total`).
     pub const fn heartbeats(&self) -> u64 {
-        self.heartbeats
+        self.heartbeat_count
     }
 
     /// The ring's instance counts at the last successful write.
@@ -158,9 +161,10 @@ impl IngesterLifecycler {
         self.counts
     }
 
-    /// Ingesters forgotten (`ingester_autoforget_unhealthy_ingesters_total`).
+    /// The number of ingesters that auto-forget has removed
+    /// (`ingester_autoforget_unhealthy_ingesters_total`).
     pub fn forgotten(&self) -> u64 {
-        self.auto_forget.as_ref().map_or(0, AutoForget::forgotten)
+        self.auto_forget.as_ref().map_or(0, AutoForget::forgotten_count)
     }
 
     /// How long the flush took (`shutdown_duration_seconds{op="flush"}`).
@@ -168,9 +172,9 @@ impl IngesterLifecycler {
         self.flush_duration
     }
 
-    /// Whether to delete the token file when it stops.
+    /// Sets whether the token file is deleted on shutdown.
     pub const fn set_clear_tokens_on_shutdown(&mut self, clear: bool) {
-        self.clears_tokens = clear;
+        self.clear_tokens_on_shutdown = clear;
     }
 
     /// Starts the service. Further calls do nothing.
@@ -190,19 +194,19 @@ impl IngesterLifecycler {
         }
     }
 
-    /// Continues from a state that predates the run, instead of starting. `/ready` has already passed.
+    /// Starts in the running state, for a process that was already up and ready when the simulation begins.
     pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         let ResumeState { entry, heartbeats, next_heartbeat } = state;
         let period = self.config.heartbeat_period;
-        self.counts = self.count(Some(ctx.watched), Some(&entry), ctx.wall);
+        self.counts = self.count_instances(Some(ctx.watched), Some(&entry), ctx.wall);
         self.pending_counts = self.counts;
         self.state = entry.state;
         self.registered_at = entry.registered_timestamp;
         self.set_tokens(entry.tokens, effects);
         self.readiness = Readiness::PASSED;
         self.phase = Phase::Looping;
-        self.heartbeats = heartbeats;
-        self.heartbeat = Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
+        self.heartbeat_count = heartbeats;
+        self.heartbeat_ticker = Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
             auto_forget.resume(period, next_heartbeat, effects);
         }
@@ -210,18 +214,18 @@ impl IngesterLifecycler {
 
     pub fn on_timer(
         &mut self,
-        on_timer: LifecyclerTimer,
+        timer: LifecyclerTimer,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
         if self.phase == Phase::Done {
             return;
         }
-        match on_timer {
-            LifecyclerTimer::JoinAfter => self.join_after.on_timer(ctx.now, effects),
-            LifecyclerTimer::Observe => self.observe.on_timer(ctx.now, effects),
-            LifecyclerTimer::Heartbeat => self.heartbeat.on_timer(ctx.now, effects),
-            LifecyclerTimer::FinalSleep => self.final_sleep.on_timer(ctx.now, effects),
+        match timer {
+            LifecyclerTimer::JoinAfter => self.join_timer.on_timer(ctx.now, effects),
+            LifecyclerTimer::Observe => self.observe_timer.on_timer(ctx.now, effects),
+            LifecyclerTimer::Heartbeat => self.heartbeat_ticker.on_timer(ctx.now, effects),
+            LifecyclerTimer::FinalSleep => self.final_sleep_timer.on_timer(ctx.now, effects),
             LifecyclerTimer::AutoForget => {
                 if let Some(auto_forget) = &mut self.auto_forget {
                     auto_forget.on_timer(ctx, effects);
@@ -229,11 +233,11 @@ impl IngesterLifecycler {
             }
             LifecyclerTimer::Poll => {}
         }
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
-    /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
-    /// not exist.
+    /// Runs one attempt of a compare-and-swap, and returns the change to make. `view` is the current ring, or
+    /// `None` if the key does not exist.
     pub fn attempt(
         &mut self,
         cas: CasKind,
@@ -244,7 +248,7 @@ impl IngesterLifecycler {
         match cas {
             CasKind::Register => self.init_ring(view, ctx, effects),
             CasKind::AutoJoin => self.auto_join(view, ctx, effects),
-            CasKind::Heartbeat | CasKind::ChangeState(_) => self.update(view, ctx, effects),
+            CasKind::Heartbeat | CasKind::ChangeState(_) => self.update_entry(view, ctx, effects),
             CasKind::VerifyTokens => self.verify_tokens(view, ctx, effects),
             CasKind::Unregister => self.unregister(view),
             CasKind::AutoForget => match &mut self.auto_forget {
@@ -281,9 +285,9 @@ impl IngesterLifecycler {
         match (cas, result) {
             (CasKind::Register, Ok(())) => {
                 self.phase = Phase::Looping;
-                self.join_after =
+                self.join_timer =
                     Alarm::after(LifecyclerTimer::JoinAfter, self.config.join_after, ctx.now, effects);
-                self.heartbeat =
+                self.heartbeat_ticker =
                     Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
             }
             (CasKind::Register, Err(error)) => {
@@ -293,7 +297,7 @@ impl IngesterLifecycler {
                 if !self.config.observe_period.is_zero() {
                     let line = self.info("lifecycler.go:571", "observing tokens before going ACTIVE");
                     effects.push(line.with("ring", self.ring_name()).into());
-                    self.observe =
+                    self.observe_timer =
                         Alarm::after(LifecyclerTimer::Observe, self.config.observe_period, ctx.now, effects);
                 }
             }
@@ -323,36 +327,36 @@ impl IngesterLifecycler {
             (CasKind::Unregister, Ok(())) => {
                 let line = self.info("lifecycler.go:665", "instance removed from the KV store");
                 effects.push(line.with("ring", self.ring_name()).into());
-                self.finish(effects);
+                self.finish_shutdown(effects);
             }
             (CasKind::Unregister, Err(error)) => {
                 let error =
                     format!("failed to unregister from the KV store, ring: {}: {error}", self.ring_name());
-                self.end(Effect::Failed(error), effects);
+                self.terminate(Effect::Failed(error), effects);
             }
             (CasKind::Heartbeat | CasKind::ChangeState(_) | CasKind::AutoForget, _) => {}
         }
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
-    /// Asks the service to stop. If its loop is waiting between two attempts of a compare-and-swap, that wait ends.
+    /// Asks the service to stop. A compare-and-swap that is waiting to retry is cancelled.
     pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase == Phase::New {
-            self.end(Effect::Stopped, effects);
+            self.terminate(Effect::Stopped, effects);
         }
         if self.stop_requested || self.phase == Phase::Done {
             return;
         }
         self.stop_requested = true;
         effects.extend(self.pending_cas.map(Effect::CancelCas));
-        self.proceed(ctx, effects);
+        self.run_until_blocked(ctx, effects);
     }
 
     pub fn on_flushed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if let Some(started_at) = self.flush_started_at.take() {
             self.flush_duration = Some(ctx.now.since(started_at));
             self.start_final_sleep(ctx, effects);
-            self.proceed(ctx, effects);
+            self.run_until_blocked(ctx, effects);
         }
     }
 
@@ -360,15 +364,15 @@ impl IngesterLifecycler {
         self.config.kind.name()
     }
 
-    fn line(&self, level: Level, caller: &'static str, message: &'static str) -> LogLine {
+    fn log_line(&self, level: Level, caller: &'static str, message: &'static str) -> LogLine {
         self.config.kind.log_line(level, caller, message)
     }
 
     fn info(&self, caller: &'static str, message: &'static str) -> LogLine {
-        self.line(Level::Info, caller, message)
+        self.log_line(Level::Info, caller, message)
     }
 
     fn error(&self, caller: &'static str, message: &'static str, error: String) -> LogLine {
-        self.line(Level::Error, caller, message).with("ring", self.ring_name()).with("err", error)
+        self.log_line(Level::Error, caller, message).with("ring", self.ring_name()).with("err", error)
     }
 }

@@ -13,12 +13,12 @@ use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, NotReady}
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Readiness {
     ready: bool,
-    since: Option<Instant>,
+    passing_since: Option<Instant>,
 }
 
 impl Readiness {
     /// All checks have passed.
-    pub(super) const PASSED: Self = Self { ready: true, since: None };
+    pub(super) const PASSED: Self = Self { ready: true, passing_since: None };
 }
 
 impl IngesterLifecycler {
@@ -34,12 +34,12 @@ impl IngesterLifecycler {
             return Ok(());
         }
         if let Err(error) = self.check_ring(ctx, effects) {
-            self.readiness.since = None;
+            self.readiness.passing_since = None;
             return Err(error);
         }
-        let since = *self.readiness.since.get_or_insert(ctx.now);
+        let passing_since = *self.readiness.passing_since.get_or_insert(ctx.now);
         let min_duration = self.config.min_ready_duration;
-        if ctx.now.since(since) < min_duration {
+        if ctx.now.since(passing_since) < min_duration {
             return Err(format!(
                 "waiting for {} after being ready",
                 crate::base::go::duration::format(min_duration)
@@ -62,7 +62,7 @@ impl IngesterLifecycler {
                 let text = "found an existing instance(s) with a problem in the ring, this instance cannot \
                             become ready until this problem is resolved. The /ring http endpoint on the \
                             distributor (or single binary) provides visibility into the ring.";
-                let line = self.line(Level::Warn, "lifecycler.go:304", text).with("ring", self.ring_name());
+                let line = self.log_line(Level::Warn, "lifecycler.go:304", text).with("ring", self.ring_name());
                 effects.push(line.with("err", error.to_string()).into());
                 error.to_string()
             });
@@ -75,7 +75,7 @@ impl IngesterLifecycler {
     }
 }
 
-/// `Desc.IsReady`, for the instances in `view`.
+/// Checks that every instance is ready and that the ring has tokens (`Desc.IsReady`).
 fn ring_is_ready(view: DescView<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
     let health = HeartbeatHealth::at(now, timeout);
     view.heartbeats()
@@ -84,7 +84,7 @@ fn ring_is_ready(view: DescView<'_>, now: WallTime, timeout: Duration) -> Result
     if has_tokens { Ok(()) } else { Err(NotReady::NoTokens) }
 }
 
-/// `InstanceDesc.IsReady`.
+/// Checks that an instance is ACTIVE and has a recent heartbeat (`InstanceDesc.IsReady`).
 fn instance_is_ready(
     instance: &InstanceDesc,
     heartbeat: i64,

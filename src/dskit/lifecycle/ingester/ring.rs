@@ -17,7 +17,7 @@ impl IngesterLifecycler {
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
         let Some(existing) = &view.and_then(|view| view.entry(&self.identity.id)) else {
-            return self.init_new(view, ctx, effects);
+            return self.register_new_instance(view, ctx, effects);
         };
         self.registered_at = existing.registered_timestamp;
         self.read_only = existing.read_only;
@@ -25,7 +25,7 @@ impl IngesterLifecycler {
         if existing.state == InstanceState::Joining {
             let text = "instance found in ring as JOINING, setting to PENDING";
             effects.push(
-                self.line(Level::Warn, "lifecycler.go:739", text).with("ring", self.ring_name()).into(),
+                self.log_line(Level::Warn, "lifecycler.go:739", text).with("ring", self.ring_name()).into(),
             );
             // dskit changes the state of a copy and returns the ring unchanged.
             return CasDecision::Edit(RingEdit::default());
@@ -38,7 +38,7 @@ impl IngesterLifecycler {
 
         let mut entry = existing.clone();
         if entry.state == InstanceState::Leaving {
-            entry.tokens = self.trim_tokens(&existing.tokens, view, ctx, effects);
+            entry.tokens = self.resize_tokens(&existing.tokens, view, ctx, effects);
             entry.state = InstanceState::Active;
         }
         self.state = entry.state;
@@ -46,14 +46,14 @@ impl IngesterLifecycler {
         entry.addr = self.identity.addr.clone();
         entry.zone = self.identity.zone.clone();
         if entry == *existing {
-            self.pending_counts = self.count(view, Some(existing), ctx.wall);
+            self.pending_counts = self.count_instances(view, Some(existing), ctx.wall);
             return CasDecision::Unchanged;
         }
         entry.timestamp = ctx.wall.unix_secs();
-        self.put(entry, view, ctx)
+        self.put_entry(entry, view, ctx)
     }
 
-    fn init_new(
+    fn register_new_instance(
         &mut self,
         view: Option<DescView<'_>>,
         ctx: &LifecyclerContext<'_>,
@@ -66,7 +66,7 @@ impl IngesterLifecycler {
         let Some(tokens) = from_file.filter(|_| self.config.tokens_file_path.is_some()) else {
             let text = "instance not found in ring, adding with no tokens";
             effects.push(self.info("lifecycler.go:721", text).with("ring", self.ring_name()).into());
-            return self.put(self.entry(Tokens::EMPTY, ctx.wall), view, ctx);
+            return self.put_entry(self.build_entry(Tokens::EMPTY, ctx.wall), view, ctx);
         };
         let line = self.info("lifecycler.go:710", "adding tokens from file");
         effects.push(line.with("num_tokens", tokens.len().to_string()).into());
@@ -74,11 +74,11 @@ impl IngesterLifecycler {
             self.state = InstanceState::Active;
         }
         self.set_tokens(tokens.clone(), effects);
-        self.put(self.entry(tokens, ctx.wall), view, ctx)
+        self.put_entry(self.build_entry(tokens, ctx.wall), view, ctx)
     }
 
     /// The tokens of a returning instance, adjusted to the configured number.
-    fn trim_tokens(
+    fn resize_tokens(
         &self,
         tokens: &Tokens,
         view: Option<DescView<'_>>,
@@ -115,7 +115,7 @@ impl IngesterLifecycler {
         let ring_tokens = self.own_tokens_in(view);
         if !ring_tokens.is_empty() {
             let text = "tokens already exist for this instance - wasn't expecting any!";
-            let line = self.line(Level::Error, "lifecycler.go:925", text);
+            let line = self.log_line(Level::Error, "lifecycler.go:925", text);
             effects.push(
                 line.with("num_tokens", ring_tokens.len().to_string()).with("ring", self.ring_name()).into(),
             );
@@ -126,14 +126,15 @@ impl IngesterLifecycler {
             view,
             ctx.prng,
         );
-        let observes = !self.config.observe_period.is_zero();
-        self.state = if observes { InstanceState::Joining } else { InstanceState::Active };
+        let has_observe_period = !self.config.observe_period.is_zero();
+        self.state = if has_observe_period { InstanceState::Joining } else { InstanceState::Active };
         self.set_tokens(tokens.clone(), effects);
-        self.put(self.entry(tokens, ctx.wall), view, ctx)
+        self.put_entry(self.build_entry(tokens, ctx.wall), view, ctx)
     }
 
-    /// `updateConsul`: heartbeats and state changes. Keeps the ring's tokens, not the remembered ones.
-    pub(super) fn update(
+    /// `updateConsul`: writes a heartbeat or a state change. If the entry exists, its tokens are kept, even
+    /// if they differ from the lifecycler's.
+    pub(super) fn update_entry(
         &mut self,
         view: Option<DescView<'_>>,
         ctx: &mut LifecyclerContext<'_>,
@@ -149,7 +150,7 @@ impl IngesterLifecycler {
                 self.tokens.clone()
             }
         };
-        self.put(self.entry(tokens, ctx.wall), view, ctx)
+        self.put_entry(self.build_entry(tokens, ctx.wall), view, ctx)
     }
 
     /// `verifyTokens`: replaces tokens lost in a conflict.
@@ -160,8 +161,8 @@ impl IngesterLifecycler {
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
         let ring_tokens = self.own_tokens_in(view);
-        self.verified = ring_tokens == self.tokens;
-        if self.verified {
+        self.tokens_verified = ring_tokens == self.tokens;
+        if self.tokens_verified {
             return CasDecision::Unchanged;
         }
         let missing = self.config.num_tokens as i64 - ring_tokens.len() as i64;
@@ -169,7 +170,7 @@ impl IngesterLifecycler {
         effects.push(line.with("count", missing.to_string()).with("ring", self.ring_name()).into());
         let tokens = top_up_tokens(&ring_tokens, usize::try_from(missing).unwrap_or(0), view, ctx.prng);
         self.set_tokens(tokens.clone(), effects);
-        CasDecision::Edit(RingEdit::put(&self.identity.id, self.entry(tokens, ctx.wall)))
+        CasDecision::Edit(RingEdit::put(&self.identity.id, self.build_entry(tokens, ctx.wall)))
     }
 
     pub(super) fn unregister(&self, view: Option<DescView<'_>>) -> CasDecision {
@@ -179,18 +180,18 @@ impl IngesterLifecycler {
         }
     }
 
-    fn put(
+    fn put_entry(
         &mut self,
         entry: InstanceDesc,
         view: Option<DescView<'_>>,
         ctx: &LifecyclerContext<'_>,
     ) -> CasDecision {
-        self.pending_counts = self.count(view, Some(&entry), ctx.wall);
+        self.pending_counts = self.count_instances(view, Some(&entry), ctx.wall);
         CasDecision::Edit(RingEdit::put(&self.identity.id, entry))
     }
 
     /// The instance's entry as it would be written at `now` (`Desc.AddIngester`).
-    fn entry(&self, tokens: Tokens, now: WallTime) -> InstanceDesc {
+    fn build_entry(&self, tokens: Tokens, now: WallTime) -> InstanceDesc {
         InstanceDesc {
             addr: self.identity.addr.clone(),
             zone: self.identity.zone.clone(),
@@ -215,8 +216,8 @@ impl IngesterLifecycler {
         self.tokens = tokens;
     }
 
-    /// `updateCounters` for the ring in `view`, with `own_entry` in place of this instance's entry.
-    pub(super) fn count(
+    /// Counts the instances in `view`, with `own_entry` in place of this instance's entry (`updateCounters`).
+    pub(super) fn count_instances(
         &self,
         view: Option<DescView<'_>>,
         own_entry: Option<&InstanceDesc>,

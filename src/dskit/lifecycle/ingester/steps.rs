@@ -8,7 +8,7 @@ use crate::dskit::lifecycle::select::select;
 use crate::dskit::lifecycle::{CasKind, Effect, LifecyclerContext, LifecyclerTimer};
 use crate::dskit::ring::InstanceState;
 
-/// The cases of the loops' `select`.
+/// The cases of the Go `select` statements in the main loop and the shutdown loop.
 #[derive(Debug, Clone, Copy)]
 enum SelectCase {
     JoinAfter,
@@ -19,26 +19,26 @@ enum SelectCase {
 }
 
 impl IngesterLifecycler {
-    /// Runs the loop until there is something to wait for.
-    pub(super) fn proceed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+    /// Handles ready `select` cases until none is left or a compare-and-swap is pending.
+    pub(super) fn run_until_blocked(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         while self.pending_cas.is_none() && matches!(self.phase, Phase::Looping | Phase::ShuttingDown) {
             let is_looping = self.phase == Phase::Looping;
             let cases = [
-                (is_looping && self.join_after.has_fired(), SelectCase::JoinAfter),
-                (is_looping && self.observe.has_fired(), SelectCase::Observe),
-                (self.heartbeat.has_fired(), SelectCase::Heartbeat),
+                (is_looping && self.join_timer.has_fired(), SelectCase::JoinAfter),
+                (is_looping && self.observe_timer.has_fired(), SelectCase::Observe),
+                (self.heartbeat_ticker.has_fired(), SelectCase::Heartbeat),
                 (is_looping && self.stop_requested, SelectCase::Stop),
-                (self.final_sleep.has_fired(), SelectCase::ShutDown),
+                (self.final_sleep_timer.has_fired(), SelectCase::ShutDown),
             ];
             match select(cases, ctx.prng) {
                 Some(SelectCase::JoinAfter) => self.on_join_after(effects),
                 Some(SelectCase::Observe) => self.on_observe_elapsed(effects),
                 Some(SelectCase::Heartbeat) => {
-                    self.heartbeat.take();
-                    self.heartbeats += 1;
+                    self.heartbeat_ticker.take();
+                    self.heartbeat_count += 1;
                     self.start_cas(CasKind::Heartbeat, effects);
                 }
-                Some(SelectCase::Stop) => self.leave(ctx, effects),
+                Some(SelectCase::Stop) => self.start_leaving(ctx, effects),
                 Some(SelectCase::ShutDown) => self.shut_down(effects),
                 None => return,
             }
@@ -46,8 +46,8 @@ impl IngesterLifecycler {
     }
 
     fn on_join_after(&mut self, effects: &mut Vec<Effect>) {
-        self.join_after.take();
-        let line = self.line(Level::Debug, "lifecycler.go:558", "JoinAfter expired");
+        self.join_timer.take();
+        let line = self.log_line(Level::Debug, "lifecycler.go:558", "JoinAfter expired");
         effects.push(line.with("ring", self.ring_name()).into());
         if self.state == InstanceState::Pending {
             let line = self.info("lifecycler.go:562", "auto-joining cluster after timeout");
@@ -57,13 +57,13 @@ impl IngesterLifecycler {
     }
 
     fn on_observe_elapsed(&mut self, effects: &mut Vec<Effect>) {
-        self.observe.take();
+        self.observe_timer.take();
         if self.state != InstanceState::Joining {
             let line =
-                self.line(Level::Error, "lifecycler.go:586", "unexpected state while observing tokens");
+                self.log_line(Level::Error, "lifecycler.go:586", "unexpected state while observing tokens");
             effects.push(line.with("state", self.state.name()).with("ring", self.ring_name()).into());
         }
-        self.verified = false;
+        self.tokens_verified = false;
         self.start_cas(CasKind::VerifyTokens, effects);
     }
 
@@ -76,10 +76,10 @@ impl IngesterLifecycler {
         if let Err(error) = result {
             effects.push(self.error("lifecycler.go:840", "failed to verify tokens", error).into());
         }
-        if !self.verified {
+        if !self.tokens_verified {
             let line = self.info("lifecycler.go:597", "token verification failed, observing");
             effects.push(line.with("ring", self.ring_name()).into());
-            self.observe =
+            self.observe_timer =
                 Alarm::after(LifecyclerTimer::Observe, self.config.observe_period, ctx.now, effects);
             return;
         }
@@ -90,12 +90,12 @@ impl IngesterLifecycler {
         }
     }
 
-    /// The transition from `loop` to `stopping`, up to LEAVING.
-    fn leave(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+    /// Moves from Go's `loop` to `stopping`, and starts the change of state to LEAVING.
+    fn start_leaving(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         let line = self.info("lifecycler.go:612", "lifecycler loop() exited gracefully");
         effects.push(line.with("ring", self.ring_name()).into());
         self.phase = Phase::Leaving;
-        self.heartbeat =
+        self.heartbeat_ticker =
             Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
         if let Err(error) = self.change_state(InstanceState::Leaving, effects) {
             effects.push(self.error("lifecycler.go:636", "failed to set state to LEAVING", error).into());
@@ -121,39 +121,39 @@ impl IngesterLifecycler {
     pub(super) fn start_final_sleep(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         let line = self.info("lifecycler.go:1100", "lifecycler entering final sleep before shutdown");
         effects.push(line.with("final_sleep", duration::format(self.config.final_sleep)).into());
-        self.final_sleep =
+        self.final_sleep_timer =
             Alarm::sleep(LifecyclerTimer::FinalSleep, self.config.final_sleep, ctx.now, effects);
     }
 
     fn shut_down(&mut self, effects: &mut Vec<Effect>) {
-        self.final_sleep.take();
+        self.final_sleep_timer.take();
         if !self.config.unregister_on_shutdown {
-            return self.finish(effects);
+            return self.finish_shutdown(effects);
         }
         self.phase = Phase::Unregistering;
-        let line = self.line(Level::Debug, "lifecycler.go:1123", "unregistering instance from ring");
+        let line = self.log_line(Level::Debug, "lifecycler.go:1123", "unregistering instance from ring");
         effects.push(line.with("ring", self.ring_name()).into());
         self.start_cas(CasKind::Unregister, effects);
     }
 
-    pub(super) fn finish(&mut self, effects: &mut Vec<Effect>) {
-        if let Some(path) = self.config.tokens_file_path.clone().filter(|_| self.clears_tokens) {
+    pub(super) fn finish_shutdown(&mut self, effects: &mut Vec<Effect>) {
+        if let Some(path) = self.config.tokens_file_path.clone().filter(|_| self.clear_tokens_on_shutdown) {
             effects.push(Effect::SaveTokens(None));
             let line = self.info("lifecycler.go:672", "removed tokens file from disk");
             effects.push(line.with("path", path.to_string()).into());
         }
-        self.end(Effect::Stopped, effects);
+        self.terminate(Effect::Stopped, effects);
     }
 
-    /// `changeState`, for the transitions it allows.
+    /// Go's `changeState`. Returns an error for a transition that dskit disallows.
     fn change_state(&mut self, state: InstanceState, effects: &mut Vec<Effect>) -> Result<(), String> {
         use InstanceState::{Active, Joining, Leaving, Pending};
 
-        let allowed = matches!(
+        let is_allowed = matches!(
             (self.state, state),
             (Pending, Joining) | (Joining, Pending) | (Joining | Pending, Active) | (Active, Leaving)
         );
-        if !allowed {
+        if !is_allowed {
             return Err(format!("changing instance state from {} -> {state} is disallowed", self.state));
         }
         let line = self.info("lifecycler.go:997", "changing instance state from");
@@ -174,12 +174,12 @@ impl IngesterLifecycler {
 
     /// Ends the loop with an error. There is no clean-up, so the entry stays in the ring.
     pub(super) fn fail(&mut self, error: String, effects: &mut Vec<Effect>) {
-        let line = self.line(Level::Error, "lifecycler.go:626", "lifecycler loop() exited with error");
+        let line = self.log_line(Level::Error, "lifecycler.go:626", "lifecycler loop() exited with error");
         effects.push(line.with("err", error.clone()).into());
-        self.end(Effect::Failed(error), effects);
+        self.terminate(Effect::Failed(error), effects);
     }
 
-    pub(super) fn end(&mut self, final_effect: Effect, effects: &mut Vec<Effect>) {
+    pub(super) fn terminate(&mut self, final_effect: Effect, effects: &mut Vec<Effect>) {
         self.phase = Phase::Done;
         effects.push(final_effect);
     }

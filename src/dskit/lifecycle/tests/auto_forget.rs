@@ -1,4 +1,6 @@
-use super::driver::{START, TestWorld, entry};
+//! Tests of the ingesters' auto-forget, which removes unhealthy entries from the ring.
+
+use super::driver::{START_SECS, TestWorld, entry};
 use crate::dskit::ring::InstanceState::{Active, Left};
 
 fn start_with_autoforget(world: &mut TestWorld, id: &str) -> usize {
@@ -11,7 +13,7 @@ fn warnings(world: &TestWorld, node: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_dead_ingester_is_forgotten_within_five_seconds_of_its_time_out() {
+fn a_dead_ingester_is_forgotten_within_five_seconds_of_its_timeout() {
     let mut world = TestWorld::new();
     let nodes = ["a", "b", "c"].map(|id| start_with_autoforget(&mut world, id));
     world.run_to(12_000);
@@ -20,12 +22,12 @@ fn a_dead_ingester_is_forgotten_within_five_seconds_of_its_time_out() {
     assert_eq!(world.state("c"), Some(Active));
     world.run_to(75_000);
     assert_eq!(world.state("c"), None);
-    assert_eq!(world.writes_of("c").last(), Some(&(75_000, Left, 0)));
+    assert_eq!(world.writes_for("c").last(), Some(&(75_000, Left, 0)));
     world.run_to(85_000);
-    let text = "autoforget removed ingester c from the ring because it was not healthy after 1m0s";
-    assert_eq!(world.nodes[nodes[0]].logged_at(text), [75_000]);
-    let forgotten = nodes.map(|node| world.nodes[node].ingester().forgotten());
-    assert_eq!(forgotten, [1, 0, 0], "only one of them finds it");
+    let message = "autoforget removed ingester c from the ring because it was not healthy after 1m0s";
+    assert_eq!(world.nodes[nodes[0]].logged_at(message), [75_000]);
+    let forgotten_counts = nodes.map(|node| world.nodes[node].ingester().forgotten());
+    assert_eq!(forgotten_counts, [1, 0, 0], "only one of them finds it");
 }
 
 #[test]
@@ -50,14 +52,15 @@ fn a_lone_ingester_warns_every_five_seconds() {
 }
 
 #[test]
-fn an_ingester_that_looks_unhealthy_forgets_no_peer() {
+fn autoforget_is_skipped_while_the_own_entry_is_unhealthy() {
     let mut world = TestWorld::new();
     world.put("dead", entry("dead", Active, 300, []));
     world.put("living", entry("living", Active, -300, []));
     let a = start_with_autoforget(&mut world, "a");
     world.run_to(4000);
-    world.desc.ingesters.get_mut("a").unwrap().timestamp = START - 300;
-    // This auto-forget round runs before the heartbeat of the same instant; the next round runs after it.
+    world.desc.ingesters.get_mut("a").unwrap().timestamp = START_SECS - 300;
+    // At 5 s, auto-forget runs before the heartbeat, so it sees the stale timestamp. At 10 s it sees a fresh
+    // one.
     world.run_to(5000);
     let warning = "level=warn caller=ingester.go:497 component=ingester msg=\"autoforget has seen our ID `a` as \
                    unhealthy in the ring, network may be partitioned, skip forgeting ingesters this round\"";
@@ -71,9 +74,9 @@ fn an_ingester_that_looks_unhealthy_forgets_no_peer() {
 #[test]
 fn autoforget_is_logged_at_start_and_off_by_default() {
     let mut world = TestWorld::new();
-    let text = "autoforget is enabled and will remove unhealthy instances from the ring after 1m0s with no heartbeat";
-    let on = start_with_autoforget(&mut world, "a");
-    let off = world.start_ingester("b", |_| {});
-    assert_eq!(world.nodes[on].logged_at(text), [0]);
-    assert_eq!(world.nodes[off].logged_at(text), [0; 0]);
+    let message = "autoforget is enabled and will remove unhealthy instances from the ring after 1m0s with no heartbeat";
+    let enabled_node = start_with_autoforget(&mut world, "a");
+    let disabled_node = world.start_ingester("b", |_| {});
+    assert_eq!(world.nodes[enabled_node].logged_at(message), [0]);
+    assert_eq!(world.nodes[disabled_node].logged_at(message), [0; 0]);
 }

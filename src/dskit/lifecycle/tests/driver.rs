@@ -15,15 +15,15 @@ use crate::dskit::lifecycle::{
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Tokens};
 
 const MAX_CAS_ATTEMPTS: u32 = 10;
-const CAS_SLEEP: Duration = Duration::from_secs(1);
+const CAS_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// The start time of every test, in Unix seconds.
-pub(super) const START: i64 = 1_795_342_500;
+pub(super) const START_SECS: i64 = 1_795_342_500;
 
 pub(super) struct TestWorld {
     pub(super) desc: Desc,
-    /// How far the wall clock is ahead, in seconds.
-    pub(super) clock_offset: i64,
+    /// How far the wall clock is ahead of virtual time.
+    pub(super) clock_offset_secs: i64,
     pub(super) flush_duration: Duration,
     /// If set, every store operation fails with this error.
     pub(super) store_error: Option<&'static str>,
@@ -35,23 +35,26 @@ pub(super) struct TestWorld {
     now: Instant,
     pub(super) prng: Prng,
     key_exists: bool,
+    /// Pending events with their node index, keyed by due time and event ID.
     queue: BTreeMap<(Instant, u64), (usize, TestEvent)>,
     next_event_id: u64,
 }
 
 pub(super) struct TestNode {
     pub(super) lifecycler: Lifecycler,
+    /// The node's log, with each line's time in milliseconds since the start.
     pub(super) lines: Vec<(u64, LogLine)>,
     /// When the service became Running, in milliseconds.
     pub(super) running_at: Option<u64>,
     /// When the service ended, and its final effect.
-    pub(super) end: Option<(u64, Effect)>,
+    pub(super) termination: Option<(u64, Effect)>,
     pub(super) tokens_file: Option<Tokens>,
-    cancelled: BTreeSet<CasKind>,
+    cancelled_cas: BTreeSet<CasKind>,
 }
 
 enum TestEvent {
     Timer(LifecyclerTimer),
+    /// An attempt of a compare-and-swap, with the number of earlier attempts.
     Attempt(CasKind, u32),
     Cancelled(CasKind),
     Flushed,
@@ -61,7 +64,7 @@ impl TestWorld {
     pub(super) fn new() -> Self {
         Self {
             desc: Desc::default(),
-            clock_offset: 0,
+            clock_offset_secs: 0,
             flush_duration: Duration::ZERO,
             store_error: None,
             stale_view: None,
@@ -85,20 +88,19 @@ impl TestWorld {
     /// Merges an entry as gossip would.
     pub(super) fn put(&mut self, id: &str, entry: InstanceDesc) {
         self.key_exists = true;
-        let now = self.wall();
+        let now = self.wall_time();
         self.desc.merge(Desc::from_iter([(id, entry)]), false, now);
     }
 
     /// Forgets an instance, as the Forget button on `/ring` does.
     pub(super) fn forget(&mut self, id: &str) {
-        let mut without = DescView::new(&self.desc).to_desc();
-        without.ingesters.remove(id);
-        let now = self.wall();
-        self.desc.merge(without, true, now);
+        let mut without_instance = DescView::new(&self.desc).to_desc();
+        without_instance.ingesters.remove(id);
+        let now = self.wall_time();
+        self.desc.merge(without_instance, true, now);
     }
 
-    /// Empties the store, as after a reset.
-    pub(super) fn lose_ring(&mut self) {
+    pub(super) fn reset_store(&mut self) {
         self.desc = Desc::default();
         self.key_exists = false;
     }
@@ -152,9 +154,9 @@ impl TestWorld {
             lifecycler,
             lines: Vec::new(),
             running_at: None,
-            end: None,
+            termination: None,
             tokens_file,
-            cancelled: BTreeSet::new(),
+            cancelled_cas: BTreeSet::new(),
         });
         let node = self.nodes.len() - 1;
         self.call(node, |lifecycler, ctx, effects| lifecycler.start(ctx, effects));
@@ -163,7 +165,7 @@ impl TestWorld {
 
     pub(super) fn stop(&mut self, node: usize) {
         self.call(node, |lifecycler, ctx, effects| lifecycler.stop(ctx, effects));
-        self.run_to(self.millis());
+        self.run_to(self.elapsed_millis());
     }
 
     /// Kills a node's process by dropping all its pending events.
@@ -217,17 +219,17 @@ impl TestWorld {
     }
 
     /// The writes for `id`, as `(milliseconds, state, number of tokens)`.
-    pub(super) fn writes_of(&self, id: &str) -> Vec<(u64, InstanceState, usize)> {
+    pub(super) fn writes_for(&self, id: &str) -> Vec<(u64, InstanceState, usize)> {
         let writes = self.writes.iter().filter(|write| write.1 == id);
-        writes.map(|(millis, _, state, tokens)| (*millis, *state, *tokens)).collect()
+        writes.map(|(millis, _, state, token_count)| (*millis, *state, *token_count)).collect()
     }
 
-    pub(super) fn millis(&self) -> u64 {
+    pub(super) fn elapsed_millis(&self) -> u64 {
         self.now.nanos() / 1_000_000
     }
 
-    pub(super) fn wall(&self) -> WallTime {
-        WallTime::from_unix_secs(START + self.clock_offset).offset(self.now.nanos() as i64)
+    pub(super) fn wall_time(&self) -> WallTime {
+        WallTime::from_unix_secs(START_SECS + self.clock_offset_secs).add_nanos(self.now.nanos() as i64)
     }
 
     fn attempt(&mut self, node: usize, cas: CasKind, attempts_made: u32) {
@@ -251,21 +253,21 @@ impl TestWorld {
                         next.ingesters.insert(id, entry);
                     }
                     edit.remove.iter().for_each(|id| drop(next.ingesters.remove(id)));
-                    let now = self.wall();
+                    let now = self.wall_time();
                     match self.desc.merge(next, self.key_exists, now) {
                         Some(change) => {
                             self.key_exists = true;
-                            let millis = self.millis();
+                            let millis = self.elapsed_millis();
                             self.writes.extend(change.ingesters.iter().map(|(id, entry)| {
                                 (millis, id.to_string(), entry.state, entry.tokens.len())
                             }));
                             Ok(())
                         }
                         None if attempts_made + 1 == MAX_CAS_ATTEMPTS => failed("no change detected"),
-                        None if self.nodes[node].cancelled.contains(&cas) => failed("context canceled"),
+                        None if self.nodes[node].cancelled_cas.contains(&cas) => failed("context canceled"),
                         None => {
-                            return self.push(
-                                self.now + CAS_SLEEP,
+                            return self.schedule(
+                                self.now + CAS_RETRY_DELAY,
                                 node,
                                 TestEvent::Attempt(cas, attempts_made + 1),
                             );
@@ -273,50 +275,51 @@ impl TestWorld {
                     }
                 }
             };
-        self.nodes[node].cancelled.remove(&cas);
+        self.nodes[node].cancelled_cas.remove(&cas);
         self.call(node, |lifecycler, ctx, effects| lifecycler.cas_done(cas, result, ctx, effects));
     }
 
+    /// Calls `action` on a node's lifecycler and applies the resulting effects.
     fn call(
         &mut self,
         node: usize,
         action: impl FnOnce(&mut Lifecycler, &mut LifecyclerContext<'_>, &mut Vec<Effect>),
     ) {
-        let wall = self.wall();
+        let wall = self.wall_time();
         let watched = DescView::new(self.stale_view.as_ref().unwrap_or(&self.desc));
         let mut ctx =
             LifecyclerContext { now: self.now, wall, prng: &mut self.prng, watched, known: self.key_exists };
         let mut effects = Vec::new();
         action(&mut self.nodes[node].lifecycler, &mut ctx, &mut effects);
-        let millis = self.millis();
+        let millis = self.elapsed_millis();
         for effect in effects {
             let test_node = &mut self.nodes[node];
-            assert!(test_node.end.is_none(), "{effect:?} after the end");
+            assert!(test_node.termination.is_none(), "{effect:?} after the end");
             match effect {
-                Effect::Cas(cas) => self.push(self.now, node, TestEvent::Attempt(cas, 0)),
+                Effect::Cas(cas) => self.schedule(self.now, node, TestEvent::Attempt(cas, 0)),
                 Effect::CancelCas(cas) => {
-                    test_node.cancelled.insert(cas);
+                    test_node.cancelled_cas.insert(cas);
                     let pending_retry = self.queue.iter().find(|(_, (owner, event))| {
                         *owner == node
                             && matches!(event, TestEvent::Attempt(queued_cas, 1..) if *queued_cas == cas)
                     });
                     if let Some(key) = pending_retry.map(|(key, _)| *key) {
                         self.queue.remove(&key);
-                        test_node.cancelled.remove(&cas);
-                        self.push(self.now, node, TestEvent::Cancelled(cas));
+                        test_node.cancelled_cas.remove(&cas);
+                        self.schedule(self.now, node, TestEvent::Cancelled(cas));
                     }
                 }
-                Effect::Timer { at, timer } => self.push(at, node, TestEvent::Timer(timer)),
-                Effect::Flush => self.push(self.now + self.flush_duration, node, TestEvent::Flushed),
+                Effect::Timer { at, timer } => self.schedule(at, node, TestEvent::Timer(timer)),
+                Effect::Flush => self.schedule(self.now + self.flush_duration, node, TestEvent::Flushed),
                 Effect::Log(line) => test_node.lines.push((millis, line)),
                 Effect::Running => test_node.running_at = Some(millis),
                 Effect::SaveTokens(tokens) => test_node.tokens_file = tokens,
-                Effect::Stopped | Effect::Failed(_) => test_node.end = Some((millis, effect)),
+                Effect::Stopped | Effect::Failed(_) => test_node.termination = Some((millis, effect)),
             }
         }
     }
 
-    fn push(&mut self, at: Instant, node: usize, event: TestEvent) {
+    fn schedule(&mut self, at: Instant, node: usize, event: TestEvent) {
         self.next_event_id += 1;
         self.queue.insert((at.max(self.now), self.next_event_id), (node, event));
     }
@@ -326,8 +329,8 @@ impl TestNode {
     /// The log lines at info level and above, without timestamps.
     pub(super) fn log_lines(&self) -> Vec<String> {
         let visible = self.lines.iter().filter(|(_, line)| line.level > Level::Debug);
-        let text = |line: &LogLine| line.to_logfmt(WallTime::from_unix_secs(0));
-        visible.map(|(_, line)| text(line).replace("ts=1970-01-01T00:00:00Z ", "")).collect()
+        let format_line = |line: &LogLine| line.to_logfmt(WallTime::from_unix_secs(0));
+        visible.map(|(_, line)| format_line(line).replace("ts=1970-01-01T00:00:00Z ", "")).collect()
     }
 
     /// The log messages at info level and above.
@@ -342,14 +345,14 @@ impl TestNode {
     }
 
     pub(super) fn failure(&self) -> Option<&str> {
-        match &self.end {
+        match &self.termination {
             Some((_, Effect::Failed(error))) => Some(error),
             _ => None,
         }
     }
 
     pub(super) fn stopped_at(&self) -> Option<u64> {
-        self.end.as_ref().filter(|(_, end)| *end == Effect::Stopped).map(|(millis, _)| *millis)
+        self.termination.as_ref().filter(|(_, effect)| *effect == Effect::Stopped).map(|(millis, _)| *millis)
     }
 
     pub(super) fn ingester(&self) -> &IngesterLifecycler {
@@ -371,18 +374,18 @@ pub(super) fn identity(id: &str) -> InstanceIdentity {
     InstanceIdentity { id: id.into(), addr: format!("{id}:9095").into(), zone: Arc::default() }
 }
 
-/// An entry with the address of [`identity`], whose heartbeat is `age` seconds before the start.
+/// Builds an entry with the address from [`identity`] and a last heartbeat `age_secs` before the start.
 pub(super) fn entry(
     id: &str,
     state: InstanceState,
-    age: i64,
+    age_secs: i64,
     tokens: impl IntoIterator<Item = u32>,
 ) -> InstanceDesc {
     InstanceDesc {
         addr: identity(id).addr,
         state,
-        timestamp: START - age,
-        registered_timestamp: START - 1000,
+        timestamp: START_SECS - age_secs,
+        registered_timestamp: START_SECS - 1000,
         tokens: tokens.into_iter().collect(),
         ..InstanceDesc::default()
     }

@@ -1,6 +1,8 @@
+//! Tests of `IngesterLifecycler`: joining the ring and sending heartbeats.
+
 use std::time::Duration;
 
-use super::driver::{START, TestWorld, entry};
+use super::driver::{START_SECS, TestWorld, entry};
 use crate::dskit::lifecycle::RingCounts;
 use crate::dskit::ring::InstanceDesc;
 use crate::dskit::ring::InstanceState::{Active, Joining, Left, Pending};
@@ -15,10 +17,10 @@ fn a_new_ingester_is_pending_for_a_second_and_then_active_with_tokens() {
     world.run_to(12_000);
 
     assert_eq!(
-        world.writes_of("a"),
+        world.writes_for("a"),
         [(0, Pending, 0), (1000, Active, 128), (5000, Active, 128), (10_000, Active, 128)]
     );
-    assert_eq!(world.entry("a").unwrap().registered_timestamp, START);
+    assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS);
     assert_eq!(world.nodes[a].ingester().heartbeats(), 2);
     assert_eq!(world.nodes[a].ingester().tokens(), &world.entry("a").unwrap().tokens);
 }
@@ -30,10 +32,10 @@ fn local_state_and_tokens_change_before_the_ring_does() {
     world.run_to(500);
     let lifecycler = world.nodes[a].ingester();
     assert_eq!(lifecycler.state(), Active);
-    let first = lifecycler.tokens().clone();
-    assert_eq!(first.len(), 128);
+    let first_tokens = lifecycler.tokens().clone();
+    assert_eq!(first_tokens.len(), 128);
     world.run_to(1500);
-    assert_ne!(world.nodes[a].ingester().tokens(), &first, "every try draws anew");
+    assert_ne!(world.nodes[a].ingester().tokens(), &first_tokens, "every try draws anew");
 }
 
 #[test]
@@ -42,7 +44,7 @@ fn stays_pending_with_heartbeats_until_join_after() {
     world.start_ingester("a", |config| config.join_after = Duration::from_millis(7500));
     world.run_to(11_000);
     let expected = [(0, Pending, 0), (5000, Pending, 0), (7500, Active, 128), (10_000, Active, 128)];
-    assert_eq!(world.writes_of("a"), expected);
+    assert_eq!(world.writes_for("a"), expected);
 }
 
 #[test]
@@ -52,10 +54,10 @@ fn ingesters_that_start_together_own_different_tokens() {
         world.start_ingester(id, |_| {});
     }
     world.run_to(6000);
-    let all = crate::dskit::ring::Tokens::from_iter(
+    let all_tokens = crate::dskit::ring::Tokens::from_iter(
         ["a", "b", "c"].iter().flat_map(|id| world.entry(id).unwrap().tokens.to_vec()),
     );
-    assert_eq!(all.len(), 3 * 128);
+    assert_eq!(all_tokens.len(), 3 * 128);
     let counts = world.nodes[2].ingester().counts();
     assert_eq!((counts.instances, counts.healthy_instances, counts.zones), (3, 3, 1));
     assert_eq!(counts.healthy_instances_in_zone, 3);
@@ -74,13 +76,13 @@ fn every_write_counts_instances_by_health_and_zone() {
     let initial = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
     assert_eq!(world.nodes[a].ingester().counts(), initial);
     world.run_to(5000);
-    // By now a is ACTIVE, and d's heartbeat is too old.
+    // By now ingester `a` is ACTIVE, and the heartbeat of `d` has timed out.
     let later = RingCounts { healthy_instances_in_zone: 2, ..initial };
     assert_eq!(world.nodes[a].ingester().counts(), later);
 }
 
 #[test]
-fn a_forgotten_but_living_ingester_is_back_at_its_next_heartbeat_with_its_tokens() {
+fn a_forgotten_live_ingester_registers_again_with_its_tokens_at_its_next_heartbeat() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
@@ -92,7 +94,7 @@ fn a_forgotten_but_living_ingester_is_back_at_its_next_heartbeat_with_its_tokens
     let after = world.entry("a").unwrap();
     assert_eq!(after.tokens, before.tokens);
     assert_eq!(after.state, Active);
-    assert_eq!(after.registered_timestamp, START + 15);
+    assert_eq!(after.registered_timestamp, START_SECS + 15);
     let line = "level=info caller=lifecycler.go:963 component=ingester msg=\"instance is missing in the ring \
                 (e.g. the ring backend storage has been reset), registering the instance with an updated \
                 registration timestamp\" ring=ingester";
@@ -100,12 +102,12 @@ fn a_forgotten_but_living_ingester_is_back_at_its_next_heartbeat_with_its_tokens
 }
 
 #[test]
-fn a_heartbeat_in_the_tombstones_second_is_retried() {
+fn a_heartbeat_in_the_same_second_as_a_tombstone_is_retried() {
     let mut world = TestWorld::new();
     world.start_ingester("a", |_| {});
     world.run_to(4999);
     world.desc.ingesters.get_mut("a").unwrap().state = Left;
-    world.desc.ingesters.get_mut("a").unwrap().timestamp = START + 5;
+    world.desc.ingesters.get_mut("a").unwrap().timestamp = START_SECS + 5;
     world.run_to(5999);
     assert_eq!(world.state("a"), None);
     world.run_to(6000);
@@ -117,51 +119,51 @@ fn a_clock_set_back_makes_each_heartbeat_fail_after_nine_seconds() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
-    world.clock_offset = -100;
+    world.clock_offset_secs = -100;
     world.run_to(34_000);
 
-    let text = "failed to write to the KV store, sleeping";
-    // The heartbeat of 15 s takes until 24 s. The tick of 20 s is held until then, and further ticks during a
-    // wait are lost.
-    assert_eq!(world.nodes[a].logged_at(text), [24_000, 33_000]);
+    let message = "failed to write to the KV store, sleeping";
+    // The heartbeat that starts at 15 s retries until 24 s. The ticker buffers the tick at 20 s until then,
+    // and drops any further ticks during a wait.
+    assert_eq!(world.nodes[a].logged_at(message), [24_000, 33_000]);
     assert_eq!(world.nodes[a].ingester().heartbeats(), 5);
     let line = "level=error caller=lifecycler.go:605 component=ingester \
                 msg=\"failed to write to the KV store, sleeping\" ring=ingester \
                 err=\"failed to CAS-update key collectors/ring: no change detected\"";
     assert_eq!(world.nodes[a].log_lines().last().unwrap(), line);
-    assert_eq!(world.entry("a").unwrap().timestamp, START + 10);
+    assert_eq!(world.entry("a").unwrap().timestamp, START_SECS + 10);
 }
 
 #[test]
-fn a_heartbeat_publishes_the_tokens_that_a_conflict_left_over() {
+fn a_heartbeat_publishes_only_the_tokens_that_remain_after_a_conflict() {
     let mut world = TestWorld::new();
     let b = world.start_ingester("b", |_| {});
     world.run_to(12_000);
     let tokens = world.entry("b").unwrap().tokens.clone();
     world.put("a", entry("a", Active, -12, tokens.iter().copied().take(28)));
-    assert_eq!(world.entry("b").unwrap().timestamp, START + 10, "the loss itself is no news");
-    // The tokens don't come back even after the winner is forgotten.
+    assert_eq!(world.entry("b").unwrap().timestamp, START_SECS + 10, "the loss itself is no news");
+    // The lost tokens aren't restored, even after the conflict's winner is forgotten.
     world.forget("a");
     world.run_to(15_000);
 
     let expected = (15_000, Active, 100);
-    assert_eq!(world.writes_of("b").last(), Some(&expected));
+    assert_eq!(world.writes_for("b").last(), Some(&expected));
     assert_eq!(world.nodes[b].ingester().tokens().len(), 128, "it still believes in all of them");
 }
 
 #[test]
-fn a_killed_ingester_keeps_its_entry_for_ever() {
+fn a_killed_ingester_keeps_its_entry_forever() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
     world.kill(a);
     world.run_to(3_600_000);
     let entry = world.entry("a").unwrap();
-    assert_eq!((entry.state, entry.timestamp, entry.tokens.len()), (Active, START + 10, 128));
+    assert_eq!((entry.state, entry.timestamp, entry.tokens.len()), (Active, START_SECS + 10, 128));
 }
 
 #[test]
-fn an_ingester_killed_while_joining_never_comes_back_by_itself() {
+fn an_ingester_killed_while_joining_fails_on_restart() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |config| config.observe_period = Duration::from_secs(10));
     world.run_to(5000);

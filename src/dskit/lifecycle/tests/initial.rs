@@ -1,4 +1,6 @@
-use super::driver::{START, TestWorld, entry};
+//! Tests of how an ingester starts when a tokens file or a ring entry already exists.
+
+use super::driver::{START_SECS, TestWorld, entry};
 use crate::dskit::ring::InstanceState::{Active, Joining, Leaving, Pending};
 use crate::dskit::ring::{InstanceDesc, Tokens};
 
@@ -7,12 +9,12 @@ fn tokens_file(count: u32) -> Option<Tokens> {
 }
 
 #[test]
-fn a_full_tokens_file_makes_an_ingester_active_at_once() {
+fn a_full_tokens_file_makes_an_ingester_active_immediately() {
     let mut world = TestWorld::new();
     let path = Some("/data/ingester.tokens".into());
     let a = world.start_ingester_with_file("a", tokens_file(128), |config| config.tokens_file_path = path);
     world.run_to(4000);
-    assert_eq!(world.writes_of("a"), [(0, Active, 128)]);
+    assert_eq!(world.writes_for("a"), [(0, Active, 128)]);
     assert_eq!(Some(&world.entry("a").unwrap().tokens), tokens_file(128).as_ref());
     assert_eq!(world.nodes[a].messages(), ["adding tokens from file"]);
     assert_eq!(world.nodes[a].tokens_file, tokens_file(128));
@@ -28,14 +30,14 @@ fn a_short_tokens_file_is_topped_up_after_pending() {
                  msg=\"tokens already exist for this instance - wasn't expecting any!\" num_tokens=100 ring=ingester";
     assert_eq!(world.nodes[a].log_lines().last().unwrap(), error);
     world.run_to(4000);
-    assert_eq!(world.writes_of("a"), [(0, Pending, 100), (1000, Active, 128)]);
+    assert_eq!(world.writes_for("a"), [(0, Pending, 100), (1000, Active, 128)]);
     let tokens = &world.entry("a").unwrap().tokens;
     assert!(tokens_file(100).unwrap().iter().all(|token| tokens.contains(token)));
     assert_eq!(world.nodes[a].tokens_file.as_ref(), Some(tokens));
 }
 
 #[test]
-fn the_tokens_file_does_not_matter_while_the_ring_knows_the_instance() {
+fn the_tokens_file_is_ignored_if_the_instance_is_in_the_ring() {
     let old = entry("a", Active, 300, 1..=128);
     let mut world = TestWorld::with_entry("a", old.clone());
     let path = Some("/data/ingester.tokens".into());
@@ -50,8 +52,8 @@ fn a_pending_entry_is_taken_over_and_joins() {
     let a = world.start_ingester("a", |_| {});
     world.run_to(4000);
     // The entry's heartbeat is old, so joining needs no second attempt.
-    assert_eq!(world.writes_of("a"), [(0, Active, 128)]);
-    assert_eq!(world.entry("a").unwrap().registered_timestamp, START - 1000);
+    assert_eq!(world.writes_for("a"), [(0, Active, 128)]);
+    assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS - 1000);
     assert_eq!(
         world.nodes[a].messages()[1..],
         ["existing instance found in ring", "auto-joining cluster after timeout"]
@@ -68,8 +70,8 @@ fn a_joining_entry_fails_the_ingester_after_nine_seconds() {
     let error =
         "failed to join the ring ingester: failed to CAS-update key collectors/ring: no change detected";
     assert_eq!(world.nodes[a].failure(), Some(error));
-    let warnings = world.nodes[a].logged_at("instance found in ring as JOINING, setting to PENDING");
-    assert_eq!(warnings, (0..10).map(|second| second * 1000).collect::<Vec<_>>());
+    let warning_times = world.nodes[a].logged_at("instance found in ring as JOINING, setting to PENDING");
+    assert_eq!(warning_times, (0..10).map(|second| second * 1000).collect::<Vec<_>>());
     assert_eq!(world.writes, []);
 
     world.forget("a");
@@ -82,7 +84,7 @@ fn a_joining_entry_fails_the_ingester_after_nine_seconds() {
 fn an_active_entry_is_not_rewritten_until_the_first_heartbeat() {
     let old = InstanceDesc {
         read_only: true,
-        read_only_updated_timestamp: START - 500,
+        read_only_updated_timestamp: START_SECS - 500,
         ..entry("a", Active, 300, 1..=100)
     };
     let mut world = TestWorld::with_entry("a", old.clone());
@@ -93,7 +95,7 @@ fn an_active_entry_is_not_rewritten_until_the_first_heartbeat() {
                 state=ACTIVE tokens=100 ring=ingester readOnly=true readOnlyStateUpdate=2026-11-22T10:06:40Z";
     assert_eq!(world.nodes[a].log_lines().last().unwrap(), line);
     world.run_to(5000);
-    assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START + 5, ..old }));
+    assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS + 5, ..old }));
 }
 
 #[test]
@@ -106,12 +108,12 @@ fn an_active_entry_with_another_address_or_zone_is_written_at_once() {
         let mut world = TestWorld::with_entry("a", changed);
         world.start_ingester("a", |_| {});
         world.run_to(0);
-        assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START, ..old.clone() }));
+        assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS, ..old.clone() }));
     }
 }
 
 #[test]
-fn a_leaving_entry_is_active_at_once_with_the_right_number_of_tokens() {
+fn a_leaving_entry_becomes_active_immediately_with_the_configured_token_count() {
     for (old_count, message) in [
         (100, Some("existing instance has too few tokens, adding difference")),
         (128, None),
@@ -121,24 +123,24 @@ fn a_leaving_entry_is_active_at_once_with_the_right_number_of_tokens() {
         let mut world = TestWorld::with_entry("a", old.clone());
         let a = world.start_ingester("a", |_| {});
         world.run_to(4999);
-        assert_eq!(world.writes_of("a"), [(0, Active, 128)], "{old_count}");
+        assert_eq!(world.writes_for("a"), [(0, Active, 128)], "{old_count}");
         let entry = world.entry("a").unwrap();
-        assert_eq!((entry.timestamp, entry.registered_timestamp), (START, START - 1000));
-        let kept = entry.tokens.iter().filter(|token| old.tokens.contains(token)).count();
-        assert_eq!(kept, old.tokens.len().min(128));
-        let highest = entry.tokens.iter().rev().find(|token| **token <= old_count);
-        assert_eq!(highest > Some(&128), old_count > 128, "not simply the smallest ones");
+        assert_eq!((entry.timestamp, entry.registered_timestamp), (START_SECS, START_SECS - 1000));
+        let retained_count = entry.tokens.iter().filter(|token| old.tokens.contains(token)).count();
+        assert_eq!(retained_count, old.tokens.len().min(128));
+        let highest_retained = entry.tokens.iter().rev().find(|token| **token <= old_count);
+        assert_eq!(highest_retained > Some(&128), old_count > 128, "not simply the smallest ones");
         assert_eq!(world.nodes[a].messages().get(2).copied(), message);
     }
 }
 
 #[test]
-fn a_tombstone_of_the_same_second_delays_registration_by_a_second() {
+fn a_tombstone_written_in_the_same_second_delays_registration_by_a_second() {
     let mut world = TestWorld::with_entry("a", entry("a", Active, 1, 1..=128));
     world.forget("a");
     world.start_ingester("a", |_| {});
     world.run_to(500);
     assert_eq!(world.entry("a"), None);
     world.run_to(4000);
-    assert_eq!(world.writes_of("a"), [(1000, Pending, 0), (2000, Active, 128)]);
+    assert_eq!(world.writes_for("a"), [(1000, Pending, 0), (2000, Active, 128)]);
 }

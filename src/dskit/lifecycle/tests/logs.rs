@@ -36,7 +36,7 @@ fn ingester_logs_match_real_ones() {
 }
 
 #[test]
-fn a_final_sleep_of_ten_seconds_is_seen_in_the_log() {
+fn final_sleep_is_logged_and_delays_unregistering() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("loki-3", |config| config.final_sleep = Duration::from_secs(10));
     world.run_to(32_030);
@@ -48,7 +48,7 @@ fn a_final_sleep_of_ten_seconds_is_seen_in_the_log() {
 }
 
 #[test]
-fn a_pattern_ingester_names_itself_and_a_limits_service_has_nothing_to_transfer() {
+fn pattern_ingester_logs_its_component_and_ingest_limits_skips_the_flush() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
@@ -70,7 +70,7 @@ fn a_pattern_ingester_names_itself_and_a_limits_service_has_nothing_to_transfer(
 }
 
 #[test]
-fn a_restarted_process_finds_its_entries() {
+fn a_restarted_process_logs_its_existing_entries() {
     let mut world = TestWorld::with_entry("loki-3", entry("loki-3", Active, 64, 1..=128));
     let ingester = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
@@ -129,11 +129,11 @@ fn scheduler_and_compactor_logs_match_real_ones() {
 #[test]
 fn logs_with_a_failed_store_match_real_ones() {
     let mut world = TestWorld::new();
-    let pattern = world.start_ingester("loki-1", |config| config.kind = RingKind::PatternIngester);
+    let pattern_ingester = world.start_ingester("loki-1", |config| config.kind = RingKind::PatternIngester);
     world.run_to(2500);
     world.store_error = Some("unexpected state: Failed");
-    world.stop(pattern);
-    let log = world.nodes[pattern].log_lines();
+    world.stop(pattern_ingester);
+    let log = world.nodes[pattern_ingester].log_lines();
     assert_eq!(
         log[log.len() - 3..],
         [
@@ -145,7 +145,7 @@ fn logs_with_a_failed_store_match_real_ones() {
         ]
     );
     let error = "failed to unregister from the KV store, ring: pattern-ingester: unexpected state: Failed";
-    assert_eq!(world.nodes[pattern].failure(), Some(error));
+    assert_eq!(world.nodes[pattern_ingester].failure(), Some(error));
 
     let mut world = TestWorld::new();
     let distributor = world.start_basic(RingKind::Distributor, "loki-1", |_| {});

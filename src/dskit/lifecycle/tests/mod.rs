@@ -1,3 +1,5 @@
+//! Tests of the lifecyclers. The harness is in `driver`.
+
 mod auto_forget;
 mod basic;
 mod driver;

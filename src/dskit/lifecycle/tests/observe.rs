@@ -1,3 +1,5 @@
+//! Tests of the observe period, during which a JOINING ingester verifies its tokens.
+
 use std::time::Duration;
 
 use super::driver::{TestWorld, entry};
@@ -13,7 +15,7 @@ fn an_ingester_is_joining_for_the_observe_period_and_then_active() {
     let a = start_with_observe_period(&mut world, "a");
     world.run_to(9000);
     let expected = [(0, Pending, 0), (1000, Joining, 128), (5000, Joining, 128), (8000, Active, 128)];
-    assert_eq!(world.writes_of("a"), expected);
+    assert_eq!(world.writes_for("a"), expected);
     assert_eq!(
         world.nodes[a].messages()[3..],
         [
@@ -32,10 +34,10 @@ fn lost_tokens_are_replaced_and_observed_again() {
     let tokens = world.entry("b").unwrap().tokens.clone();
     world.put("a", entry("a", Active, -6, tokens.iter().copied().take(28)));
     world.run_to(8000);
-    let lost = &world.entry("a").unwrap().tokens;
-    let own = &world.entry("b").unwrap().tokens;
-    assert_eq!(own.len(), 128);
-    assert!(own.iter().all(|token| !lost.contains(token)));
+    let lost_tokens = &world.entry("a").unwrap().tokens;
+    let own_tokens = &world.entry("b").unwrap().tokens;
+    assert_eq!(own_tokens.len(), 128);
+    assert!(own_tokens.iter().all(|token| !lost_tokens.contains(token)));
     assert_eq!(world.state("b"), Some(Joining));
     let line = "level=info caller=lifecycler.go:820 component=ingester msg=\"generating new tokens\" count=28 ring=ingester";
     assert!(world.nodes[b].log_lines().contains(&line.to_owned()));

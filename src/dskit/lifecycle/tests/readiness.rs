@@ -1,3 +1,5 @@
+//! Tests of the ingester lifecycler's readiness check, which `/ready` uses.
+
 use std::time::Duration;
 
 use super::driver::{TestWorld, entry};
@@ -20,7 +22,7 @@ fn becomes_ready_fifteen_seconds_after_the_first_request_and_stays_ready() {
 }
 
 #[test]
-fn a_failed_check_starts_the_fifteen_seconds_again() {
+fn a_failed_check_restarts_the_min_ready_duration() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(2000);
@@ -36,7 +38,7 @@ fn a_failed_check_starts_the_fifteen_seconds_again() {
 }
 
 #[test]
-fn one_dead_instance_keeps_a_new_one_from_becoming_ready_and_is_named_by_its_address() {
+fn an_unhealthy_instance_blocks_readiness_and_its_address_is_logged() {
     let mut world = TestWorld::with_entry("b", entry("b", Leaving, 58, 1..3));
     let a = world.start_ingester("a", |config| config.min_ready_duration = Duration::ZERO);
     world.run_to(2001);
@@ -52,7 +54,7 @@ fn one_dead_instance_keeps_a_new_one_from_becoming_ready_and_is_named_by_its_add
 }
 
 #[test]
-fn without_ring_health_only_the_own_entry_is_checked() {
+fn only_the_own_entry_is_checked_if_the_ring_health_check_is_off() {
     let mut world = TestWorld::with_entry("b", entry("b", Active, 300, 1..3));
     let a = world.start_ingester("a", |config| {
         config.min_ready_duration = Duration::ZERO;
@@ -71,6 +73,6 @@ fn readiness_needs_a_ring() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(2000);
-    world.lose_ring();
+    world.reset_store();
     assert_eq!(world.check_ready(a).unwrap_err(), "no ring returned from the KV store");
 }

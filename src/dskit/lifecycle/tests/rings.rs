@@ -1,13 +1,15 @@
+//! Tests of the ring presets.
+
 use std::collections::BTreeSet;
 
 use crate::dskit::lifecycle::{IngesterLifecyclerConfig, RingKind};
 
 #[test]
-fn every_ring_has_a_name_a_key_and_a_page_of_its_own() {
+fn ring_names_keys_and_endpoint_paths_are_unique() {
     for common_ring in [false, true] {
         let presets = RingKind::ALL.map(|kind| kind.preset(common_ring));
-        let texts = presets.iter().flat_map(|preset| [preset.name, preset.key, preset.page]);
-        assert_eq!(texts.into_iter().collect::<BTreeSet<_>>().len(), 3 * presets.len());
+        let identifiers = presets.iter().flat_map(|preset| [preset.name, preset.key, preset.page]);
+        assert_eq!(identifiers.into_iter().collect::<BTreeSet<_>>().len(), 3 * presets.len());
     }
 }
 

@@ -1,3 +1,5 @@
+//! Tests of an ingester's shutdown: LEAVING, the flush, the final sleep and unregistering.
+
 use std::time::Duration;
 
 use super::driver::{TestWorld, entry};
@@ -5,13 +7,13 @@ use crate::dskit::ring::InstanceState::{Active, Leaving, Left, Pending};
 use crate::dskit::ring::Tokens;
 
 #[test]
-fn leaving_and_left_are_written_in_the_same_instant() {
+fn leaving_and_left_are_written_at_the_same_time() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_300);
     world.stop(a);
     world.run_to(12_300);
-    assert_eq!(world.writes_of("a")[4..], [(12_300, Leaving, 128), (12_300, Left, 0)]);
+    assert_eq!(world.writes_for("a")[4..], [(12_300, Leaving, 128), (12_300, Left, 0)]);
     assert_eq!(world.nodes[a].stopped_at(), Some(12_300));
     assert_eq!(world.state("a"), None);
     world.run_to(60_000);
@@ -19,17 +21,17 @@ fn leaving_and_left_are_written_in_the_same_instant() {
 }
 
 #[test]
-fn a_heartbeat_just_before_the_end_delays_leaving_by_a_second() {
+fn a_heartbeat_just_before_the_stop_delays_leaving_by_a_second() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(10_300);
     world.stop(a);
     world.run_to(12_000);
-    assert_eq!(world.writes_of("a")[4..], [(11_300, Leaving, 128), (11_300, Left, 0)]);
+    assert_eq!(world.writes_for("a")[4..], [(11_300, Leaving, 128), (11_300, Left, 0)]);
 }
 
 #[test]
-fn leaving_shows_while_chunks_are_flushed_and_heartbeats_go_on() {
+fn the_entry_stays_leaving_and_heartbeats_continue_during_the_flush() {
     let mut world = TestWorld::new();
     world.flush_duration = Duration::from_millis(12_500);
     let a = world.start_ingester("a", |config| config.flush_on_shutdown = true);
@@ -40,7 +42,7 @@ fn leaving_shows_while_chunks_are_flushed_and_heartbeats_go_on() {
     world.run_to(30_000);
     let expected =
         [(12_000, Leaving, 128), (17_000, Leaving, 128), (22_000, Leaving, 128), (24_500, Left, 0)];
-    assert_eq!(world.writes_of("a")[4..], expected);
+    assert_eq!(world.writes_for("a")[4..], expected);
     assert_eq!(world.nodes[a].ingester().flush_duration(), Some(world.flush_duration));
 }
 
@@ -60,7 +62,7 @@ fn the_final_sleep_comes_after_the_flush() {
 }
 
 #[test]
-fn without_unregistering_the_entry_stays_leaving_and_its_owner_can_return() {
+fn without_unregistering_the_entry_stays_leaving_until_a_restart() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |config| config.unregister_on_shutdown = false);
     world.run_to(12_000);
@@ -72,8 +74,8 @@ fn without_unregistering_the_entry_stays_leaving_and_its_owner_can_return() {
 
     world.start_ingester("a", |_| {});
     world.run_to(20_000);
-    let returned = world.entry("a").unwrap();
-    assert_eq!((returned.state, &returned.tokens), (Active, &tokens));
+    let restarted_entry = world.entry("a").unwrap();
+    assert_eq!((restarted_entry.state, &restarted_entry.tokens), (Active, &tokens));
 }
 
 #[test]
@@ -83,7 +85,7 @@ fn stopping_while_pending_skips_leaving() {
     world.run_to(2000);
     world.stop(a);
     world.run_to(2000);
-    assert_eq!(world.writes_of("a"), [(0, Pending, 0), (2000, Left, 0)]);
+    assert_eq!(world.writes_for("a"), [(0, Pending, 0), (2000, Left, 0)]);
     let line = "level=error caller=lifecycler.go:636 component=ingester msg=\"failed to set state to LEAVING\" \
                 ring=ingester err=\"changing instance state from PENDING -> LEAVING is disallowed\"";
     assert!(world.nodes[a].log_lines().contains(&line.to_owned()));
@@ -91,7 +93,7 @@ fn stopping_while_pending_skips_leaving() {
 }
 
 #[test]
-fn stopping_during_auto_join_fails_and_leaves_the_entry() {
+fn stopping_during_auto_join_fails_and_keeps_the_entry() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(500);
@@ -105,11 +107,11 @@ fn stopping_during_auto_join_fails_and_leaves_the_entry() {
 }
 
 #[test]
-fn a_stop_cuts_the_retries_of_a_heartbeat_short_but_not_those_of_leaving() {
+fn stopping_cancels_heartbeat_retries_but_not_leaving_retries() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
-    world.clock_offset = -60;
+    world.clock_offset_secs = -60;
     world.run_to(15_500);
     world.stop(a);
     world.run_to(40_000);
@@ -139,11 +141,11 @@ fn a_second_stop_changes_nothing() {
 }
 
 #[test]
-fn a_ring_that_is_gone_cannot_be_left() {
+fn unregistering_fails_if_the_ring_is_missing() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |config| config.join_after = Duration::from_secs(60));
     world.run_to(2000);
-    world.lose_ring();
+    world.reset_store();
     world.stop(a);
     let error = "failed to unregister from the KV store, ring: ingester: failed to CAS-update key \
                  collectors/ring: fn returned error: found empty ring when trying to unregister";
@@ -152,7 +154,7 @@ fn a_ring_that_is_gone_cannot_be_left() {
 
 #[test]
 fn the_tokens_file_is_deleted_only_on_request() {
-    for clears in [false, true] {
+    for should_clear in [false, true] {
         let mut world = TestWorld::new();
         let a = world
             .start_ingester("a", |config| config.tokens_file_path = Some("/data/ingester.tokens".into()));
@@ -160,13 +162,13 @@ fn the_tokens_file_is_deleted_only_on_request() {
         let tokens = Some(world.entry("a").unwrap().tokens.clone());
         assert_eq!(world.nodes[a].tokens_file, tokens);
         if let crate::dskit::lifecycle::Lifecycler::Ingester(lifecycler) = &mut world.nodes[a].lifecycler {
-            lifecycler.set_clear_tokens_on_shutdown(clears);
+            lifecycler.set_clear_tokens_on_shutdown(should_clear);
         }
         world.stop(a);
         world.run_to(20_000);
-        assert_eq!(world.nodes[a].tokens_file, if clears { None } else { tokens });
-        let removed = world.nodes[a].logged_at("removed tokens file from disk").len();
-        assert_eq!(removed, usize::from(clears));
+        assert_eq!(world.nodes[a].tokens_file, if should_clear { None } else { tokens });
+        let removal_count = world.nodes[a].logged_at("removed tokens file from disk").len();
+        assert_eq!(removal_count, usize::from(should_clear));
     }
 }
 

@@ -1,3 +1,5 @@
+//! Test helpers: a delegate, message constructors, and a single node without a network.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -63,24 +65,24 @@ pub(super) fn secs(seconds: u64) -> Instant {
     Instant::START + Duration::from_secs(seconds)
 }
 
-pub(super) const ME: NodeName = NodeName(0);
+pub(super) const LOCAL: NodeName = NodeName(0);
 pub(super) const ANN: NodeName = NodeName(1);
 pub(super) const BOB: NodeName = NodeName(2);
 pub(super) const EVE: NodeName = NodeName(3);
 
-pub(super) fn alive(name: NodeName, incarnation: u32) -> Rumour {
-    Rumour::Alive { name, address: address(name.0), incarnation, meta: NodeMeta::default() }
+pub(super) fn alive(name: NodeName, incarnation: u32) -> MemberUpdate {
+    MemberUpdate::Alive { name, address: address(name.0), incarnation, meta: NodeMeta::default() }
 }
 
-pub(super) fn suspect(name: NodeName, incarnation: u32, from: NodeName) -> Rumour {
-    Rumour::Suspect { name, incarnation, from }
+pub(super) fn suspect(name: NodeName, incarnation: u32, from: NodeName) -> MemberUpdate {
+    MemberUpdate::Suspect { name, incarnation, from }
 }
 
-pub(super) fn dead(name: NodeName, incarnation: u32, from: NodeName) -> Rumour {
-    Rumour::Dead { name, incarnation, from }
+pub(super) fn dead(name: NodeName, incarnation: u32, from: NodeName) -> MemberUpdate {
+    MemberUpdate::Dead { name, incarnation, from }
 }
 
-/// A single node, [`ME`], without a network.
+/// A single node, named `LOCAL`, without a network.
 pub(super) struct TestNode {
     pub(super) now: Instant,
     pub(super) memberlist: Memberlist,
@@ -95,7 +97,7 @@ impl TestNode {
     }
 
     pub(super) fn with_config(config: Config) -> Self {
-        let memberlist = Memberlist::new(Arc::new(config), ME, address(0), Prng::stream(1, "bench", 0));
+        let memberlist = Memberlist::new(Arc::new(config), LOCAL, address(0), Prng::stream(1, "bench", 0));
         let mut node =
             Self { now: Instant::START, memberlist, delegate: TestDelegate::new(), out: Vec::new() };
         node.memberlist.start(node.now, &mut node.out);
@@ -104,21 +106,21 @@ impl TestNode {
         node
     }
 
-    /// Sets the time to `seconds` after the start.
-    pub(super) fn at(&mut self, seconds: u64) -> &mut Self {
+    /// Sets the clock to `seconds` after the start.
+    pub(super) fn set_time(&mut self, seconds: u64) -> &mut Self {
         self.now = secs(seconds);
         self
     }
 
-    /// Drains the queue and the outputs, then receives a packet with these rumours.
-    pub(super) fn receive_rumours(&mut self, rumours: &[Rumour]) -> &mut Self {
+    /// Drains the queue and clears the outputs, then receives a packet with these updates.
+    pub(super) fn receive_updates(&mut self, updates: &[MemberUpdate]) -> &mut Self {
         self.drain_queue();
         self.out.clear();
-        self.receive_packet(None, rumours)
+        self.receive_packet(None, updates)
     }
 
-    pub(super) fn receive_packet(&mut self, head: Option<ProbeMessage>, rumours: &[Rumour]) -> &mut Self {
-        let packet = Packet { head, rumours: rumours.to_vec(), batch: None, bytes: 0 };
+    pub(super) fn receive_packet(&mut self, probe_message: Option<ProbeMessage>, updates: &[MemberUpdate]) -> &mut Self {
+        let packet = Packet { head: probe_message, rumours: updates.to_vec(), batch: None, bytes: 0 };
         self.memberlist.handle_packet(self.now, address(9), &packet, &mut self.delegate, &mut self.out);
         self
     }
@@ -148,42 +150,42 @@ impl TestNode {
         self.memberlist.member(name).map(|node| (node.state, node.incarnation))
     }
 
-    pub(super) fn queued(&self) -> Vec<Rumour> {
-        self.memberlist.queued_rumours().map(|(rumour, _)| *rumour).collect()
+    pub(super) fn queued_updates(&self) -> Vec<MemberUpdate> {
+        self.memberlist.queued_updates().map(|(update, _)| *update).collect()
     }
 
-    pub(super) fn notes(&self) -> Vec<NodeEvent> {
-        let note = |output: &NodeOutput<TestDelegate>| match output {
-            NodeOutput::Note(note) => Some(*note),
+    pub(super) fn events(&self) -> Vec<NodeEvent> {
+        let as_event = |output: &NodeOutput<TestDelegate>| match output {
+            NodeOutput::Note(event) => Some(*event),
             _ => None,
         };
-        self.out.iter().filter_map(note).collect()
+        self.out.iter().filter_map(as_event).collect()
     }
 
     pub(super) fn timers(&self) -> Vec<(Instant, MemberlistTimer)> {
-        let timer = |output: &NodeOutput<TestDelegate>| match output {
+        let as_timer = |output: &NodeOutput<TestDelegate>| match output {
             NodeOutput::Timer { at, timer } => Some((*at, *timer)),
             _ => None,
         };
-        self.out.iter().filter_map(timer).collect()
+        self.out.iter().filter_map(as_timer).collect()
     }
 
     pub(super) fn packets(&self) -> Vec<(Address, Packet<BroadcastBatch<u32>>)> {
-        let packet = |output: &NodeOutput<TestDelegate>| match output {
+        let as_packet = |output: &NodeOutput<TestDelegate>| match output {
             NodeOutput::Packet { to, packet } => Some((*to, packet.clone())),
             _ => None,
         };
-        self.out.iter().filter_map(packet).collect()
+        self.out.iter().filter_map(as_packet).collect()
     }
 
     pub(super) fn has_left(&self) -> bool {
         self.out.iter().any(|output| matches!(output, NodeOutput::LeaveDone))
     }
 
-    /// Empties the queue by piggybacking it on acks to made-up pings.
+    /// Empties the queue by piggybacking its updates on the acks to dummy pings.
     pub(super) fn drain_queue(&mut self) {
-        while !self.queued().is_empty() {
-            self.receive_packet(Some(ProbeMessage::Ping { seq_no: 0, target: ME }), &[]);
+        while !self.queued_updates().is_empty() {
+            self.receive_packet(Some(ProbeMessage::Ping { seq_no: 0, target: LOCAL }), &[]);
         }
     }
 }

@@ -1,3 +1,5 @@
+//! Tests of memberlist. `harness` provides a single test node, and `world` a small cluster.
+
 mod harness;
 mod probes;
 mod rules;

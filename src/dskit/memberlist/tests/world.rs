@@ -1,3 +1,5 @@
+//! A small test cluster of memberlist nodes on a simple network.
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,8 +14,10 @@ pub(super) struct TestCluster {
     pub(super) now: Instant,
     pub(super) nodes: Vec<Memberlist>,
     pub(super) delegates: Vec<TestDelegate>,
+    /// Every observed event, with its time and the index of its node.
     pub(super) log: Vec<(Instant, usize, ObservedEvent)>,
     cut_links: BTreeSet<(usize, usize)>,
+    /// Scheduled events with their node index, keyed by due time and event ID.
     pending: BTreeMap<(Instant, usize), (usize, PendingEvent)>,
     next_event_id: usize,
 }
@@ -21,10 +25,10 @@ pub(super) struct TestCluster {
 /// An event that the tests can observe on a node.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum ObservedEvent {
-    Sent { to: usize, head: Option<ProbeMessage>, rumours: usize, bytes: u32 },
-    Exchange { with: usize },
-    Left,
-    Note(NodeEvent),
+    Sent { to: usize, probe_message: Option<ProbeMessage>, update_count: usize, bytes: u32 },
+    PushPull { with: usize },
+    LeaveDone,
+    Event(NodeEvent),
 }
 
 enum PendingEvent {
@@ -37,7 +41,7 @@ const LATENCY: Duration = Duration::from_millis(1);
 impl TestCluster {
     /// Creates nodes that start together and know each other, one for each configuration.
     pub(super) fn with_configs(seed: u64, configs: Vec<Config>) -> Self {
-        let mut world = Self {
+        let mut cluster = Self {
             now: Instant::START,
             nodes: Vec::new(),
             delegates: Vec::new(),
@@ -49,20 +53,20 @@ impl TestCluster {
         for (index, config) in configs.into_iter().enumerate() {
             let prng = Prng::stream(seed, "node", index as u64);
             let name = NodeName(index as u32);
-            world.nodes.push(Memberlist::new(Arc::new(config), name, address(index as u32), prng));
-            world.delegates.push(TestDelegate::new());
-            world.with_node(index, |memberlist, _, out| memberlist.start(Instant::START, out));
+            cluster.nodes.push(Memberlist::new(Arc::new(config), name, address(index as u32), prng));
+            cluster.delegates.push(TestDelegate::new());
+            cluster.with_node(index, |memberlist, _, out| memberlist.start(Instant::START, out));
         }
         for pass in 0..2 {
-            for index in pass..world.nodes.len() {
-                world.exchange(index, 0);
+            for index in pass..cluster.nodes.len() {
+                cluster.push_pull(index, 0);
             }
         }
-        world
+        cluster
     }
 
-    pub(super) fn simple(seed: u64, nodes: usize) -> Self {
-        Self::with_configs(seed, vec![Config::dskit(); nodes])
+    pub(super) fn with_default_config(seed: u64, node_count: usize) -> Self {
+        Self::with_configs(seed, vec![Config::dskit(); node_count])
     }
 
     pub(super) fn cut(&mut self, a: usize, b: usize) {
@@ -110,12 +114,12 @@ impl TestCluster {
     }
 
     /// The times, in milliseconds, of the events of `node` that match `predicate`.
-    pub(super) fn times(&self, node: usize, predicate: impl Fn(&ObservedEvent) -> bool) -> Vec<u64> {
+    pub(super) fn event_times(&self, node: usize, predicate: impl Fn(&ObservedEvent) -> bool) -> Vec<u64> {
         let matching = self.log.iter().filter(|(_, source, event)| *source == node && predicate(event));
         matching.map(|(at, ..)| at.nanos() / 1_000_000).collect()
     }
 
-    fn exchange(&mut self, from: usize, to: usize) {
+    fn push_pull(&mut self, from: usize, to: usize) {
         if self.cut_links.contains(&(from, to)) || from == to {
             return;
         }
@@ -147,21 +151,21 @@ impl TestCluster {
                 }
                 NodeOutput::Packet { to, packet } => {
                     let to = (to.ip & 0xff) as usize;
-                    let Packet { head, ref rumours, bytes, .. } = packet;
-                    let rumours = rumours.len();
+                    let Packet { head: probe_message, rumours: ref updates, bytes, .. } = packet;
+                    let update_count = updates.len();
                     if !self.cut_links.contains(&(node, to)) {
                         let from = address(node as u32);
                         self.schedule(self.now + LATENCY, to, PendingEvent::Packet(from, packet));
                     }
-                    ObservedEvent::Sent { to, head, rumours, bytes }
+                    ObservedEvent::Sent { to, probe_message, update_count, bytes }
                 }
                 NodeOutput::PushPull { name, .. } => {
                     let peer = name.0 as usize;
-                    self.exchange(node, peer);
-                    ObservedEvent::Exchange { with: peer }
+                    self.push_pull(node, peer);
+                    ObservedEvent::PushPull { with: peer }
                 }
-                NodeOutput::LeaveDone => ObservedEvent::Left,
-                NodeOutput::Note(note) => ObservedEvent::Note(note),
+                NodeOutput::LeaveDone => ObservedEvent::LeaveDone,
+                NodeOutput::Note(node_event) => ObservedEvent::Event(node_event),
             };
             self.log.push((self.now, node, event));
         }

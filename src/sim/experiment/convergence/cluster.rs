@@ -1,3 +1,5 @@
+//! A minimal memberlist cluster, without Loki or network latency, for the convergence measurements.
+
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 use std::sync::Arc;
@@ -23,10 +25,10 @@ pub(super) struct Cluster {
     /// Packets to deliver at the current instant, in the order in which they were sent.
     pending_packets: VecDeque<(usize, PendingPacket)>,
     output_buffer: Vec<NodeOutput<MessageRelay>>,
-    victim: Option<usize>,
-    arrivals: Vec<Instant>,
-    /// How many survivors count the victim as alive or suspect.
-    unaware: usize,
+    killed_node: Option<usize>,
+    message_arrivals: Vec<Instant>,
+    /// How many survivors still consider the killed node alive or suspect.
+    unaware_count: usize,
     first_suspicion: Option<Instant>,
     first_death: Option<Instant>,
 }
@@ -39,8 +41,8 @@ struct Node {
     next_idle_tick: Option<Instant>,
 }
 
-/// A node's index and its timer. The ordering only exists for the heap, and never decides, because timer IDs
-/// are unique.
+/// A node's index and its timer. `Ord` is only implemented because the heap requires it. It never affects the
+/// order, because timer IDs are unique.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct NodeTimer(u32, MemberlistTimer);
 
@@ -65,9 +67,9 @@ impl Cluster {
             next_timer_id: 0,
             pending_packets: VecDeque::new(),
             output_buffer: Vec::new(),
-            victim: None,
-            arrivals: Vec::new(),
-            unaware: 0,
+            killed_node: None,
+            message_arrivals: Vec::new(),
+            unaware_count: 0,
             first_suspicion: None,
             first_death: None,
         }
@@ -109,7 +111,7 @@ impl Cluster {
         for (index, &NodeState { name, address, .. }) in members.iter().enumerate() {
             uptime += prng.between(Duration::ZERO, MAX_START_GAP);
             let (node_prng, mut timers) = (Prng::stream(prng.next_u64(), "node", index as u64), Vec::new());
-            cluster.add(Memberlist::settled(
+            cluster.add(Memberlist::warm_start(
                 config.clone(),
                 name,
                 address,
@@ -140,7 +142,7 @@ impl Cluster {
 
     /// When nodes first saw the message, in order.
     pub(super) fn arrivals(&self) -> &[Instant] {
-        &self.arrivals
+        &self.message_arrivals
     }
 
     /// When the first survivor suspected the killed node.
@@ -155,18 +157,18 @@ impl Cluster {
 
     /// Whether every survivor has declared the killed node dead, or never knew it.
     pub(super) fn is_dead_everywhere(&self) -> bool {
-        self.unaware == 0
+        self.unaware_count == 0
     }
 
     pub(super) fn queue_message(&mut self, origin: usize) {
         self.with_node(origin, |node, _| node.relay.receive());
     }
 
-    pub(super) fn kill(&mut self, victim: usize) {
-        self.victim = Some(victim);
-        let name = NodeName(victim as u32);
+    pub(super) fn kill(&mut self, index: usize) {
+        self.killed_node = Some(index);
+        let name = NodeName(index as u32);
         let members = self.nodes.iter().filter_map(|node| node.memberlist.member(name));
-        self.unaware = members.filter(|member| !member.dead_or_left()).count() - 1;
+        self.unaware_count = members.filter(|member| !member.dead_or_left()).count() - 1;
     }
 
     pub(super) fn run_for(&mut self, duration: Duration) {
@@ -184,7 +186,7 @@ impl Cluster {
             self.timers.pop();
             self.now = at;
             let index = index as usize;
-            if self.victim != Some(index) {
+            if self.killed_node != Some(index) {
                 self.with_node(index, |node, out| {
                     node.memberlist.handle_timer(at, timer, &mut node.relay, out)
                 });
@@ -203,7 +205,7 @@ impl Cluster {
     }
 
     fn push_pull(&mut self, from: usize, to: usize, join: bool) {
-        if self.victim == Some(to) {
+        if self.killed_node == Some(to) {
             return;
         }
         let now = self.now;
@@ -233,7 +235,7 @@ impl Cluster {
         node.relay.num_members = node.memberlist.num_members();
         action(node, &mut out);
         if node.relay.has_message && !had_message {
-            self.arrivals.push(self.now);
+            self.message_arrivals.push(self.now);
         }
         let is_idle = node.is_idle();
         if !is_idle && let Some(at) = node.next_idle_tick.take() {
@@ -245,7 +247,7 @@ impl Cluster {
             match output {
                 NodeOutput::Packet { to, packet } => {
                     let to = index_of(to);
-                    if self.victim != Some(to) {
+                    if self.killed_node != Some(to) {
                         self.pending_packets.push_back((to, PendingPacket { from, packet }));
                     }
                 }
@@ -258,11 +260,11 @@ impl Cluster {
                     self.next_timer_id += 1;
                 }
                 NodeOutput::Note(NodeEvent::StateChanged { name, from, to })
-                    if self.victim == Some(name.0 as usize) =>
+                    if self.killed_node == Some(name.0 as usize) =>
                 {
                     let counts_as_live = |state| matches!(state, MemberState::Alive | MemberState::Suspect);
-                    self.unaware += usize::from(counts_as_live(to));
-                    self.unaware -= usize::from(from.is_some_and(counts_as_live));
+                    self.unaware_count += usize::from(counts_as_live(to));
+                    self.unaware_count -= usize::from(from.is_some_and(counts_as_live));
                     match to {
                         MemberState::Suspect => _ = self.first_suspicion.get_or_insert(self.now),
                         MemberState::Dead => _ = self.first_death.get_or_insert(self.now),
@@ -281,7 +283,7 @@ impl Cluster {
 
 impl Node {
     fn is_idle(&self) -> bool {
-        self.relay.queue.is_empty() && !self.memberlist.has_rumours()
+        self.relay.queue.is_empty() && !self.memberlist.has_queued_updates()
     }
 
     /// Replays the skipped gossip ticks up to `now`. With nothing to send, a tick only schedules the next

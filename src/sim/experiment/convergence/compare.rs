@@ -1,3 +1,5 @@
+//! Compares simulated convergence times with those measured on real clusters, by a Kolmogorov-Smirnov test.
+
 use std::time::Duration;
 
 /// Percentiles of a list of samples.
@@ -13,9 +15,9 @@ pub struct Percentiles {
 /// A Kolmogorov-Smirnov comparison of simulated and real samples.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Comparison {
-    /// Simulated clusters.
+    /// The percentiles of the simulated clusters.
     pub ours: Percentiles,
-    /// Real clusters.
+    /// The percentiles of the real clusters.
     pub theirs: Percentiles,
     /// The largest difference between the two cumulative distributions.
     pub distance: f64,
@@ -24,18 +26,18 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// Compares two lists, which must not be empty.
-    pub fn new(ours: &[Duration], theirs: &[Duration]) -> Self {
-        let [ours, theirs] = [ours, theirs].map(|samples| {
+    /// Compares two lists of samples, which must not be empty.
+    pub fn new(simulated: &[Duration], real: &[Duration]) -> Self {
+        let [simulated, real] = [simulated, real].map(|samples| {
             let mut sorted = samples.to_vec();
             sorted.sort_unstable();
             sorted
         });
-        let (a, b) = (ours.len() as f64, theirs.len() as f64);
+        let (a, b) = (simulated.len() as f64, real.len() as f64);
         Self {
-            ours: Percentiles::from_sorted(&ours),
-            theirs: Percentiles::from_sorted(&theirs),
-            distance: ks_distance(&ours, &theirs),
+            ours: Percentiles::from_sorted(&simulated),
+            theirs: Percentiles::from_sorted(&real),
+            distance: ks_distance(&simulated, &real),
             limit: 1.95 * ((a + b) / (a * b)).sqrt(),
         }
     }
@@ -58,11 +60,11 @@ impl Percentiles {
 
 /// The Kolmogorov-Smirnov distance: the largest difference between the two cumulative distributions. Both
 /// slices must be sorted.
-pub fn ks_distance(ours: &[Duration], theirs: &[Duration]) -> f64 {
+pub fn ks_distance(a: &[Duration], b: &[Duration]) -> f64 {
     let cdf = |samples: &[Duration], value| {
         samples.partition_point(|sample| *sample <= value) as f64 / samples.len() as f64
     };
-    let gaps = ours.iter().chain(theirs).map(|&value| (cdf(ours, value) - cdf(theirs, value)).abs());
+    let gaps = a.iter().chain(b).map(|&value| (cdf(a, value) - cdf(b, value)).abs());
     gaps.fold(0.0, f64::max)
 }
 
@@ -85,10 +87,10 @@ mod tests {
 
     #[test]
     fn a_shifted_distribution_does_not_agree() {
-        let ours: Vec<u64> = (0..1000).collect();
+        let simulated: Vec<u64> = (0..1000).collect();
         let compare = |shift: u64| {
-            let theirs: Vec<u64> = (shift..1000 + shift).collect();
-            Comparison::new(&millis(&ours), &millis(&theirs))
+            let real: Vec<u64> = (shift..1000 + shift).collect();
+            Comparison::new(&millis(&simulated), &millis(&real))
         };
         assert!(compare(80).agrees());
         assert!(!compare(90).agrees());

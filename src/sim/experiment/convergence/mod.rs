@@ -143,10 +143,10 @@ fn kill_one(cluster: &mut Cluster, prng: &mut Prng, samples: &mut Samples) {
     cluster.run_until(killed_at + KILL_TIMEOUT, Cluster::is_dead_everywhere);
     let since_kill =
         |event: Option<Instant>| event.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT);
-    let everywhere = cluster.is_dead_everywhere().then_some(cluster.now());
+    let dead_everywhere_at = cluster.is_dead_everywhere().then_some(cluster.now());
     samples.push(Metric::KillToFirstSuspect, since_kill(cluster.first_suspicion()));
     samples.push(Metric::KillToFirstDead, since_kill(cluster.first_death()));
-    samples.push(Metric::KillToDeadEverywhere, since_kill(everywhere));
+    samples.push(Metric::KillToDeadEverywhere, since_kill(dead_everywhere_at));
 }
 
 #[doc(hidden)]

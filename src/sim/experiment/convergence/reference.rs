@@ -1,3 +1,5 @@
+//! Parses a JSON file of convergence times that were measured on real memberlist clusters.
+
 use std::time::Duration;
 
 use serde::Deserialize;
@@ -7,7 +9,7 @@ use super::Metric;
 /// Samples measured on real clusters, by cluster size.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Reference {
-    /// In the order of the file.
+    /// One case per cluster size, in the order of the file.
     pub cases: Vec<ReferenceCase>,
 }
 
@@ -25,14 +27,14 @@ pub enum ReferenceError {
     Format(String),
     #[error("no cases: give at least one cluster size with its samples")]
     Empty,
-    /// A size below the minimum, or too large to simulate.
+    /// A cluster has too few nodes, or too many to simulate.
     #[error("case {index}: {nodes} nodes; give 2 to {MAX_NODES}")]
     Nodes {
         /// The zero-based index of the case.
         index: usize,
         nodes: u64,
     },
-    /// No samples, or a negative one.
+    /// A metric has no samples, or a negative sample.
     #[error("case {index}: {metric} needs samples, each a time that is not negative")]
     Samples {
         /// The zero-based index of the case.

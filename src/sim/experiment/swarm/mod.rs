@@ -1,6 +1,7 @@
-//! Runs random clusters with random faults, and checks every invariant.
+//! Swarm testing: runs random clusters with random faults, and checks every invariant.
 //!
-//! A seed defines a scenario. All faults are repaired at its end, and the cluster then has to converge.
+//! A seed defines a scenario. All faults are repaired at the end of the scenario, and the cluster then has to
+//! converge.
 
 mod options;
 
@@ -9,7 +10,7 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::sim::{
-    Checker, Command, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError, Span, StoreKind,
+    Checker, Command, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError, GoDuration, StoreKind,
     TimedCommand,
 };
 
@@ -17,14 +18,14 @@ use crate::sim::{
 #[derive(Debug, Clone)]
 pub struct SwarmOutcome {
     pub seed: u64,
-    /// How many events happened.
+    /// The number of events that were simulated.
     pub events: u64,
     pub fingerprint: u64,
     /// A description of the violated invariant.
     pub failure: Option<String>,
 }
 
-/// Runs the cluster of a seed and checks every invariant.
+/// Runs the scenario that `seed` generates, and checks every invariant.
 pub fn run(seed: u64) -> SwarmOutcome {
     match run_scenario(&scenario(seed)) {
         Ok((outcome, _)) => outcome,
@@ -43,7 +44,7 @@ pub fn run_scenario(scenario: &Scenario) -> Result<(SwarmOutcome, Simulation), S
         .run(&mut simulation, Instant::START + scenario.until.0)
         .map_err(|violation| violation.to_string());
     let failure = result.and_then(|()| await_convergence(&mut simulation, &mut checker)).err();
-    let (events, fingerprint) = (simulation.steps(), simulation.fingerprint());
+    let (events, fingerprint) = (simulation.event_count(), simulation.fingerprint());
     Ok((SwarmOutcome { seed: scenario.seed, events, fingerprint, failure }, simulation))
 }
 
@@ -67,10 +68,10 @@ fn await_convergence(simulation: &mut Simulation, checker: &mut Checker) -> Resu
 /// Generates the scenario for a seed.
 pub fn scenario(seed: u64) -> Scenario {
     let mut generator = ScenarioGenerator(Prng::stream(seed, "swarm", 0));
-    let options = generator.options();
+    let options = generator.random_options();
     let fault_period = generator.0.between(Duration::from_secs(40), Duration::from_secs(150));
-    let mut steps = generator.commands(&options, fault_period);
-    let healed_at = Span(Duration::from_secs(5) + fault_period);
+    let mut steps = generator.random_commands(&options, fault_period);
+    let healed_at = GoDuration(Duration::from_secs(5) + fault_period);
     let repairs = repair_commands(&options, &steps);
     steps.extend(repairs.into_iter().map(|command| TimedCommand {
         at: healed_at,
@@ -82,7 +83,7 @@ pub fn scenario(seed: u64) -> Scenario {
         title: "A random cluster".into(),
         about: String::new(),
         seed,
-        until: Span(healed_at.0 + SETTLE_TIME),
+        until: GoDuration(healed_at.0 + SETTLE_TIME),
         options,
         steps,
         watch: Vec::new(),
@@ -145,27 +146,27 @@ impl ScenarioGenerator {
         items[self.0.index(items.len())].clone()
     }
 
-    /// With probability 1/5, replaces `setting` with one of `others`.
-    fn maybe_override<T: Clone>(&mut self, setting: &mut T, others: &[T]) {
+    /// With probability 1/5, replaces `setting` with one of `alternatives`.
+    fn maybe_override<T: Clone>(&mut self, setting: &mut T, alternatives: &[T]) {
         if self.one_in(5) {
-            *setting = self.one_of(others);
+            *setting = self.one_of(alternatives);
         }
     }
 
-    fn commands(&mut self, options: &Options, fault_period: Duration) -> Vec<TimedCommand> {
+    fn random_commands(&mut self, options: &Options, fault_period: Duration) -> Vec<TimedCommand> {
         let pods = pod_names(options);
         let count = self.up_to(8);
         let mut steps: Vec<_> = (0..count)
             .map(|_| {
-                let at = Span(Duration::from_secs(5) + self.0.between(Duration::ZERO, fault_period));
-                TimedCommand { at, command: self.command(options, &pods), note: String::new() }
+                let at = GoDuration(Duration::from_secs(5) + self.0.between(Duration::ZERO, fault_period));
+                TimedCommand { at, command: self.random_command(options, &pods), note: String::new() }
             })
             .collect();
         steps.sort_by_key(|timed| timed.at);
         steps
     }
 
-    fn command(&mut self, options: &Options, pods: &[String]) -> Command {
+    fn random_command(&mut self, options: &Options, pods: &[String]) -> Command {
         let pod = self.one_of(pods);
         let other = self.one_of(pods);
         if options.store != StoreKind::Memberlist && self.one_in(5) {
@@ -174,14 +175,14 @@ impl ScenarioGenerator {
         match self.up_to(28) {
             0..=2 => Command::Kill { pod, dark: self.one_in(3) },
             3..=4 => Command::Terminate { pod },
-            5..=6 => self.start(pod),
+            5..=6 => self.random_start(pod),
             7 => Command::Pause { pod },
             8 => Command::Resume { pod },
-            // An entry further in the future would take too long to be forgotten.
+            // With a larger clock step, a ring entry from the future would take too long to be forgotten.
             9 => Command::Clock { pod, step_ms: self.up_to(20_000) as i64 - 10_000 },
-            10 => self.partition(options, pods),
+            10 => self.random_partition(options, pods),
             11 => Command::Cut { from: pod, to: other },
-            12 => Command::Clog { from: pod, to: other, delay: Span::millis(self.up_to(3_000)) },
+            12 => Command::Clog { from: pod, to: other, delay: GoDuration::millis(self.up_to(3_000)) },
             13 => Command::BlockPort { pod, blocked: true },
             14 => Command::Loss { millionths: self.up_to(200_000) as u32 },
             15 => Command::Dns { down: true },
@@ -193,13 +194,13 @@ impl ScenarioGenerator {
                 Command::Forget { via: pod, ring: self.one_of(&rings), id }
             }
             18 => Command::Disk { pod, full: true },
-            19 => Command::WalReplay { pod, takes: Span::secs(self.up_to(60)) },
+            19 => Command::WalReplay { pod, takes: GoDuration::secs(self.up_to(60)) },
             20 => Command::Rollout { group: options.groups[0].name.clone() },
             21 => Command::Heal {},
             22 => {
-                Command::Init { pod, takes: Span::secs(self.up_to(20)), modules: Span::secs(self.up_to(5)) }
+                Command::Init { pod, takes: GoDuration::secs(self.up_to(20)), modules: GoDuration::secs(self.up_to(5)) }
             }
-            23 => Command::FinalSleep { pod, takes: Span::secs(self.up_to(20)) },
+            23 => Command::FinalSleep { pod, takes: GoDuration::secs(self.up_to(20)) },
             24 => Command::Push { via: pod, labels: "{app=\"one\"}".into(), lines: 1 + self.up_to(30) },
             25 => Command::Query { via: pod },
             26 => Command::Ready { pod },
@@ -215,13 +216,13 @@ impl ScenarioGenerator {
         }
     }
 
-    fn start(&mut self, pod: String) -> Command {
+    fn random_start(&mut self, pod: String) -> Command {
         let rename = self.one_in(5).then(|| format!("{pod}x"));
         let address = self.one_in(5).then(|| format!("10.250.0.{}", 1 + self.up_to(200)));
         Command::Start { pod, rename, address }
     }
 
-    fn partition(&mut self, options: &Options, pods: &[String]) -> Command {
+    fn random_partition(&mut self, options: &Options, pods: &[String]) -> Command {
         if options.groups[0].zones.len() > 1 && self.one_in(2) {
             return Command::Partition { parts: vec![Vec::new(), vec!["zone:zone-b".into()]] };
         }

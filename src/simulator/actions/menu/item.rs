@@ -9,13 +9,13 @@ pub struct MenuItem {
     pub group: MenuGroup,
     /// The keyboard shortcut while the menu is open.
     pub key: char,
-    /// Two or three words.
+    /// The text shown in the menu, at most three words long.
     pub label: String,
-    /// A sentence that describes what the action does.
+    /// The description of the action, as a full sentence.
     pub about: String,
-    /// What happens when the item is chosen.
+    /// The action that runs when the item is chosen.
     pub act: MenuAction,
-    /// Whether the action causes damage.
+    /// Whether the action is destructive, that is, whether it injects a fault.
     pub danger: bool,
     /// Why the item is currently disabled, if it is.
     pub disabled_reason: Option<String>,
@@ -24,11 +24,13 @@ pub struct MenuItem {
 /// A section of a menu.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum MenuGroup {
+    /// Actions on the process: kill, stop, start, pause and restart.
     Stop,
     Network,
     Clock,
     Disk,
     Ring,
+    /// Requests sent to the pod: readiness probe, push and query.
     Ask,
 }
 
@@ -43,7 +45,7 @@ pub enum MenuAction {
     Follow(Option<String>),
 }
 
-/// Whether an action causes damage.
+/// Whether an action is destructive.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Risk {
     Danger,
@@ -71,8 +73,8 @@ impl MenuItem {
         risk: Risk,
         action: MenuAction,
     ) -> Self {
-        let (label, about) = (label.to_owned(), description.into());
-        Self { group, key, label, about, act: action, danger: risk == Risk::Danger, disabled_reason: None }
+        let (label, description) = (label.to_owned(), description.into());
+        Self { group, key, label, about: description, act: action, danger: risk == Risk::Danger, disabled_reason: None }
     }
 
     /// Disables the item if there is a reason. An earlier reason takes precedence.

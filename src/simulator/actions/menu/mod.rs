@@ -12,10 +12,10 @@ pub use prompt::MenuPrompt;
 
 use super::partition::partition_command;
 use crate::base::text;
-use crate::sim::{Command, Pod, Simulation, Span, StoreKind};
+use crate::sim::{Command, Pod, Simulation, GoDuration, StoreKind};
 use crate::simulator::story::ingester_names::in_zone;
 
-/// What the actions apply to.
+/// The element of the diagram that a menu's actions apply to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum MenuTarget {
     /// A pod, by index.
@@ -30,6 +30,7 @@ pub enum MenuTarget {
     /// A message in flight, by ID.
     Message(u64),
     Dns,
+    /// The central KV store (Consul or etcd).
     Store,
     /// The whole network, when nothing in particular is selected.
     #[default]
@@ -38,7 +39,7 @@ pub enum MenuTarget {
 
 impl MenuTarget {
     /// The pod's index, if the target is a pod.
-    pub const fn node(self) -> Option<u32> {
+    pub const fn pod_index(self) -> Option<u32> {
         match self {
             Self::Node(pod) => Some(pod),
             _ => None,
@@ -53,7 +54,7 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
         MenuTarget::Node(pod) => simulation
             .pods
             .get(pod as usize)
-            .map_or_else(Vec::new, |pod| node::node_items(pod, observer, simulation)),
+            .map_or_else(Vec::new, |pod| node::pod_items(pod, observer, simulation)),
         MenuTarget::Link { from, to } => network::link_items(from, to, simulation),
         MenuTarget::Zone(zone) => zone_items(zone, simulation),
         MenuTarget::Message(message) => message_items(message, simulation),
@@ -73,25 +74,26 @@ pub fn common_disabled_reason(items: &[MenuItem]) -> Option<&str> {
 
 /// The indices in `items` of the two most likely actions for a pod in its current state.
 pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
-    // A pod that is down is started, a paused one resumed, and a running one stopped.
+    // In order of priority: Start, Resume, Kill, Shut down, Forget. Pause shares the key `p` with Resume and
+    // is excluded.
     let index_of = |key: char| {
-        let is_possible = |item: &MenuItem| item.key == key && item.disabled_reason.is_none();
-        items.iter().position(is_possible).filter(|index| key != 'p' || !items[*index].danger)
+        let is_enabled = |item: &MenuItem| item.key == key && item.disabled_reason.is_none();
+        items.iter().position(is_enabled).filter(|index| key != 'p' || !items[*index].danger)
     };
     ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
 }
 
 fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
     let is_in_flight = simulation.check_now(&Command::Drop { message }).is_ok();
-    let item = |key, description, action| {
+    let item = |key_and_label, description, action| {
         let disabled_reason = (!is_in_flight).then(|| "it is no longer in flight".to_owned());
-        MenuItem::new(MenuGroup::Network, key, description, Danger, action).disabled_if(disabled_reason)
+        MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action).disabled_if(disabled_reason)
     };
-    let later = |seconds| MenuAction::Do(vec![Command::Delay { message, by: Span::secs(seconds) }]);
+    let delay_by = |seconds| MenuAction::Do(vec![Command::Delay { message, by: GoDuration::secs(seconds) }]);
     vec![
         item(('x', "Drop it"), "It never arrives.", MenuAction::Do(vec![Command::Drop { message }])),
-        item(('1', "1s later"), "It arrives a second later.", later(1)),
-        item(('5', "5s later"), "It arrives 5 seconds later.", later(5)),
+        item(('1', "1s later"), "It arrives a second later.", delay_by(1)),
+        item(('5', "5s later"), "It arrives 5 seconds later.", delay_by(5)),
         item(
             ('d', "Later…"),
             "You choose how much later it arrives.",
@@ -109,16 +111,16 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
         name => in_zone(name),
     };
     let all_down = up.is_empty().then(|| format!("all pods {location} are down"));
-    let kill =
-        |dark| up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark }).collect::<Vec<_>>();
+    let kill_all =
+        |is_node_lost| up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark: is_node_lost }).collect::<Vec<_>>();
     let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
     let is_only_zone = pods().count() == simulation.pods.len();
-    let count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
-    let item = |group, key, description: String, risk: Risk, commands| {
-        MenuItem::new(group, key, description, risk, MenuAction::Do(commands))
+    let format_pod_count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
+    let item = |group, key_and_label, description: String, risk: Risk, commands| {
+        MenuItem::new(group, key_and_label, description, risk, MenuAction::Do(commands))
     };
     let zone_pods: Vec<_> = pods().map(|pod| pod.index).collect();
-    let cut = if simulation.world.network.is_partitioned() {
+    let partition = if simulation.world.network.is_partitioned() {
         partition_command(simulation, &zone_pods)
     } else {
         Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{name}")]] }
@@ -127,9 +129,9 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
         item(
             MenuGroup::Stop,
             ('k', "Kill all"),
-            format!("Sends kill -9 to {}.", count(&up)),
+            format!("Sends kill -9 to {}.", format_pod_count(&up)),
             Danger,
-            kill(false),
+            kill_all(false),
         )
         .disabled_if(all_down.clone()),
         item(
@@ -137,10 +139,10 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             ('g', "Lose the zone"),
             match up.len() {
                 1 => "Takes down the node of 1 pod: its address stops answering.".to_owned(),
-                _ => format!("Takes down the nodes of {}: their addresses stop answering.", count(&up)),
+                _ => format!("Takes down the nodes of {}: their addresses stop answering.", format_pod_count(&up)),
             },
             Danger,
-            kill(true),
+            kill_all(true),
         )
         .disabled_if(all_down),
         item(
@@ -148,7 +150,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             ('s', "Start all"),
             match down.len() {
                 0 => "Starts all stopped pods.".into(),
-                _ => format!("Starts {}.", count(&down)),
+                _ => format!("Starts {}.", format_pod_count(&down)),
             },
             Harmless,
             down.iter().map(start).collect::<Vec<_>>(),
@@ -159,7 +161,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             ('x', "Cut it off"),
             "Its pods can only reach each other.".into(),
             Danger,
-            vec![cut],
+            vec![partition],
         )
         .disabled_if(is_only_zone.then(|| "there are no other pods".to_owned())),
         network::heal_network_item('m', simulation),
@@ -167,8 +169,8 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
 }
 
 fn dns_item(simulation: &Simulation) -> MenuItem {
-    let down = simulation.world.dns.is_down();
-    let (label, description, risk) = if down {
+    let is_down = simulation.world.dns.is_down();
+    let (label, description, risk) = if is_down {
         ("Bring DNS back", "Names resolve again.", Harmless)
     } else {
         ("Take DNS down", "No name resolves, so starting pods can’t find the others.", Danger)
@@ -178,12 +180,12 @@ fn dns_item(simulation: &Simulation) -> MenuItem {
         ('k', label),
         description,
         risk,
-        MenuAction::Do(vec![Command::Dns { down: !down }]),
+        MenuAction::Do(vec![Command::Dns { down: !is_down }]),
     )
 }
 
 fn store_item(simulation: &Simulation) -> MenuItem {
-    let down = simulation.world.central.is_down();
+    let is_down = simulation.world.central.is_down();
     let (store, disabled_reason) = match simulation.world.options.store {
         StoreKind::Consul => ("Consul", None),
         StoreKind::Etcd => ("etcd", None),
@@ -198,12 +200,12 @@ fn store_item(simulation: &Simulation) -> MenuItem {
             ),
         ),
     };
-    let (label, description, risk) = if down {
+    let (label, description, risk) = if is_down {
         (format!("Bring {store} back"), "Rings can be read and written again.", Harmless)
     } else {
         (format!("Take {store} down"), "No process can read or write a ring.", Danger)
     };
-    let action = MenuAction::Do(vec![Command::Store { down: !down }]);
+    let action = MenuAction::Do(vec![Command::Store { down: !is_down }]);
     MenuItem::new(MenuGroup::Ring, ('k', &label), description, risk, action)
         .disabled_if(disabled_reason.map(str::to_owned))
 }

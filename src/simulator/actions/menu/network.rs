@@ -4,13 +4,13 @@ use Risk::{Danger, Harmless};
 
 use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
 use super::prompt::MenuPrompt;
-use crate::sim::{Command, Simulation, Span};
+use crate::sim::{Command, Simulation, GoDuration};
 
 /// The maximum number of pods that the partition prompt suggests.
 const MAX_SUGGESTED_PODS: usize = 6;
 
-fn item(key: (char, &str), description: impl Into<String>, risk: Risk, action: MenuAction) -> MenuItem {
-    MenuItem::new(MenuGroup::Network, key, description, risk, action)
+fn item(key_and_label: (char, &str), description: impl Into<String>, risk: Risk, action: MenuAction) -> MenuItem {
+    MenuItem::new(MenuGroup::Network, key_and_label, description, risk, action)
 }
 
 pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<MenuItem> {
@@ -26,14 +26,14 @@ pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<Men
         |from: u32, to: u32| network.link_losses().any(|(source, target, _)| (source, target) == (from, to));
     let is_faulty = |from: u32, to: u32| is_cut(from, to) || is_slow(from, to) || is_lossy(from, to);
     let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() };
-    let clog =
-        |from: &str, to: &str| Command::Clog { from: from.into(), to: to.into(), delay: Span::secs(1) };
-    let lose =
+    let slow_down =
+        |from: &str, to: &str| Command::Clog { from: from.into(), to: to.into(), delay: GoDuration::secs(1) };
+    let add_loss =
         |from: &str, to: &str| Command::LinkLoss { from: from.into(), to: to.into(), millionths: 300_000 };
     let heal = |from: &str, to: &str| Command::Mend { from: from.into(), to: to.into() };
     let reason_if = |condition: bool, text: String| condition.then_some(text);
-    let delay = MenuPrompt::Delay { from: a.clone(), to: b.clone() };
-    let loss = MenuPrompt::Loss { from: a.clone(), to: b.clone() };
+    let delay_prompt = MenuPrompt::Delay { from: a.clone(), to: b.clone() };
+    let loss_prompt = MenuPrompt::Loss { from: a.clone(), to: b.clone() };
     vec![
         item(
             ('x', "Cut it"),
@@ -56,25 +56,25 @@ pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<Men
             ('d', "Slow by 1s"),
             format!("Traffic from {a} to {b} takes 1s longer."),
             Danger,
-            MenuAction::Do(vec![clog(&a, &b)]),
+            MenuAction::Do(vec![slow_down(&a, &b)]),
         ),
         item(
             ('e', "Slow by…"),
             format!("Traffic from {a} to {b} takes longer. You choose how much."),
             Danger,
-            MenuAction::Ask(delay),
+            MenuAction::Ask(delay_prompt),
         ),
         item(
             ('l', "Lose 30\u{202f}%"),
             format!("30\u{202f}% of the traffic between {a} and {b} gets lost."),
             Danger,
-            MenuAction::Do(vec![lose(&a, &b), lose(&b, &a)]),
+            MenuAction::Do(vec![add_loss(&a, &b), add_loss(&b, &a)]),
         ),
         item(
             ('i', "Lose some…"),
             format!("Some traffic from {a} to {b} gets lost. You choose how much."),
             Danger,
-            MenuAction::Ask(loss),
+            MenuAction::Ask(loss_prompt),
         ),
         item(
             ('m', "Heal it"),
@@ -89,14 +89,14 @@ pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<Men
 }
 
 pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
-    let loss = |key, percent: u32| {
+    let loss_item = |key, percent: u32| {
         let description = format!("{percent}\u{202f}% of all packets get lost. TCP sends them again later.");
         let action = MenuAction::Do(vec![Command::Loss { millionths: percent * 10_000 }]);
         item((key, &format!("Lose {percent}\u{202f}%")), description, Danger, action)
     };
-    let group = simulation.pods.iter().filter(|pod| pod.group == 0);
-    let half = (group.clone().count() / 2).clamp(1, MAX_SUGGESTED_PODS);
-    let names = group.take(half).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
+    let first_group = simulation.pods.iter().filter(|pod| pod.group == 0);
+    let suggested_count = (first_group.clone().count() / 2).clamp(1, MAX_SUGGESTED_PODS);
+    let names = first_group.take(suggested_count).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
     vec![
         item(
             ('x', "Cut in two…"),
@@ -105,9 +105,9 @@ pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
             MenuAction::Ask(MenuPrompt::Part { names }),
         )
         .disabled_if((simulation.pods.len() < 2).then(|| "there is only one pod".into())),
-        loss('1', 1),
-        loss('2', 10),
-        loss('3', 30),
+        loss_item('1', 1),
+        loss_item('2', 10),
+        loss_item('3', 30),
         item(
             ('l', "Lose some…"),
             "Some packets get lost everywhere. You choose how many.",

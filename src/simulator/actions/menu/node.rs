@@ -7,7 +7,7 @@ use super::network::heal_network_item;
 use super::prompt::MenuPrompt;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, Pod, Process, Simulation, Span};
+use crate::sim::{Command, Pod, Process, Simulation, GoDuration};
 use crate::simulator::actions::partition::partition_command;
 use crate::simulator::view::ring_view::next_heartbeat;
 
@@ -22,7 +22,7 @@ struct PodMenu<'s> {
 
 /// All actions for a pod. Actions that need a `/ring` endpoint use that of `observer`, or else that of any
 /// running pod.
-pub(super) fn node_items(pod: &Pod, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
+pub(super) fn pod_items(pod: &Pod, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
     let down_reason = (!pod.is_up()).then(|| format!("{} is down", pod.name));
     let unresponsive_reason =
         down_reason.clone().or_else(|| pod.paused.then(|| format!("{} is paused", pod.name)));
@@ -42,22 +42,22 @@ impl PodMenu<'_> {
     }
 
     fn process_items(&self) -> Vec<MenuItem> {
-        let Self { pod, simulation, down_reason: down, .. } = self;
+        let Self { pod, simulation, down_reason: down_reason, .. } = self;
         let options = &simulation.world.options;
         let is_stopping = pod.process.as_ref().is_some_and(|process| process.stop_received);
-        let afterwards = match options.deployment.restart_backoff {
-            Span::ZERO => "the pod stays down".to_owned(),
+        let restart_note = match options.deployment.restart_backoff {
+            GoDuration::ZERO => "the pod stays down".to_owned(),
             _ if is_stopping => "the pod was asked to stop, so it stays down".to_owned(),
             backoff => format!("the pod restarts after at least {backoff}"),
         };
-        let grace = options.deployment.termination_grace_period;
+        let grace_period = options.deployment.termination_grace_period;
         let group = options.groups[pod.group as usize].name.clone();
-        let kill = |dark| Command::Kill { pod: self.name(), dark };
+        let kill = |is_node_lost| Command::Kill { pod: self.name(), dark: is_node_lost };
         let start = || Command::Start { pod: self.name(), rename: None, address: None };
-        let item = |key, description: String, risk, commands| {
-            MenuItem::new(MenuGroup::Stop, key, description, risk, MenuAction::Do(commands))
+        let item = |key_and_label, description: String, risk, commands| {
+            MenuItem::new(MenuGroup::Stop, key_and_label, description, risk, MenuAction::Do(commands))
         };
-        let pause = if pod.paused {
+        let pause_item = if pod.paused {
             let description = "SIGCONT: it continues where it stopped.";
             item(('p', "Resume"), description.into(), Harmless, vec![Command::Resume { pod: self.name() }])
         } else {
@@ -65,23 +65,23 @@ impl PodMenu<'_> {
             item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.name() }])
         };
         vec![
-            item(('k', "Kill"), format!("kill -9; {afterwards}."), Danger, vec![kill(false)])
-                .disabled_if(down.clone()),
+            item(('k', "Kill"), format!("kill -9; {restart_note}."), Danger, vec![kill(false)])
+                .disabled_if(down_reason.clone()),
             item(
                 ('t', "Shut down"),
-                format!("SIGTERM: it leaves the ring and stays down. If it’s still running after {grace}, kill -9."),
+                format!("SIGTERM: it leaves the ring and stays down. If it’s still running after {grace_period}, kill -9."),
                 Danger,
                 vec![Command::Terminate { pod: self.name() }],
             )
-            .disabled_if(down.clone())
+            .disabled_if(down_reason.clone())
             .disabled_if(is_stopping.then(|| format!("{} is already stopping", pod.name))),
             item(
                 ('g', "Lose the machine"),
-                format!("Its node goes down: the address stops answering, and {afterwards}."),
+                format!("Its node goes down: the address stops answering, and {restart_note}."),
                 Danger,
                 vec![kill(true)],
             )
-            .disabled_if(down.clone()),
+            .disabled_if(down_reason.clone()),
             item(('s', "Start"), "A new process, with the same disk.".into(), Harmless, vec![start()])
                 .disabled_if(pod.is_up().then(|| format!("{} is running", pod.name))),
             item(
@@ -90,8 +90,8 @@ impl PodMenu<'_> {
                 Danger,
                 vec![kill(false), start()],
             )
-            .disabled_if(down.clone()),
-            pause.disabled_if(down.clone()),
+            .disabled_if(down_reason.clone()),
+            pause_item.disabled_if(down_reason.clone()),
             item(
                 ('o', "Restart all"),
                 format!("Rollout: restarts all pods of {group} one by one, with SIGTERM."),
@@ -104,14 +104,14 @@ impl PodMenu<'_> {
     fn network_items(&self) -> Vec<MenuItem> {
         let Self { pod, simulation, .. } = self;
         let network = &simulation.world.network;
-        let item = |key, description: &str, risk, command| {
-            MenuItem::new(MenuGroup::Network, key, description, risk, MenuAction::Do(vec![command]))
+        let item = |key_and_label, description: &str, risk, command| {
+            MenuItem::new(MenuGroup::Network, key_and_label, description, risk, MenuAction::Do(vec![command]))
         };
         let is_connected = simulation
             .pods
             .iter()
             .any(|other| other.index != pod.index && network.in_same_partition(other.index, pod.index));
-        let port = |blocked| Command::BlockPort { pod: self.name(), blocked };
+        let set_port_blocked = |blocked| Command::BlockPort { pod: self.name(), blocked };
         vec![
             item(
                 ('x', "Cut it off"),
@@ -122,10 +122,10 @@ impl PodMenu<'_> {
             .disabled_if((!is_connected).then(|| format!("{} is already cut off from all others", pod.name))),
             if network.blocked_ports().any(|blocked| blocked == pod.index) {
                 let description = "Other pods can reach its memberlist port again.";
-                item(('b', "Unblock gossip"), description, Harmless, port(false))
+                item(('b', "Unblock gossip"), description, Harmless, set_port_blocked(false))
             } else {
                 let description = "No pod can reach its memberlist port, as with a wrong network policy.";
-                item(('b', "Block gossip"), description, Danger, port(true))
+                item(('b', "Block gossip"), description, Danger, set_port_blocked(true))
             },
             heal_network_item('m', simulation),
         ]
@@ -135,15 +135,15 @@ impl PodMenu<'_> {
         const MINUTE_MS: i64 = 60_000;
         const YEAR_MS: i64 = 365 * 24 * 60 * MINUTE_MS;
 
-        let step = |key, description, step_ms| {
+        let step_item = |key_and_label, description, step_ms| {
             let command = Command::Clock { pod: self.name(), step_ms };
-            MenuItem::new(MenuGroup::Clock, key, description, Danger, MenuAction::Do(vec![command]))
+            MenuItem::new(MenuGroup::Clock, key_and_label, description, Danger, MenuAction::Do(vec![command]))
         };
-        let question = MenuAction::Ask(MenuPrompt::Clock { pod: self.name() });
+        let prompt = MenuAction::Ask(MenuPrompt::Clock { pod: self.name() });
         vec![
-            step(('+', "1m ahead"), "Its clock jumps ahead by a minute.", MINUTE_MS),
-            step(('-', "1m back"), "Its clock jumps back by a minute.", -MINUTE_MS),
-            step(
+            step_item(('+', "1m ahead"), "Its clock jumps ahead by a minute.", MINUTE_MS),
+            step_item(('-', "1m back"), "Its clock jumps back by a minute.", -MINUTE_MS),
+            step_item(
                 ('y', "1 year ahead"),
                 "Its heartbeats come from the future and override all others.",
                 YEAR_MS,
@@ -153,7 +153,7 @@ impl PodMenu<'_> {
                 ('c', "Change…"),
                 "You choose by how much its clock jumps.",
                 Danger,
-                question,
+                prompt,
             ),
         ]
     }
@@ -162,13 +162,13 @@ impl PodMenu<'_> {
         let Self { pod, simulation, .. } = self;
         let has_wal = simulation.world.options.ingester.wal;
         let command = Command::Disk { pod: self.name(), full: !pod.disk_full };
-        let (key, description, risk) = if pod.disk_full {
+        let (key_and_label, description, risk) = if pod.disk_full {
             (('d', "Free the disk"), "It can write again.", Harmless)
         } else {
             (('d', "Fill the disk"), "It can’t write its WAL or its tokens.", Danger)
         };
         vec![
-            MenuItem::new(MenuGroup::Disk, key, description, risk, MenuAction::Do(vec![command])),
+            MenuItem::new(MenuGroup::Disk, key_and_label, description, risk, MenuAction::Do(vec![command])),
             MenuItem::new(
                 MenuGroup::Disk,
                 ('w', "Slow WAL replay…"),
@@ -183,7 +183,7 @@ impl PodMenu<'_> {
 
     fn request_items(&self) -> Vec<MenuItem> {
         let item =
-            |key, description, action| MenuItem::new(MenuGroup::Ask, key, description, Harmless, action);
+            |key_and_label, description, action| MenuItem::new(MenuGroup::Ask, key_and_label, description, Harmless, action);
         vec![
             item(
                 ('h', "Is it ready?"),
@@ -212,7 +212,7 @@ impl PodMenu<'_> {
     fn follow_item(&self) -> MenuItem {
         let Self { pod, simulation, .. } = self;
         let followed = simulation.world.followed.as_ref();
-        let (label, description, name) = if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
+        let (label, description, pod_to_follow) = if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
             ("Stop following", "All messages are shown again.", None)
         } else {
             (
@@ -224,7 +224,7 @@ impl PodMenu<'_> {
         let no_gossip = || format!("{} sends no gossip about a ring", pod.name);
         let reason =
             next_heartbeat(pod).is_none().then(|| self.down_reason.clone().unwrap_or_else(no_gossip));
-        MenuItem::new(MenuGroup::Ring, ('n', label), description, Harmless, MenuAction::Follow(name))
+        MenuItem::new(MenuGroup::Ring, ('n', label), description, Harmless, MenuAction::Follow(pod_to_follow))
             .disabled_if(reason)
     }
 
@@ -274,8 +274,8 @@ impl PodMenu<'_> {
     }
 }
 
-/// A pod that serves `/ring`, for acting on the entry `id`. The pod called `id` is only chosen if there is no
-/// other.
+/// A running pod whose `/ring` endpoint can be used to forget the entry `id`. The pod called `id` is only
+/// chosen if there is no other.
 pub fn pod_serving_ring<'s>(id: &str, simulation: &'s Simulation) -> Option<&'s Pod> {
     let serves_ring = |other: &&Pod| {
         let has_ring = |process: &Process| process.slot(RingKind::Ingester).is_some();

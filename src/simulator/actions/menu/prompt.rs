@@ -1,6 +1,8 @@
+//! Prompts for menu actions that need a value, and the parsing of the user's answers.
+
 use crate::base::go::duration;
 use crate::loki::Labels;
-use crate::sim::{Command, Span};
+use crate::sim::{Command, GoDuration};
 use crate::simulator::setup::settings::parse_percent;
 
 /// A value that the user has to enter before an action runs.
@@ -20,7 +22,7 @@ pub enum MenuPrompt {
     NetworkLoss,
     /// How much a message is delayed.
     Later { message: u64 },
-    /// Which pods to cut off from all others. `names` is the suggested answer.
+    /// Which pods to partition from all others. `names` is the default answer.
     Part { names: String },
 }
 
@@ -64,18 +66,18 @@ impl MenuPrompt {
     /// Parses the user's answer into a command, or explains why it is invalid.
     pub fn parse_answer(&self, text: &str) -> Result<Command, String> {
         let text = text.trim();
-        let parse_share = |text: &str| {
+        let parse_millionths = |text: &str| {
             let error = || format!("{text:?} is not a percentage; write it like 5 % or 0.1 %, up to 100 %");
             parse_percent(text).ok_or_else(error)
         };
-        let parse_span = |text: &str| {
-            duration::parse(text).map(Span).map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
+        let parse_duration = |text: &str| {
+            duration::parse(text).map(GoDuration).map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
         };
         Ok(match self {
-            Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: parse_span(text)? },
+            Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: parse_duration(text)? },
             Self::Clock { pod } => {
-                let (sign, length) = text.strip_prefix('-').map_or((1, text), |length| (-1, length));
-                let millis = i64::try_from(parse_span(length)?.0.as_millis())
+                let (sign, magnitude) = text.strip_prefix('-').map_or((1, text), |length| (-1, length));
+                let millis = i64::try_from(parse_duration(magnitude)?.0.as_millis())
                     .map_err(|_| format!("{text:?} is too large"))?;
                 Command::Clock { pod: pod.clone(), step_ms: sign * millis }
             }
@@ -84,20 +86,20 @@ impl MenuPrompt {
                 Command::Push { via: pod.clone(), labels: text.into(), lines: 1 }
             }
             Self::Delay { from, to } => {
-                Command::Clog { from: from.clone(), to: to.clone(), delay: parse_span(text)? }
+                Command::Clog { from: from.clone(), to: to.clone(), delay: parse_duration(text)? }
             }
             Self::Loss { from, to } => {
-                Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: parse_share(text)? }
+                Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: parse_millionths(text)? }
             }
-            Self::NetworkLoss => Command::Loss { millionths: parse_share(text)? },
-            Self::Later { message } => Command::Delay { message: *message, by: parse_span(text)? },
+            Self::NetworkLoss => Command::Loss { millionths: parse_millionths(text)? },
+            Self::Later { message } => Command::Delay { message: *message, by: parse_duration(text)? },
             Self::Part { .. } => {
                 let names = text.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned);
                 let names: Vec<_> = names.into_iter().collect();
                 if names.is_empty() {
                     return Err("name at least one pod".into());
                 }
-                // All other pods are in the first part.
+                // Pods that aren't listed end up in the first partition.
                 Command::Partition { parts: vec![Vec::new(), names] }
             }
         })

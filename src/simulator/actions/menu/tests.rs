@@ -1,3 +1,5 @@
+//! Tests for the context menus and their prompts.
+
 use std::collections::BTreeSet;
 
 use super::*;
@@ -5,7 +7,7 @@ use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::sim::{Scenario, Timeline};
 
-fn timeline() -> Timeline {
+fn healthy_timeline() -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"groups": [{"zones": ["a", "b", "c"]}]}}"#;
     let mut timeline = Timeline::new(Scenario::parse(json).unwrap()).unwrap();
     timeline.seek(Instant::START + std::time::Duration::from_secs(40));
@@ -13,14 +15,14 @@ fn timeline() -> Timeline {
 }
 
 fn pod_menu(timeline: &Timeline, pod: u32) -> Vec<MenuItem> {
-    menu_for(MenuTarget::Node(pod), Some(0), timeline.present())
+    menu_for(MenuTarget::Node(pod), Some(0), timeline.simulation())
 }
 
-fn find(items: &[MenuItem], key: char) -> MenuItem {
+fn find_item(items: &[MenuItem], key: char) -> MenuItem {
     items.iter().find(|item| item.key == key).unwrap().clone()
 }
 
-fn commands(item: &MenuItem) -> Vec<Command> {
+fn item_commands(item: &MenuItem) -> Vec<Command> {
     match &item.act {
         MenuAction::Do(commands) => commands.clone(),
         MenuAction::Follow(_) => Vec::new(),
@@ -30,12 +32,12 @@ fn commands(item: &MenuItem) -> Vec<Command> {
 
 fn choose(item: &MenuItem, timeline: &mut Timeline) {
     assert_eq!(item.disabled_reason, None, "{}", item.label);
-    commands(item).into_iter().for_each(|command| timeline.apply(command).unwrap());
-    let soon = timeline.now() + std::time::Duration::from_nanos(1);
-    timeline.seek(soon);
+    item_commands(item).into_iter().for_each(|command| timeline.apply(command).unwrap());
+    let next_instant = timeline.now() + std::time::Duration::from_nanos(1);
+    timeline.seek(next_instant);
 }
 
-fn targets() -> Vec<MenuTarget> {
+fn sample_targets() -> Vec<MenuTarget> {
     let links = [MenuTarget::Link { from: 0, to: 1 }, MenuTarget::Link { from: 2, to: 0 }];
     let others =
         [MenuTarget::Zone(1), MenuTarget::Zone(3), MenuTarget::Dns, MenuTarget::Store, MenuTarget::Network];
@@ -44,20 +46,20 @@ fn targets() -> Vec<MenuTarget> {
 
 #[test]
 fn menu_texts_match_their_snapshots() {
-    let mut faulty = timeline();
-    choose(&find(&pod_menu(&faulty, 1), 'k'), &mut faulty);
-    choose(&find(&pod_menu(&faulty, 2), 'p'), &mut faulty);
+    let mut faulty = healthy_timeline();
+    choose(&find_item(&pod_menu(&faulty, 1), 'k'), &mut faulty);
+    choose(&find_item(&pod_menu(&faulty, 2), 'p'), &mut faulty);
     for (target, key) in [(MenuTarget::Link { from: 0, to: 1 }, 'x'), (MenuTarget::Dns, 'd')] {
-        let items = menu_for(target, None, faulty.present());
+        let items = menu_for(target, None, faulty.simulation());
         let item = items.iter().find(|item| item.key == key).unwrap_or(&items[0]).clone();
         choose(&item, &mut faulty);
     }
-    let (healthy, mut cases) = (timeline(), Vec::new());
-    for target in targets() {
+    let (healthy, mut cases) = (healthy_timeline(), Vec::new());
+    for target in sample_targets() {
         let mut snapshot = String::new();
         for (state, timeline) in [("healthy", &healthy), ("with faults", &faulty)] {
             snapshot += &format!("{target:?}, {state}\n");
-            for item in menu_for(target, Some(0), timeline.present()) {
+            for item in menu_for(target, Some(0), timeline.simulation()) {
                 let reason =
                     item.disabled_reason.map_or(String::new(), |reason| format!(" (disabled: {reason})"));
                 let prompt_text = match &item.act {
@@ -73,16 +75,16 @@ fn menu_texts_match_their_snapshots() {
 }
 
 #[test]
-fn every_offered_action_works_and_no_key_does_two_things() {
-    for target in targets() {
-        let timeline = timeline();
-        let items = menu_for(target, None, timeline.present());
+fn every_enabled_action_works_and_shortcuts_are_unique() {
+    for target in sample_targets() {
+        let timeline = healthy_timeline();
+        let items = menu_for(target, None, timeline.simulation());
         assert!(!items.is_empty());
         let keys: Vec<_> = items.iter().map(|item| item.key).collect();
         assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len(), "{target:?}: {keys:?}");
         for item in &items {
-            let words = item.label.split([' ', '\u{a0}']).count();
-            assert!(words <= 3 && item.label.len() <= 20, "{:?} is no label", item.label);
+            let word_count = item.label.split([' ', '\u{a0}']).count();
+            assert!(word_count <= 3 && item.label.len() <= 20, "{:?} is no label", item.label);
             assert!(item.about.ends_with('.'), "{:?}", item.about);
         }
         for item in items.iter().filter(|item| item.disabled_reason.is_none()) {
@@ -93,12 +95,12 @@ fn every_offered_action_works_and_no_key_does_two_things() {
 
 #[test]
 fn disabled_items_give_a_reason() {
-    let mut timeline = timeline();
-    let disabled_reason = |timeline: &Timeline, key| find(&pod_menu(timeline, 1), key).disabled_reason;
+    let mut timeline = healthy_timeline();
+    let disabled_reason = |timeline: &Timeline, key| find_item(&pod_menu(timeline, 1), key).disabled_reason;
     assert_eq!(disabled_reason(&timeline, 's').unwrap(), "loki-1 is running");
-    choose(&find(&pod_menu(&timeline, 1), 'p'), &mut timeline);
+    choose(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
     assert_eq!(disabled_reason(&timeline, 'q').unwrap(), "loki-1 is paused");
-    choose(&find(&pod_menu(&timeline, 1), 'k'), &mut timeline);
+    choose(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
     for key in ['k', 'g', 't', 'r', 'p', 'h', 'u', 'q'] {
         assert_eq!(disabled_reason(&timeline, key).unwrap(), "loki-1 is down", "{key}");
     }
@@ -108,74 +110,74 @@ fn disabled_items_give_a_reason() {
         Some("loki-1 is down"),
         "one reason stands for all"
     );
-    let store = menu_for(MenuTarget::Store, None, timeline.present());
+    let store = menu_for(MenuTarget::Store, None, timeline.simulation());
     assert!(store[0].disabled_reason.as_deref().is_some_and(|reason| reason.contains("memberlist")));
 }
 
 #[test]
-fn a_restart_is_a_new_process_at_once() {
-    let mut timeline = timeline();
-    let before = timeline.present().pods[1].epoch;
-    choose(&find(&pod_menu(&timeline, 1), 'r'), &mut timeline);
-    let pod = &timeline.present().pods[1];
-    assert!(pod.is_up() && pod.epoch == before + 1);
+fn restart_starts_a_new_process_immediately() {
+    let mut timeline = healthy_timeline();
+    let epoch_before = timeline.simulation().pods[1].epoch;
+    choose(&find_item(&pod_menu(&timeline, 1), 'r'), &mut timeline);
+    let pod = &timeline.simulation().pods[1];
+    assert!(pod.is_up() && pod.epoch == epoch_before + 1);
 }
 
 #[test]
 fn each_fault_offers_its_reverse_action() {
-    let mut timeline = timeline();
-    let pause = find(&pod_menu(&timeline, 1), 'p');
+    let mut timeline = healthy_timeline();
+    let pause = find_item(&pod_menu(&timeline, 1), 'p');
     choose(&pause, &mut timeline);
-    let resume = find(&pod_menu(&timeline, 1), 'p');
+    let resume = find_item(&pod_menu(&timeline, 1), 'p');
     assert!(pause.danger && !resume.danger && pause.label == "Pause", "{resume:?}");
     choose(&resume, &mut timeline);
-    assert!(!timeline.present().pods[1].paused);
-    let cut = |timeline: &Timeline| {
-        find(&menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.present()), 'x')
+    assert!(!timeline.simulation().pods[1].paused);
+    let cut_item = |timeline: &Timeline| {
+        find_item(&menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation()), 'x')
     };
-    choose(&cut(&timeline), &mut timeline);
-    assert!(cut(&timeline).disabled_reason.is_some());
-    let network = menu_for(MenuTarget::Network, None, timeline.present());
-    choose(&find(&network, 'm'), &mut timeline);
-    assert_eq!(cut(&timeline).disabled_reason, None);
-    let dns = |timeline: &Timeline| menu_for(MenuTarget::Dns, None, timeline.present())[0].clone();
-    choose(&dns(&timeline), &mut timeline);
-    assert!(!dns(&timeline).danger, "it is down, so it can be brought back");
+    choose(&cut_item(&timeline), &mut timeline);
+    assert!(cut_item(&timeline).disabled_reason.is_some());
+    let network_menu = menu_for(MenuTarget::Network, None, timeline.simulation());
+    choose(&find_item(&network_menu, 'm'), &mut timeline);
+    assert_eq!(cut_item(&timeline).disabled_reason, None);
+    let dns_toggle = |timeline: &Timeline| menu_for(MenuTarget::Dns, None, timeline.simulation())[0].clone();
+    choose(&dns_toggle(&timeline), &mut timeline);
+    assert!(!dns_toggle(&timeline).danger, "it is down, so it can be brought back");
 }
 
 #[test]
-fn forgetting_a_running_pod_warns_that_it_returns_and_uses_the_observers_page() {
-    let mut timeline = timeline();
-    let item = find(&menu_for(MenuTarget::Node(1), Some(2), timeline.present()), 'f');
+fn forget_uses_the_observers_endpoint_and_warns_that_a_running_pod_registers_again() {
+    let mut timeline = healthy_timeline();
+    let item = find_item(&menu_for(MenuTarget::Node(1), Some(2), timeline.simulation()), 'f');
     assert!(item.about.contains(" loki-2.") && item.about.ends_with(" 5s."), "{}", item.about);
-    choose(&find(&pod_menu(&timeline, 2), 'k'), &mut timeline);
-    let item = find(&menu_for(MenuTarget::Node(1), Some(2), timeline.present()), 'f');
+    choose(&find_item(&pod_menu(&timeline, 2), 'k'), &mut timeline);
+    let item = find_item(&menu_for(MenuTarget::Node(1), Some(2), timeline.simulation()), 'f');
     assert_eq!(item.disabled_reason.as_deref(), Some("loki-2 is down"));
-    let item = find(&menu_for(MenuTarget::Node(2), None, timeline.present()), 'f');
+    let item = find_item(&menu_for(MenuTarget::Node(2), None, timeline.simulation()), 'f');
     assert!(item.about.ends_with(" loki-0."), "{}", item.about);
 }
 
 #[test]
 fn a_message_can_only_be_dropped_or_delayed_in_flight() {
-    let mut timeline = timeline();
+    let mut timeline = healthy_timeline();
     let in_flight = |timeline: &Timeline| {
-        timeline.present().world.scheduler.iter().find_map(|(at, event)| Some((at, event.what.message_id()?)))
+        timeline.simulation().world.scheduler.iter().find_map(|(at, event)| Some((at, event.what.message_id()?)))
     };
-    let (arrives, message) = loop {
+    let (original_arrival, message) = loop {
         match in_flight(&timeline) {
             Some(found) => break found,
             None => timeline.step(),
         }
     };
-    let items = |timeline: &Timeline| menu_for(MenuTarget::Message(message), None, timeline.present());
+    let items = |timeline: &Timeline| menu_for(MenuTarget::Message(message), None, timeline.simulation());
     let arrival = |timeline: &Timeline| {
-        let mut scheduled = timeline.present().world.scheduler.iter();
+        let mut scheduled = timeline.simulation().world.scheduler.iter();
         scheduled.find(|(_, event)| event.what.message_id() == Some(message)).map(|(at, _)| at)
     };
-    let mut late = timeline.fork();
-    choose(&find(&items(&late), '1'), &mut late);
-    assert_eq!(arrival(&late), Some(arrives + std::time::Duration::from_secs(1)));
-    choose(&find(&items(&timeline), 'x'), &mut timeline);
+    let mut delayed = timeline.fork();
+    choose(&find_item(&items(&delayed), '1'), &mut delayed);
+    assert_eq!(arrival(&delayed), Some(original_arrival + std::time::Duration::from_secs(1)));
+    choose(&find_item(&items(&timeline), 'x'), &mut timeline);
     assert_eq!(arrival(&timeline), None);
     for item in items(&timeline) {
         assert!(item.disabled_reason.is_some(), "{}", item.label);
@@ -184,13 +186,13 @@ fn a_message_can_only_be_dropped_or_delayed_in_flight() {
 
 #[test]
 fn a_link_is_healed_both_ways() {
-    let mut timeline = timeline();
-    let link = |timeline: &Timeline| menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.present());
-    assert!(find(&link(&timeline), 'm').disabled_reason.is_some());
+    let mut timeline = healthy_timeline();
+    let link_menu = |timeline: &Timeline| menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation());
+    assert!(find_item(&link_menu(&timeline), 'm').disabled_reason.is_some());
     for key in ['x', 'd', 'l'] {
-        choose(&find(&link(&timeline), key), &mut timeline);
-        choose(&find(&link(&timeline), 'm'), &mut timeline);
-        assert!(timeline.present().world.network.is_healthy(), "{key}");
+        choose(&find_item(&link_menu(&timeline), key), &mut timeline);
+        choose(&find_item(&link_menu(&timeline), 'm'), &mut timeline);
+        assert!(timeline.simulation().world.network.is_healthy(), "{key}");
     }
 }
 
@@ -200,25 +202,25 @@ fn an_invalid_answer_explains_the_expected_format() {
     assert_eq!(clock.parse_answer("-1m30s"), Ok(Command::Clock { pod: "loki-1".into(), step_ms: -90_000 }));
     assert!(clock.parse_answer("soon").unwrap_err().ends_with("; write it like 1m30s or 500ms"));
     assert!(MenuPrompt::Push { pod: "loki-1".into() }.parse_answer("app=").is_err());
-    let share = |text| MenuPrompt::NetworkLoss.parse_answer(text).map_err(|_| text);
+    let parse_loss = |text| MenuPrompt::NetworkLoss.parse_answer(text).map_err(|_| text);
     for (text, millionths) in [("5 %", 50_000), ("0.1%", 1_000), ("100", 1_000_000), ("0 %", 0)] {
-        assert_eq!(share(text), Ok(Command::Loss { millionths }));
+        assert_eq!(parse_loss(text), Ok(Command::Loss { millionths }));
     }
     for text in ["", "%", "101 %", "-1", "1e2", "0.00001 %", "five"] {
-        assert_eq!(share(text), Err(text));
+        assert_eq!(parse_loss(text), Err(text));
     }
 }
 
 #[test]
-fn a_running_pod_is_usually_stopped_a_paused_one_resumed_and_a_dead_one_started() {
-    let mut timeline = timeline();
+fn primary_actions_depend_on_the_pod_state() {
+    let mut timeline = healthy_timeline();
     let labels = |timeline: &Timeline| {
         let items = pod_menu(timeline, 1);
         primary_actions(&items).into_iter().map(|index| items[index].label.clone()).collect::<Vec<_>>()
     };
     assert_eq!(labels(&timeline), ["Kill", "Shut down"]);
-    choose(&find(&pod_menu(&timeline, 1), 'p'), &mut timeline);
+    choose(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
     assert_eq!(labels(&timeline), ["Resume", "Kill"]);
-    choose(&find(&pod_menu(&timeline, 1), 'k'), &mut timeline);
+    choose(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
     assert_eq!(labels(&timeline), ["Start", "Forget its entry"]);
 }

@@ -7,15 +7,15 @@ use crate::base::time::Instant;
 use crate::draw::ring::{IngesterView, RingEntry};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{AdvanceResult, Simulation, Span, TimedCommand};
+use crate::sim::{AdvanceResult, Simulation, GoDuration, TimedCommand};
 use crate::simulator::actions::script::executed_count;
 use crate::simulator::run::health_history::HealthProbe;
 use crate::simulator::story::events;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::ServiceStatus;
+use crate::simulator::view::ring_view::RequestStatus;
 
-const SECOND: Duration = Duration::from_secs(1);
-/// The work budget of one call, see [`Simulation::work`].
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// The maximum amount of simulation work per call to `advise`. See [`Simulation::work`] for the unit.
 const WORK_BUDGET: u64 = 4_000;
 /// How long a remedy gets to end a failure, on top of a pod's WAL replay time.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
@@ -27,12 +27,12 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(75);
 /// Finds the remedy that works, by trying the candidates in order.
 #[derive(Debug, Default)]
 pub struct Adviser {
-    /// The situation that the candidates are for. The search restarts when it changes.
-    situation: Option<Situation>,
+    /// The cluster state that the candidates were computed for. The search restarts when it changes.
+    cluster_state: Option<ClusterState>,
     candidates: Vec<Remedy>,
     /// How many candidates have been tried.
     tried_count: usize,
-    trial: Option<Trial>,
+    trial: Option<RemedyTrial>,
     /// The index of the best candidate so far.
     best: Option<usize>,
     /// The index of the first candidate that reduces the damage without ending the failure.
@@ -40,36 +40,40 @@ pub struct Adviser {
     is_done: bool,
 }
 
+/// The aspects of a cluster that determine which remedies apply.
 #[derive(Debug, PartialEq)]
-struct Situation {
+struct ClusterState {
+    /// For each ingester: its process state and, if it has a ring entry, the entry's state and whether it is
+    /// unhealthy.
     ingesters: Vec<(ProcessState, Option<(InstanceState, bool)>)>,
     ring_count: usize,
     requests_fail: bool,
     is_network_healthy: bool,
     is_store_down: bool,
-    /// The total number of commands, and how many have run.
+    /// The total number of scripted commands, and the number that have run.
     step_counts: (usize, usize),
 }
 
+/// A copy of the simulation in which one remedy has been applied.
 #[derive(Debug)]
-struct Trial {
+struct RemedyTrial {
     simulation: Simulation,
     probe: HealthProbe,
     next_check_at: Instant,
     deadline: Instant,
 }
 
-impl Situation {
-    fn new(picture: &ClusterDiagram, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
-        let entry_status = |entry_status: RingEntry| (entry_status.state, entry_status.is_unhealthy());
-        let fails = |side: &ServiceStatus| side.fails() || !side.cut_off.is_empty();
-        let ingesters = picture.view().ingesters.iter();
+impl ClusterState {
+    fn new(diagram: &ClusterDiagram, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
+        let entry_status = |entry: RingEntry| (entry.state, entry.is_unhealthy());
+        let fails = |status: &RequestStatus| status.fails() || !status.cut_off.is_empty();
+        let ingesters = diagram.view().ingesters.iter();
         Self {
             ingesters: ingesters
                 .map(|ingester: &IngesterView| (ingester.process, ingester.entry.map(entry_status)))
                 .collect(),
-            ring_count: picture.ring_count(),
-            requests_fail: picture.services().any(fails),
+            ring_count: diagram.ring_count(),
+            requests_fail: diagram.request_statuses().any(fails),
             is_network_healthy: simulation.world.network.is_healthy(),
             is_store_down: simulation.world.is_store_down(),
             step_counts: (steps.len(), executed_count(steps, simulation.now())),
@@ -82,19 +86,19 @@ impl Adviser {
     /// precedence.
     pub fn advise(
         &mut self,
-        picture: &ClusterDiagram,
+        diagram: &ClusterDiagram,
         simulation: &Simulation,
         steps: &[TimedCommand],
         selected: Option<u32>,
     ) -> Option<&Remedy> {
-        let situation = Situation::new(picture, simulation, steps);
-        if self.situation.as_ref() != Some(&situation) {
+        let cluster_state = ClusterState::new(diagram, simulation, steps);
+        if self.cluster_state.as_ref() != Some(&cluster_state) {
             let previous_best = self.best.map(|index| self.candidates.swap_remove(index));
             let candidates = Remedy::candidates(simulation, steps);
             // Keep offering the previous remedy until a better one is found, so that the button doesn't
             // flicker.
             let best = candidates.iter().position(|remedy| Some(remedy) == previous_best.as_ref());
-            *self = Self { situation: Some(situation), candidates, best, ..Self::default() };
+            *self = Self { cluster_state: Some(cluster_state), candidates, best, ..Self::default() };
         }
         self.advance_trial(simulation, steps);
         let for_selected = self.candidates.iter().find(|remedy| selected.is_some() && remedy.pod == selected);
@@ -109,7 +113,7 @@ impl Adviser {
 
     /// Advances the current trial, or starts the next one. A trial is checked once per simulated second.
     fn advance_trial(&mut self, simulation: &Simulation, steps: &[TimedCommand]) {
-        let requests_fail = self.situation.as_ref().is_some_and(|situation| situation.requests_fail);
+        let requests_fail = self.cluster_state.as_ref().is_some_and(|state| state.requests_fail);
         if self.is_done {
             return;
         }
@@ -124,7 +128,7 @@ impl Adviser {
         if trial.simulation.advance(trial.next_check_at, WORK_BUDGET) == AdvanceResult::OutOfBudget {
             return;
         }
-        trial.next_check_at = trial.next_check_at + SECOND;
+        trial.next_check_at = trial.next_check_at + CHECK_INTERVAL;
         let has_recovered = requests_fail && trial.probe.measure(&trial.simulation).all_requests_work();
         if !has_recovered && trial.simulation.now() < trial.deadline {
             return;
@@ -139,22 +143,22 @@ impl Adviser {
         self.tried_count += 1;
     }
 
-    fn start_trial(&self, remedy: &Remedy, simulation: &Simulation, steps: &[TimedCommand]) -> Option<Trial> {
+    fn start_trial(&self, remedy: &Remedy, simulation: &Simulation, steps: &[TimedCommand]) -> Option<RemedyTrial> {
         let now = simulation.now();
-        let mut copy = simulation.clone();
-        copy.world.watch_packets = false;
+        let mut trial_simulation = simulation.clone();
+        trial_simulation.world.watch_packets = false;
         for command in &remedy.commands {
-            copy.apply(command.clone()).ok()?;
+            trial_simulation.apply(command.clone()).ok()?;
         }
-        let replay = simulation.world.options.ingester.wal_replay.min(Span::secs(90));
-        let timeout = match self.situation.as_ref() {
-            Some(situation) if situation.ring_count > 1 => DISCOVERY_TIMEOUT,
-            Some(situation) if situation.requests_fail => RECOVERY_TIMEOUT + replay.0,
+        let wal_replay = simulation.world.options.ingester.wal_replay.min(GoDuration::secs(90));
+        let timeout = match self.cluster_state.as_ref() {
+            Some(state) if state.ring_count > 1 => DISCOVERY_TIMEOUT,
+            Some(state) if state.requests_fail => RECOVERY_TIMEOUT + wal_replay.0,
             _ => MIN_EFFECT_DURATION,
         };
         // Stop before the next scheduled command, so that the remedy doesn't get the credit for it.
         let next_event = events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
         let deadline = next_event.map_or(now + timeout, |next_event| next_event.min(now + timeout));
-        Some(Trial { simulation: copy, probe: HealthProbe::default(), next_check_at: now + SECOND, deadline })
+        Some(RemedyTrial { simulation: trial_simulation, probe: HealthProbe::default(), next_check_at: now + CHECK_INTERVAL, deadline })
     }
 }

@@ -7,7 +7,7 @@ pub use adviser::Adviser;
 
 use super::menu::pod_serving_ring;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, Pod, Simulation, Span, TimedCommand};
+use crate::sim::{Command, Pod, Simulation, GoDuration, TimedCommand};
 use crate::simulator::run::health_history::is_missing;
 use crate::simulator::story::phrases::store_name;
 use crate::simulator::story::{events, ingester_names};
@@ -84,29 +84,30 @@ impl Remedy {
         if simulation.is_rolling() {
             return remedies;
         }
-        let lost: Vec<_> = missing_ingesters(simulation, steps).collect();
-        let mut zones = Vec::new();
-        for pod in &lost {
+        let missing: Vec<_> = missing_ingesters(simulation, steps).collect();
+        let mut lost_zones = Vec::new();
+        for pod in &missing {
             match lost_zone(pod, simulation) {
                 _ if pod.paused => remedies.push(Self::resume(pod)),
-                Some(zone) if zones.contains(&zone) => {}
-                Some(zone) => zones.push(zone),
+                Some(zone) if lost_zones.contains(&zone) => {}
+                Some(zone) => lost_zones.push(zone),
                 None => remedies.push(Self::start(&pod.name, &[pod])),
             }
         }
         // Zones come after single pods, because starting one pod is the smaller intervention.
-        for zone in zones {
-            let pods: Vec<_> = lost.iter().copied().filter(|pod| *pod.zone == *zone).collect();
+        for zone in lost_zones {
+            let pods: Vec<_> = missing.iter().copied().filter(|pod| *pod.zone == *zone).collect();
             remedies.push(Self::start(&ingester_names::zone_label(zone), &pods));
         }
         remedies
             .extend(orphaned_entries(simulation, steps).iter().filter_map(|id| Self::forget(id, simulation)));
         if remedies.is_empty() {
-            let parts = find_islands(simulation);
-            let smallest = parts.iter().filter(|_| parts.len() > 1).min_by_key(|part| part.pods.len());
-            let pod = smallest.and_then(|part| simulation.pods.get(*part.pods.first()? as usize));
+            let islands = find_islands(simulation);
+            let smallest = islands.iter().filter(|_| islands.len() > 1).min_by_key(|island| island.pods.len());
+            let pod = smallest.and_then(|island| simulation.pods.get(*island.pods.first()? as usize));
             if let Some(pod) = pod {
-                // Pods that have just started find each other without help.
+                // The empty remedy (waiting) comes first, because pods that have just started find each other
+                // without help.
                 remedies.extend([Self::new(String::new(), Vec::new(), None), Self::restart(pod)]);
             }
         }
@@ -114,14 +115,14 @@ impl Remedy {
     }
 
     /// The first candidate that has commands.
-    pub fn first(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
+    pub fn first_actionable(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
         Self::candidates(simulation, steps).into_iter().find(|remedy| !remedy.commands.is_empty())
     }
 
     /// The remedy for a failure that won't recover by itself: no command is scheduled, no pod is starting,
     /// and all running ingesters are healthy. `None` if the failure may recover, or if only running the
     /// simulation further can tell.
-    pub fn needed(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
+    pub fn required(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
         if simulation.is_rolling() || events(steps).any(|(at, _)| at > simulation.now()) {
             return None;
         }
@@ -130,11 +131,11 @@ impl Remedy {
             return Some(Self::heal_network(simulation));
         }
         let options = &world.options;
-        let is_permanent = options.deployment.restart_backoff == Span::ZERO
+        let is_permanent = options.deployment.restart_backoff == GoDuration::ZERO
             && !options.ingester.autoforget_unhealthy
             && (world.network.is_healthy() || world.network.cuts().next().is_some())
             && !world.is_store_down();
-        (is_permanent && are_others_healthy(simulation)).then(|| Self::first(simulation, steps)).flatten()
+        (is_permanent && are_others_healthy(simulation)).then(|| Self::first_actionable(simulation, steps)).flatten()
     }
 }
 

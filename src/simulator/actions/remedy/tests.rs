@@ -1,3 +1,5 @@
+//! Tests for which remedy is offered in which scenario.
+
 use std::time::Duration;
 
 use super::*;
@@ -28,13 +30,13 @@ fn run_until(scenario: &str, second: u64) -> Simulator {
 
 /// The label of the remedy that the adviser settles on; empty if there is none.
 fn offered_label(simulator: &Simulator, selected: Option<u32>) -> String {
-    let traced = StreamSelection { tenant: "fake".into(), labels: Labels::parse("{app=\"blog\"}").unwrap() };
-    let mut picture = ClusterDiagram::new(traced);
-    picture.observe(simulator.simulation(), None, Duration::ZERO);
+    let stream = StreamSelection { tenant: "fake".into(), labels: Labels::parse("{app=\"blog\"}").unwrap() };
+    let mut diagram = ClusterDiagram::new(stream);
+    diagram.update(simulator.simulation(), None, Duration::ZERO);
     let mut adviser = Adviser::default();
     loop {
         let remedy =
-            adviser.advise(&picture, simulator.simulation(), simulator.current().steps(), selected).cloned();
+            adviser.advise(&diagram, simulator.simulation(), simulator.current().steps(), selected).cloned();
         if !adviser.is_searching() {
             return label(remedy);
         }
@@ -50,7 +52,7 @@ fn label(remedy: Option<Remedy>) -> String {
 }
 
 fn needed_label(simulator: &Simulator, steps: &[TimedCommand]) -> String {
-    label(Remedy::needed(simulator.simulation(), steps))
+    label(Remedy::required(simulator.simulation(), steps))
 }
 
 #[test]
@@ -62,14 +64,14 @@ fn the_remedy_for_the_selected_ingester_takes_precedence() {
     assert_eq!(offered_label(&two_missing, Some(4)), "Start ingester-4");
     assert_eq!(offered_label(&two_missing, Some(1)), "Resume ingester-1");
     assert_ne!(offered_label(&two_missing, None), "", "one of them is enough");
-    let parts = vec![vec!["ingester-0".into()], vec!["ingester-1".into()]];
+    let partitions = vec![vec!["ingester-0".into()], vec!["ingester-1".into()]];
     let partitioned =
-        run_commands("six-ingesters", vec![kill("ingester-4"), (60, Command::Partition { parts })]);
+        run_commands("six-ingesters", vec![kill("ingester-4"), (60, Command::Partition { parts: partitions })]);
     assert_eq!(offered_label(&partitioned, Some(4)), "Heal the network");
 }
 
 #[test]
-fn the_offered_remedy_is_the_one_that_works() {
+fn the_adviser_offers_a_remedy_that_ends_the_failure() {
     for (scenario, second, expected) in [
         ("six-ingesters", 60, ""),
         // The ingester's node is lost for good, as is a second node later.
@@ -100,8 +102,8 @@ fn a_remedy_is_needed_only_if_the_failure_cannot_recover_by_itself() {
     let simulator = run_commands("six-ingesters", kill_two());
     assert_eq!(needed_label(&simulator, simulator.current().steps()), "Start ingester-4");
     let start = Command::Start { pod: "ingester-4".into(), rename: None, address: None };
-    let later = TimedCommand { at: Span::secs(90), command: start.clone(), note: String::new() };
-    assert_eq!(needed_label(&simulator, &[later]), "");
+    let scheduled_start = TimedCommand { at: GoDuration::secs(90), command: start.clone(), note: String::new() };
+    assert_eq!(needed_label(&simulator, &[scheduled_start]), "");
     let recovering = run_commands("six-ingesters", [kill_two(), vec![(130, start)]].concat());
     assert_eq!(
         needed_label(&recovering, recovering.current().steps()),

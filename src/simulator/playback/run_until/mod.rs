@@ -10,7 +10,7 @@ mod views;
 
 use std::time::Duration;
 
-use served::ServedCheck;
+use served::AvailabilityCheck;
 use stale::StalenessCheck;
 pub use text::ParseConditionError;
 use views::AgreementCheck;
@@ -19,7 +19,7 @@ use crate::base::time::Instant;
 use crate::draw::snapshot::MilestoneTopic;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
-use crate::sim::{JournalEntry, JournalEvent, Simulation, Span, Timeline};
+use crate::sim::{JournalEntry, JournalEvent, Simulation, GoDuration, Timeline};
 use crate::simulator::actions::remedy::Remedy;
 use crate::simulator::run::branch::Branch;
 
@@ -53,7 +53,7 @@ pub enum StopCondition {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SearchHit {
     pub at: Instant,
-    /// A description in one sentence.
+    /// A one-sentence description of the event that met the condition.
     pub why: String,
     /// The pod involved, if any.
     pub pod: Option<u32>,
@@ -63,10 +63,9 @@ pub struct SearchHit {
 pub enum SearchProgress {
     /// The condition is met, and the run is at that event.
     Found(SearchHit),
-    /// Not met yet; call again.
+    /// The search is still in progress: call `run` again.
     Going,
-    /// The condition won't be met, for the given reason: nothing else is scheduled, or the time limit is
-    /// reached.
+    /// The search gave up, for the given reason: nothing else is scheduled, or the time limit was reached.
     Nothing(String),
 }
 
@@ -82,10 +81,10 @@ pub struct ConditionSearch {
     is_first_check: bool,
     agreement: AgreementCheck,
     staleness: StalenessCheck,
-    served: ServedCheck,
+    availability: AvailabilityCheck,
 }
 
-/// The limit is in virtual time.
+/// The maximum virtual time that a search simulates.
 pub const MAX_SEARCH_TIME: Duration = Duration::from_secs(3600);
 const NOTHING_SCHEDULED: &str = "nothing else is scheduled";
 
@@ -93,17 +92,17 @@ impl ConditionSearch {
     /// Starts a search at the simulation's current time.
     pub fn new(condition: StopCondition, simulation: &Simulation) -> Self {
         let journal = &simulation.world.journal;
-        let tally = simulation.world.ledger.tally;
+        let totals = simulation.world.ledger.tally;
         Self {
             condition,
             started_at: simulation.now(),
             entries_checked: journal.total_written(),
-            pushes_failed: tally.pushes_failed,
-            queries_failed: tally.queries_failed,
+            pushes_failed: totals.pushes_failed,
+            queries_failed: totals.queries_failed,
             is_first_check: true,
             agreement: AgreementCheck::default(),
             staleness: StalenessCheck::default(),
-            served: ServedCheck::default(),
+            availability: AvailabilityCheck::default(),
         }
     }
 
@@ -116,7 +115,7 @@ impl ConditionSearch {
     }
 
     /// When the search gives up.
-    pub fn limit(&self) -> Instant {
+    pub fn time_limit(&self) -> Instant {
         match self.condition {
             StopCondition::At(_) => Instant::NEVER,
             _ => self.started_at + MAX_SEARCH_TIME,
@@ -127,7 +126,7 @@ impl ConditionSearch {
     fn check(&mut self, simulation: &Simulation) -> Option<SearchHit> {
         let at = simulation.now();
         let is_first = std::mem::replace(&mut self.is_first_check, false);
-        let hit = |why: String, pod: Option<u32>| Some(SearchHit { at, why, pod });
+        let hit = |description: String, pod: Option<u32>| Some(SearchHit { at, why: description, pod });
         match &self.condition {
             StopCondition::At(instant) => (at >= *instant).then(|| SearchHit {
                 at,
@@ -135,39 +134,39 @@ impl ConditionSearch {
                 pod: None,
             }),
             StopCondition::FirstFailedPush => {
-                let failed = simulation.world.ledger.tally.pushes_failed;
-                if failed == self.pushes_failed {
+                let failed_count = simulation.world.ledger.tally.pushes_failed;
+                if failed_count == self.pushes_failed {
                     return None;
                 }
-                self.pushes_failed = failed;
-                let (why, pod) = latest_failure(simulation, "a push", push_error);
-                hit(why, pod)
+                self.pushes_failed = failed_count;
+                let (description, pod) = latest_failure(simulation, "a push", push_error);
+                hit(description, pod)
             }
             StopCondition::FirstFailedQuery => {
-                let failed = simulation.world.ledger.tally.queries_failed;
-                if failed == self.queries_failed {
+                let failed_count = simulation.world.ledger.tally.queries_failed;
+                if failed_count == self.queries_failed {
                     return None;
                 }
-                self.queries_failed = failed;
-                let (why, pod) = latest_failure(simulation, "a query", query_error);
-                hit(why, pod)
+                self.queries_failed = failed_count;
+                let (description, pod) = latest_failure(simulation, "a query", query_error);
+                hit(description, pod)
             }
-            StopCondition::Served => self.served.check(simulation).and_then(|why| hit(why, None)),
+            StopCondition::Served => self.availability.check(simulation).and_then(|description| hit(description, None)),
             StopCondition::ViewsAgree => {
                 let has_changes = self.poll_changes(simulation);
-                self.agreement.check(simulation, has_changes || is_first).and_then(|why| hit(why, None))
+                self.agreement.check(simulation, has_changes || is_first).and_then(|description| hit(description, None))
             }
             StopCondition::Unhealthy { .. } => {
                 let has_changes = self.poll_changes(simulation);
                 let StopCondition::Unhealthy { id } = &self.condition else { return None };
                 self.staleness
                     .check(id, simulation, has_changes || is_first)
-                    .and_then(|(why, pod)| hit(why, Some(pod)))
+                    .and_then(|(description, pod)| hit(description, Some(pod)))
             }
             StopCondition::Suspected { pod } if is_first => {
                 let pod = pod.clone();
                 self.entries_checked = simulation.world.journal.total_written();
-                existing_suspicion(&pod, simulation).and_then(|(why, pod)| hit(why, Some(pod)))
+                existing_suspicion(&pod, simulation).and_then(|(description, pod)| hit(description, Some(pod)))
             }
             StopCondition::Suspected { .. } | StopCondition::LogLine { .. } => self.check_journal(simulation),
             // Milestones come from the record: see `run_to_milestone`.
@@ -180,12 +179,12 @@ impl ConditionSearch {
         match &self.condition {
             StopCondition::At(instant) => Some(*instant),
             StopCondition::Unhealthy { id } => self.staleness.deadline(id, simulation),
-            StopCondition::Served => Some(self.served.next_check_at),
+            StopCondition::Served => Some(self.availability.next_check_at),
             _ => None,
         }
     }
 
-    /// Runs until the condition is met, but for at most a `budget` of [`Simulation::work`].
+    /// Runs until the condition is met, or until `budget` units of [`Simulation::work`] are used up.
     pub fn run(&mut self, branch: &mut Branch, budget: u64) -> SearchProgress {
         let progress = match self.condition {
             StopCondition::NextMilestone => self.run_to_milestone(branch, budget),
@@ -195,16 +194,16 @@ impl ConditionSearch {
         progress
     }
 
-    /// Runs to the first milestone after the search's start, skipping details. The milestone may be on record
-    /// from an earlier visit, or be the next one recorded.
+    /// Runs to the first milestone after the start of the search, ignoring `Detail` milestones. The milestone
+    /// may already be in the record if the run has been simulated past it.
     fn run_to_milestone(&self, branch: &mut Branch, budget: u64) -> SearchProgress {
         let mut remaining = budget;
         while remaining > 0 {
-            let work = branch.simulation().work();
+            let work_before = branch.simulation().work();
             let milestones = &branch.record().history.milestones;
-            let first = milestones.partition_point(|milestone| milestone.at <= self.started_at);
-            let next = milestones[first..].iter().find(|milestone| milestone.topic != MilestoneTopic::Detail);
-            match (next, branch.simulation().next_at()) {
+            let first_index = milestones.partition_point(|milestone| milestone.at <= self.started_at);
+            let next = milestones[first_index..].iter().find(|milestone| milestone.topic != MilestoneTopic::Detail);
+            match (next, branch.simulation().next_event_at()) {
                 (Some(next), _) if next.at <= branch.now() => {
                     return SearchProgress::Found(SearchHit {
                         at: next.at,
@@ -217,55 +216,55 @@ impl ConditionSearch {
                     branch.advance(at, || false);
                 }
                 (None, None) => return SearchProgress::Nothing(NOTHING_SCHEDULED.into()),
-                (None, Some(next)) if next > self.limit() => {
-                    branch.advance(self.limit(), || true);
-                    return SearchProgress::Nothing(format!("not within {}", Span(MAX_SEARCH_TIME)));
+                (None, Some(next_event_at)) if next_event_at > self.time_limit() => {
+                    branch.advance(self.time_limit(), || true);
+                    return SearchProgress::Nothing(format!("not within {}", GoDuration(MAX_SEARCH_TIME)));
                 }
                 (None, Some(_)) => branch.step(),
             }
-            remaining = remaining.saturating_sub(branch.simulation().work() - work + 1);
+            remaining = remaining.saturating_sub(branch.simulation().work() - work_before + 1);
         }
         SearchProgress::Going
     }
 
     fn run_to_event(&mut self, timeline: &mut Timeline, budget: u64) -> SearchProgress {
         if self.is_first_check {
-            if let Some(found) = self.check(timeline.present()) {
-                return SearchProgress::Found(found);
+            if let Some(hit) = self.check(timeline.simulation()) {
+                return SearchProgress::Found(hit);
             }
             // Don't simulate an hour of an outage that only the user can end.
             if self.condition == StopCondition::Served
-                && let Some(remedy) = Remedy::needed(timeline.present(), timeline.steps())
+                && let Some(remedy) = Remedy::required(timeline.simulation(), timeline.commands())
             {
                 return SearchProgress::Nothing(remedy.words);
             }
         }
         let mut remaining = budget;
         while remaining > 0 {
-            let (work, checked_before) = (timeline.present().work(), self.entries_checked);
-            let deadline = self.deadline(timeline.present());
-            let limit = self.limit();
-            let next = timeline.present().next_at();
-            let to = [next, deadline].into_iter().flatten().min();
+            let (work_before, checked_before) = (timeline.simulation().work(), self.entries_checked);
+            let deadline = self.deadline(timeline.simulation());
+            let limit = self.time_limit();
+            let next_event_at = timeline.simulation().next_event_at();
+            let to = [next_event_at, deadline].into_iter().flatten().min();
             match to {
                 None => return SearchProgress::Nothing(NOTHING_SCHEDULED.into()),
                 Some(to) if to > limit => {
                     timeline.advance(limit, u64::MAX);
-                    return SearchProgress::Nothing(format!("not within {}", Span(MAX_SEARCH_TIME)));
+                    return SearchProgress::Nothing(format!("not within {}", GoDuration(MAX_SEARCH_TIME)));
                 }
                 // Events at the deadline come first, as they may postpone it.
-                Some(to) if next == Some(to) => timeline.step(),
+                Some(to) if next_event_at == Some(to) => timeline.step(),
                 Some(to) => {
                     timeline.advance(to, u64::MAX);
                 }
             }
-            if let Some(found) = self.check(timeline.present()) {
-                return SearchProgress::Found(found);
+            if let Some(hit) = self.check(timeline.simulation()) {
+                return SearchProgress::Found(hit);
             }
-            let pods = timeline.present().pods.len() as u64;
+            let pod_count = timeline.simulation().pods.len() as u64;
             // Comparing all copies of the ring counts as work too.
-            let check_cost = if self.entries_checked == checked_before { 1 } else { 1 + pods * pods / 100 };
-            remaining = remaining.saturating_sub(timeline.present().work() - work + check_cost);
+            let check_cost = if self.entries_checked == checked_before { 1 } else { 1 + pod_count * pod_count / 100 };
+            remaining = remaining.saturating_sub(timeline.simulation().work() - work_before + check_cost);
         }
         SearchProgress::Going
     }
@@ -273,14 +272,14 @@ impl ConditionSearch {
     /// Whether there are new journal entries about rings or running processes. Marks all entries as checked.
     fn poll_changes(&mut self, simulation: &Simulation) -> bool {
         let journal = &simulation.world.journal;
-        let written = journal.total_written();
-        if written == self.entries_checked {
+        let written_count = journal.total_written();
+        if written_count == self.entries_checked {
             return false;
         }
-        let mut new_entries = 0;
+        let mut new_entry_count = 0;
         let mut has_changes = false;
         for entry in journal.since(self.entries_checked) {
-            new_entries += 1;
+            new_entry_count += 1;
             has_changes |= matches!(
                 entry.what,
                 JournalEvent::Instance { .. }
@@ -289,27 +288,28 @@ impl ConditionSearch {
                     | JournalEvent::Fault { .. }
             );
         }
-        // Dropped entries may have contained anything.
-        has_changes |= new_entries < written - self.entries_checked;
-        self.entries_checked = written;
+        // If entries were evicted from the journal before they were checked, assume that they contained a
+        // change.
+        has_changes |= new_entry_count < written_count - self.entries_checked;
+        self.entries_checked = written_count;
         has_changes
     }
 
     fn check_journal(&mut self, simulation: &Simulation) -> Option<SearchHit> {
         let journal = &simulation.world.journal;
-        let written = journal.total_written();
-        if written == self.entries_checked {
+        let written_count = journal.total_written();
+        if written_count == self.entries_checked {
             return None;
         }
-        let first_unchecked = std::mem::replace(&mut self.entries_checked, written);
+        let first_unchecked = std::mem::replace(&mut self.entries_checked, written_count);
         for entry in journal.since(first_unchecked) {
-            let why = match &self.condition {
+            let description = match &self.condition {
                 StopCondition::Suspected { pod } => match_suspicion(pod, entry, simulation),
                 StopCondition::LogLine { text } => match_log_line(text, entry, simulation),
                 _ => None,
             };
-            if let Some(why) = why {
-                return Some(SearchHit { at: entry.at, why, pod: entry.pod });
+            if let Some(description) = description {
+                return Some(SearchHit { at: entry.at, why: description, pod: entry.pod });
             }
         }
         None
@@ -336,9 +336,9 @@ fn latest_failure(
     request: &str,
     error_of: impl Fn(&JournalEvent) -> Option<&String>,
 ) -> (String, Option<u32>) {
-    let newest = simulation.world.journal.entries().rev().take(1000);
-    let failed = newest.filter_map(|entry| Some((error_of(&entry.what)?, entry.pod))).next();
-    match failed {
+    let recent_entries = simulation.world.journal.entries().rev().take(1000);
+    let failure = recent_entries.filter_map(|entry| Some((error_of(&entry.what)?, entry.pod))).next();
+    match failure {
         Some((error, Some(pod))) => {
             (format!("{request} through {} failed: {error}", pod_name(simulation, pod)), Some(pod))
         }
@@ -351,8 +351,8 @@ fn pod_name(simulation: &Simulation, pod: u32) -> &str {
     simulation.pods.get(pod as usize).map_or("no pod", |pod| &pod.name)
 }
 
-/// Whether a memberlist name belongs to a pod: the pod's name, optionally with a random suffix of eight hex
-/// digits.
+/// Whether a memberlist node name belongs to a pod. A node name is the pod's name, optionally with a random
+/// suffix of eight hex digits.
 fn is_node_of(node: &str, pod: &str) -> bool {
     let Some(rest) = node.strip_prefix(pod) else { return false };
     let is_suffix = |digits: &str| digits.len() == 8 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());

@@ -1,3 +1,5 @@
+//! The check for `StopCondition::Served`: pushes and queries work again.
+
 use std::time::Duration;
 
 use crate::base::time::Instant;
@@ -6,7 +8,7 @@ use crate::simulator::run::health_history::HealthProbe;
 
 /// Checks whether queries and pushes of all streams work, in every part of the cluster.
 #[derive(Debug, Clone, Default)]
-pub(super) struct ServedCheck {
+pub(super) struct AvailabilityCheck {
     pub(super) next_check_at: Instant,
     probe: HealthProbe,
 }
@@ -14,7 +16,7 @@ pub(super) struct ServedCheck {
 /// Polling is needed because heartbeats expire without any event.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-impl ServedCheck {
+impl AvailabilityCheck {
     pub(super) fn check(&mut self, simulation: &Simulation) -> Option<String> {
         if simulation.now() < self.next_check_at {
             return None;

@@ -1,15 +1,18 @@
+//! The check for `StopCondition::Unhealthy`: a process sees an instance's heartbeat as expired.
+
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::RING;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::ring::{HeartbeatHealth, InstanceState};
-use crate::sim::{Pod, Process, Simulation, Span, StoreKind};
+use crate::sim::{Pod, Process, Simulation, GoDuration, StoreKind};
 
 /// Finds out when a process will next see an instance as UNHEALTHY.
 ///
-/// Heartbeats in a copy only get newer, except for state changes, which are in the journal. So a computed time is
-/// never too late; when it is reached, all processes are checked again.
+/// Heartbeats in a process's copy of the ring only get newer, except on state changes, which are in the
+/// journal. The cached expiry is therefore never too late. When it is reached, all processes are checked
+/// again.
 #[derive(Debug, Clone, Default)]
 pub(super) struct StalenessCheck {
     /// The earliest instant at which a heartbeat can become too old.
@@ -36,18 +39,18 @@ impl StalenessCheck {
             let process = watching_process(pod)?;
             let entry = process.desc(RING)?.ingesters.get(id)?;
             let timeout = process.heartbeat_timeout;
-            let wall = process.wall_time(&simulation.world);
+            let wall_time = process.wall_time(&simulation.world);
             let is_stale = entry.state != InstanceState::Left
-                && !HeartbeatHealth::at(wall, timeout).is_recent(entry.timestamp);
-            let age = wall.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default();
+                && !HeartbeatHealth::at(wall_time, timeout).is_recent(entry.timestamp);
+            let age = wall_time.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default();
             is_stale.then(|| {
-                let why = format!(
+                let description = format!(
                     "{} sees {id} as UNHEALTHY: its last heartbeat is {} old, the limit is {}",
                     pod.name,
                     format_age(age),
-                    Span(timeout)
+                    GoDuration(timeout)
                 );
-                (why, pod.index)
+                (description, pod.index)
             })
         };
         let found = simulation.pods.iter().find_map(check_pod);
@@ -91,8 +94,8 @@ fn expires_at(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
     let process = watching_process(pod)?;
     let entry = process.desc(RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
     let timeout = process.heartbeat_timeout;
-    let last_good = WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
+    let last_healthy_nanos = WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
     let start_nanos = simulation.world.clock(process.clock_offset).at(Instant::START).unix_nanos();
-    let nanos = u64::try_from((last_good - start_nanos + 1).max(0)).unwrap_or(u64::MAX);
+    let nanos = u64::try_from((last_healthy_nanos - start_nanos + 1).max(0)).unwrap_or(u64::MAX);
     Some(Instant::START + Duration::from_nanos(nanos))
 }

@@ -1,3 +1,5 @@
+//! Formats and parses `StopCondition`s, for display and for links.
+
 use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
@@ -5,9 +7,9 @@ use std::time::Duration;
 use super::StopCondition;
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::Span;
+use crate::sim::GoDuration;
 
-/// The text is not a condition.
+/// The error for text that isn't a valid stop condition.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "{text:?} is not a condition; use push-fails, query-fails, served, views-agree, milestone, unhealthy:ID, \
@@ -98,8 +100,8 @@ impl FromStr for StopCondition {
     }
 }
 
-fn since_start(at: Instant) -> Span {
-    Span(Duration::from_nanos(at.nanos()))
+fn since_start(at: Instant) -> GoDuration {
+    GoDuration(Duration::from_nanos(at.nanos()))
 }
 
 #[cfg(test)]

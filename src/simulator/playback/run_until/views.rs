@@ -1,3 +1,5 @@
+//! The check for `StopCondition::ViewsAgree`: all processes have the same copy of the ring.
+
 use std::sync::Arc;
 
 use super::RING;
@@ -22,7 +24,8 @@ struct ViewDifference {
     id: Option<Arc<str>>,
 }
 
-/// Changes whenever a process or its copy of the ring changes.
+/// A value that changes whenever a process restarts or its copy of the ring changes: the process's epoch, the
+/// version in its KV store, and the address of the watched `Desc`.
 type ViewVersion = (u32, u64, usize);
 
 impl AgreementCheck {
@@ -42,15 +45,15 @@ impl AgreementCheck {
             return None;
         }
         let observers: Vec<_> = simulation.pods.iter().filter_map(as_observer).collect();
-        let (first, reference) = *observers.first()?;
+        let (reference_pod, reference) = *observers.first()?;
         // The pair that differed last is likely to differ again.
         let start = observers.partition_point(|(pod, _)| pod.index < resume_at);
         let others = observers[start..].iter().chain(&observers[..start]);
-        self.difference = others.filter(|(pod, _)| pod.index != first.index).find_map(|(pod, process)| {
+        self.difference = others.filter(|(pod, _)| pod.index != reference_pod.index).find_map(|(pod, process)| {
             let id = first_difference(reference.view(RING), process.view(RING))?;
             let with_version =
                 |pod: &Pod| view_version(simulation, pod.index).map(|version| (pod.index, version));
-            Some(ViewDifference { pods: [with_version(first)?, with_version(pod)?], id })
+            Some(ViewDifference { pods: [with_version(reference_pod)?, with_version(pod)?], id })
         });
         if self.difference.is_some() {
             return None;
@@ -64,7 +67,7 @@ impl AgreementCheck {
             (_, 0) => None,
             (1, _) => Some(format!(
                 "{} has the only copy, with {}",
-                first.name,
+                reference_pod.name,
                 plain_plural(instance_count, "instance")
             )),
             _ => Some(format!(
@@ -100,13 +103,13 @@ fn as_observer(pod: &Pod) -> Option<(&Pod, &Process)> {
     process.slot(RING).map(|_| (pod, process))
 }
 
-/// Whether a pod belongs to the initial ones of its group but has not started yet. Otherwise the first pod of a
-/// starting cluster would agree with itself.
+/// Whether a pod is one of its group's initial pods but has not started yet. The check waits for such pods,
+/// because otherwise the first pod of a starting cluster would trivially agree with itself.
 fn is_yet_to_start(pod: &Pod, simulation: &Simulation) -> bool {
     let group = &simulation.world.options.groups[pod.group as usize];
     let group_start = Instant::START + group.start_at.0;
-    let started = group.started.unwrap_or(group.count);
-    pod.epoch == 0 && !pod.foreign && pod.ordinal < started && simulation.now() >= group_start
+    let initial_count = group.started.unwrap_or(group.count);
+    pod.epoch == 0 && !pod.foreign && pod.ordinal < initial_count && simulation.now() >= group_start
 }
 
 fn view_version(simulation: &Simulation, pod: u32) -> Option<ViewVersion> {

@@ -65,7 +65,8 @@ impl SettingsDraft {
         Ok(if settled.check().is_ok() { settled } else { edited })
     }
 
-    /// Adds an edit for the cluster that runs as `running`. On an error, the draft is unchanged.
+    /// Adds an edit to the draft. `running` is the scenario of the running cluster. On an error, the draft is
+    /// unchanged.
     pub fn add(&mut self, running: &Scenario, edit: SettingEdit) -> Result<ChangeEffect, ScenarioError> {
         let mut updated = self.clone();
         if let SettingEdit::Set { path, .. } = &edit {
@@ -95,7 +96,7 @@ impl SettingsDraft {
     /// Describes each pending edit, such as `Replication factor: 3 → 1`.
     pub fn describe(&self, running: &Scenario) -> Vec<String> {
         let values = SettingValues::from_scenario(running);
-        let or_nothing = |text: String| if text.is_empty() { "nothing".to_owned() } else { text };
+        let text_or_placeholder = |text: String| if text.is_empty() { "nothing".to_owned() } else { text };
         let describe_edit = |edit: &SettingEdit| match edit {
             SettingEdit::Set { path, text } => {
                 let label = find(path).map_or("", |setting| setting.label);
@@ -111,7 +112,7 @@ impl SettingsDraft {
                 } else {
                     String::new()
                 };
-                format!("{label}{group_suffix}: {} → {}", or_nothing(before), or_nothing(text.clone()))
+                format!("{label}{group_suffix}: {} → {}", text_or_placeholder(before), text_or_placeholder(text.clone()))
             }
             SettingEdit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
             SettingEdit::RemoveGroup { name, .. } => format!("Without the group {name}"),
@@ -127,9 +128,9 @@ impl SettingsDraft {
     /// refers to.
     fn remove_edits_of(&mut self, path: &str) {
         let is_same = |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path: edit_path, .. } if edit_path == path);
-        let is_group = path.starts_with("groups.");
+        let is_group_setting = path.starts_with("groups.");
         let last_removal = self.0.iter().rposition(|edit| matches!(edit, SettingEdit::RemoveGroup { .. }));
-        let first_removable = if is_group { last_removal.map_or(0, |index| index + 1) } else { 0 };
+        let first_removable = if is_group_setting { last_removal.map_or(0, |index| index + 1) } else { 0 };
         let mut count = 0;
         self.0.retain(|edit| {
             count += 1;
@@ -143,7 +144,7 @@ impl SettingEdit {
         match self {
             Self::Set { path, text } => set(scenario, path, text),
             Self::AddGroup(target) => add_group(scenario, *target),
-            Self::RemoveGroup { number, .. } => remove_group(scenario, *number),
+            Self::RemoveGroup { number: index, .. } => remove_group(scenario, *index),
         }
     }
 }
@@ -152,14 +153,14 @@ impl SettingEdit {
 pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
     let mut scenario = scenario.clone();
     let mut executed: Vec<&TimedCommand> =
-        scenario.steps.iter().filter(|timed| Instant::START + timed.at.0 <= at).collect();
-    executed.sort_by_key(|timed| timed.at);
-    let loss = scenario.options.network.loss;
+        scenario.steps.iter().filter(|step| Instant::START + step.at.0 <= at).collect();
+    executed.sort_by_key(|step| step.at);
+    let initial_loss = scenario.options.network.loss;
     let mut options = scenario.options.clone();
     for TimedCommand { command, .. } in executed {
         match command {
             Command::Loss { millionths } => options.network.loss = *millionths,
-            Command::Heal {} => options.network.loss = loss,
+            Command::Heal {} => options.network.loss = initial_loss,
             Command::Scale { group, count } => {
                 options
                     .groups
@@ -178,7 +179,7 @@ pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
 mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
-    use crate::sim::{Simulation, Span, WorkloadChange};
+    use crate::sim::{Simulation, GoDuration, WorkloadChange};
 
     fn three_ingesters() -> Scenario {
         catalog::find("healthy-3").unwrap()
@@ -264,7 +265,7 @@ mod tests {
     fn effective_settings_include_the_commands_run_so_far() {
         let mut scenario = three_ingesters();
         let step =
-            |at: u64, command: Command| TimedCommand { at: Span::secs(at), command, note: String::new() };
+            |at: u64, command: Command| TimedCommand { at: GoDuration::secs(at), command, note: String::new() };
         let change = WorkloadChange { skew: Some(2), ..WorkloadChange::default() };
         scenario.steps = vec![
             step(30, Command::Scale { group: "loki".into(), count: 5 }),
@@ -272,12 +273,12 @@ mod tests {
             step(10, Command::Loss { millionths: 20_000 }),
             step(40, Command::Heal {}),
         ];
-        let at = |secs: u64| {
-            let options = effective_scenario(&scenario, Instant::START + Span::secs(secs).0).options;
+        let values_at = |secs: u64| {
+            let options = effective_scenario(&scenario, Instant::START + GoDuration::secs(secs).0).options;
             (options.groups[0].count, options.workload.skew, options.network.loss)
         };
         assert_eq!(
-            [at(9), at(10), at(25), at(30), at(40)],
+            [values_at(9), values_at(10), values_at(25), values_at(30), values_at(40)],
             [(3, 0, 0), (3, 0, 20_000), (3, 2, 20_000), (5, 2, 20_000), (5, 2, 0)]
         );
     }

@@ -17,7 +17,7 @@ pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_
 use serde_json::Value;
 pub(crate) use text::{millionths_as_percent, parse_percent};
 
-use crate::sim::{Command, Options, OptionsError, Scenario, ScenarioError, Span, WorkloadChange};
+use crate::sim::{Command, Options, OptionsError, Scenario, ScenarioError, GoDuration, WorkloadChange};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Setting {
@@ -110,7 +110,7 @@ pub enum SettingKind {
     },
     /// A duration in Go's format, such as `1m30s`.
     Duration {
-        min: Span,
+        min: GoDuration,
     },
     /// A percentage with up to four decimals; the scenario stores millionths.
     Percent,
@@ -189,15 +189,15 @@ impl SettingValues {
         self.changed_since(&Self::defaults())
     }
 
-    /// The settings that differ from `before`. Those of new groups are compared with the defaults.
-    pub fn changed_since(&self, before: &Self) -> Vec<SettingChange> {
+    /// The settings that differ from `baseline`. The settings of new groups are compared with the defaults.
+    pub fn changed_since(&self, baseline: &Self) -> Vec<SettingChange> {
         let group_count = self.0.pointer("/options/groups").and_then(Value::as_array).map_or(0, Vec::len);
         let group_paths = (0..group_count).flat_map(|index| {
             group_settings().iter().map(move |setting| (format!("groups.{index}.{}", setting.path), setting))
         });
         let paths = all().map(|setting| (setting.path.to_owned(), setting)).chain(group_paths);
         let compared = paths.map(|(path, setting)| {
-            let old = match before.0.pointer(&json_pointer(&path)) {
+            let old = match baseline.0.pointer(&json_pointer(&path)) {
                 Some(value) => text::format_value(setting.kind, value),
                 None => setting.default.to_owned(),
             };
@@ -220,13 +220,13 @@ pub fn set(scenario: &Scenario, path: &str, text: &str) -> Result<Scenario, Scen
     Scenario::from_value(&values.0)
 }
 
-/// The command that applies the value of `changed` at `path` to a running cluster; `None` if that needs a new
-/// run.
+/// The command that applies the setting at `path` in the `changed` scenario to a running cluster; `None` if
+/// that needs a new run.
 pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
     const MAX_GROUP_SIZE: usize = 1000;
 
     let Options { network, workload, groups, .. } = &changed.options;
-    let change = WorkloadChange::default();
+    let no_change = WorkloadChange::default();
     let command = match path.strip_prefix("options.").unwrap_or(path) {
         "network.loss" => Command::Loss { millionths: network.loss },
         "network.latency_min" => network_command(Some(network.latency_min), None, None, None),
@@ -237,21 +237,21 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
         "network.duplication" => network_command(None, None, None, Some(network.duplication)),
         "workload.pushes_per_second" => Command::Workload(WorkloadChange {
             pushes_per_second: Some(workload.pushes_per_second),
-            ..change
+            ..no_change
         }),
         "workload.queries_per_second" => Command::Workload(WorkloadChange {
             queries_per_second: Some(workload.queries_per_second),
-            ..change
+            ..no_change
         }),
-        "workload.streams" => Command::Workload(WorkloadChange { streams: Some(workload.streams), ..change }),
+        "workload.streams" => Command::Workload(WorkloadChange { streams: Some(workload.streams), ..no_change }),
         "workload.streams_per_push" => {
-            Command::Workload(WorkloadChange { streams_per_push: Some(workload.streams_per_push), ..change })
+            Command::Workload(WorkloadChange { streams_per_push: Some(workload.streams_per_push), ..no_change })
         }
         "workload.lines_per_stream" => {
-            Command::Workload(WorkloadChange { lines_per_stream: Some(workload.lines_per_stream), ..change })
+            Command::Workload(WorkloadChange { lines_per_stream: Some(workload.lines_per_stream), ..no_change })
         }
-        "workload.skew" => Command::Workload(WorkloadChange { skew: Some(workload.skew), ..change }),
-        "workload.shards" => Command::Workload(WorkloadChange { shards: Some(workload.shards), ..change }),
+        "workload.skew" => Command::Workload(WorkloadChange { skew: Some(workload.skew), ..no_change }),
+        "workload.shards" => Command::Workload(WorkloadChange { shards: Some(workload.shards), ..no_change }),
         path => {
             let group = groups.get(group_index(path.strip_suffix(".count")?)?);
             let group = group.filter(|group| group.count <= MAX_GROUP_SIZE)?;
@@ -270,9 +270,9 @@ pub fn is_live(path: &str) -> bool {
 }
 
 const fn network_command(
-    latency_min: Option<Span>,
-    latency_max: Option<Span>,
-    latency_between_zones: Option<Span>,
+    latency_min: Option<GoDuration>,
+    latency_max: Option<GoDuration>,
+    latency_between_zones: Option<GoDuration>,
     duplication: Option<u32>,
 ) -> Command {
     Command::Network { latency_min, latency_max, latency_between_zones, duplication }
@@ -284,7 +284,7 @@ fn default_scenario() -> Scenario {
         title: String::new(),
         about: String::new(),
         seed: 1,
-        until: Span::secs(600),
+        until: GoDuration::secs(600),
         options: Options::default(),
         steps: Vec::new(),
         watch: Vec::new(),

@@ -7,12 +7,12 @@ use super::SettingSection::{
     self, Cluster, Deployment, Dns, Ingester, Memberlist, Network, Ring, Run, Store, Workload,
 };
 use crate::dskit::settings as loki;
-use crate::sim::{Span, Target};
+use crate::sim::{GoDuration, Target};
 
-const ANY_DURATION: SettingKind = SettingKind::Duration { min: Span::ZERO };
-const ANY_COUNT: SettingKind = count(0, u64::MAX);
+const ANY_DURATION: SettingKind = SettingKind::Duration { min: GoDuration::ZERO };
+const ANY_COUNT: SettingKind = count_range(0, u64::MAX);
 
-const fn count(min: u64, max: u64) -> SettingKind {
+const fn count_range(min: u64, max: u64) -> SettingKind {
     SettingKind::Count { min, max }
 }
 
@@ -48,7 +48,7 @@ const fn loki_row(
     let kind = match loki_setting.kind {
         loki::ValueKind::Bool => Bool,
         loki::ValueKind::Count { min, max } => SettingKind::Count { min, max },
-        loki::ValueKind::Span { min } => SettingKind::Duration { min: Span(min) },
+        loki::ValueKind::Span { min } => SettingKind::Duration { min: GoDuration(min) },
         loki::ValueKind::Text => Text,
         loki::ValueKind::List => List,
         loki::ValueKind::Store => Choice(&["memberlist", "consul", "etcd", "inmemory"]),
@@ -66,12 +66,12 @@ impl Setting {
         Self { loki: Some(key), ..self }
     }
 
-    const fn with_default(self, with_default: &'static str) -> Self {
-        Self { default: with_default, ..self }
+    const fn with_default(self, default: &'static str) -> Self {
+        Self { default: default, ..self }
     }
 
-    const fn with_help(self, with_help: &'static str) -> Self {
-        Self { help: with_help, ..self }
+    const fn with_help(self, help: &'static str) -> Self {
+        Self { help: help, ..self }
     }
 }
 
@@ -186,19 +186,19 @@ pub(super) const ENVIRONMENT: &[Setting] = &[
         "terminationGracePeriodSeconds: from SIGTERM to SIGKILL. If it is too short, an ingester is killed before it has flushed or left the ring."),
     row(Deployment, "deployment.replacement", "Replacing a pod takes", ANY_DURATION, "0s",
         "In a rollout, from the end of a pod's process to the start of the next: Kubernetes deletes the pod, makes and schedules a new one, and may pull an image."),
-    row(Workload, "workload.pushes_per_second", "Pushes per second", count(0, 10_000), "0",
+    row(Workload, "workload.pushes_per_second", "Pushes per second", count_range(0, 10_000), "0",
         "Over all distributors together. 0 means none."),
-    row(Workload, "workload.queries_per_second", "Queries per second", count(0, 10_000), "0",
+    row(Workload, "workload.queries_per_second", "Queries per second", count_range(0, 10_000), "0",
         "Over all queriers together. 0 means none."),
-    row(Workload, "workload.streams", "Streams", count(1, 1_000_000), "100",
+    row(Workload, "workload.streams", "Streams", count_range(1, 1_000_000), "100",
         "How many different streams there are."),
-    row(Workload, "workload.streams_per_push", "Streams per push", count(1, 1000), "1",
+    row(Workload, "workload.streams_per_push", "Streams per push", count_range(1, 1000), "1",
         "A push succeeds only if all its streams do."),
-    row(Workload, "workload.lines_per_stream", "Lines per stream", count(1, 10_000), "1",
+    row(Workload, "workload.lines_per_stream", "Lines per stream", count_range(1, 10_000), "1",
         "Lines of each stream in one push."),
-    row(Workload, "workload.skew", "Skew", count(0, 3), "0",
+    row(Workload, "workload.skew", "Skew", count_range(0, 3), "0",
         "How uneven streams are: 0 is equal; with s, stream k gets a share proportional to 1/(k+1)^s."),
-    row(Workload, "workload.shards", "Stream shards", count(1, 1000), "1",
+    row(Workload, "workload.shards", "Stream shards", count_range(1, 1000), "1",
         "How many shards a stream is split into, as with shard_streams; 1 is no sharding."),
     loki_row(Workload, "workload.push_timeout", "ingester_client.remote_timeout", "Push timeout"),
     row(Workload, "workload.tenant", "Tenant", Text, "fake",
@@ -214,7 +214,7 @@ pub(super) const ENVIRONMENT: &[Setting] = &[
 pub(super) const GROUP: &[Setting] = &[
     group_row("name", "Name", Text, "loki",
         "The pods are named NAME-0, NAME-1 and so on."),
-    group_row("count", "Pods", count(0, 10_000), "3",
+    group_row("count", "Pods", count_range(0, 10_000), "3",
         "How many pods there are."),
     group_row("target", "Target", Choice(&Target::NAMES), "all",
         "Which components a process runs. read, write and backend exist up to Loki 3.7.").with_loki_key("target"),
@@ -222,7 +222,7 @@ pub(super) const GROUP: &[Setting] = &[
         "Pods are spread over these zones in turn. Leave empty for no zones.").with_loki_key("ingester.lifecycler.availability_zone"),
     group_row("first", "First number", ANY_COUNT, "0",
         "The number of the first pod."),
-    group_row("started", "Started pods", count(0, 10_000), "",
+    group_row("started", "Started pods", count_range(0, 10_000), "",
         "How many pods start with the group; the others wait for a command. Empty: all."),
     group_row("start_at", "Starts at", ANY_DURATION, "0s",
         "When the group's pods start, counted from the start of the run."),
@@ -232,7 +232,7 @@ pub(super) const GROUP: &[Setting] = &[
         "join_members for these pods only, if it differs from the cluster's.").with_loki_key("memberlist.join_members"),
     group_row("cluster_label", "Cluster label", Text, "",
         "cluster_label for these pods only, if it differs from the cluster's.").with_loki_key("memberlist.cluster_label"),
-    group_row("heartbeat_timeout", "Heartbeat timeout", SettingKind::Duration { min: Span::millis(1) }, "",
+    group_row("heartbeat_timeout", "Heartbeat timeout", SettingKind::Duration { min: GoDuration::millis(1) }, "",
         "heartbeat_timeout for these pods only, if it differs from the cluster's.").with_loki_key("ingester.lifecycler.ring.heartbeat_timeout"),
     group_row("foreign", "Another cluster", Bool, "false",
         "These pods belong to another Loki cluster on the same network. This cluster's DNS names and clients do not reach them."),

@@ -1,3 +1,5 @@
+//! Tests that the settings table agrees with the simulation's options and with Loki's defaults.
+
 use std::collections::BTreeSet;
 
 use super::*;
@@ -7,7 +9,7 @@ use crate::sim::{PodGroup, Target};
 use crate::simulator::setup::yaml::to_loki_yaml;
 
 /// Options that have no setting in the panel, each with the reason.
-const EXCEPTIONS: [(&str, &str); 4] = [
+const UNLISTED_OPTIONS: [(&str, &str); 4] = [
     ("groups", "each group has its own settings"),
     ("epoch", "the date only shows in texts of time"),
     ("journal", "how much of a run is kept, not what happens in it"),
@@ -26,7 +28,7 @@ fn every_option_is_a_setting_or_an_exception_with_a_reason() {
         }
     }
     paths.extend(["seed", "until"].map(String::from));
-    let listed = all().map(|setting| setting.path).chain(EXCEPTIONS.map(|(path, _)| path));
+    let listed = all().map(|setting| setting.path).chain(UNLISTED_OPTIONS.map(|(path, _)| path));
     assert_eq!(
         listed.clone().map(String::from).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>(),
         paths.into_iter().collect::<Vec<_>>()
@@ -39,7 +41,7 @@ fn every_option_is_a_setting_or_an_exception_with_a_reason() {
 }
 
 #[test]
-fn every_default_is_the_one_that_options_have() {
+fn setting_defaults_match_the_default_options() {
     let defaults = SettingValues::defaults();
     for (path, setting) in settings_with_paths() {
         assert_eq!(defaults.text(&path), setting.default, "{path}");
@@ -95,7 +97,7 @@ fn every_setting_round_trips_a_non_default_value() {
 }
 
 #[test]
-fn the_bounds_of_a_setting_are_those_of_the_engine() {
+fn setting_bounds_match_the_simulations_validation() {
     for (path, setting) in settings_with_paths() {
         let scenario = default_scenario();
         let (min_text, max_text) = match setting.kind {
@@ -114,11 +116,11 @@ fn the_bounds_of_a_setting_are_those_of_the_engine() {
             let result = set(&scenario, &path, &max_text).map_err(|error| error.to_string());
             assert!(result.as_ref().err().is_none_or(|error| error.contains("; use ")), "{path}: {result:?}");
         }
-        // The engine rejects every value that the panel rejects.
-        let set_in_engine = |text: &str| scenario.with_settings(&[(path.clone(), text.into())]);
+        // The simulation rejects every value that the settings panel rejects.
+        let set_in_scenario = |text: &str| scenario.with_settings(&[(path.clone(), text.into())]);
         if let SettingKind::Count { min: 1.., max } = setting.kind {
-            assert!(set_in_engine("0").is_err(), "{path}");
-            assert!(set_in_engine(&(max + 1).to_string()).is_err(), "{path}");
+            assert!(set_in_scenario("0").is_err(), "{path}");
+            assert!(set_in_scenario(&(max + 1).to_string()).is_err(), "{path}");
         }
     }
 }
@@ -151,7 +153,7 @@ fn a_blank_group_setting_falls_back_to_the_cluster_value() {
 }
 
 #[test]
-fn settings_are_found_by_lokis_names_and_by_words() {
+fn search_matches_loki_keys_and_keywords() {
     let paths = |query: &str| search(query).iter().map(|setting| setting.path).collect::<Vec<_>>();
     assert_eq!(paths("ingester_client.remote_timeout"), ["workload.push_timeout"]);
     assert_eq!(paths("pull push interval"), ["memberlist.pull_push_interval"]);
@@ -164,21 +166,21 @@ fn settings_are_found_by_lokis_names_and_by_words() {
 fn a_single_ingester_group_is_edited_by_count_and_zones() {
     let scenario = default_scenario();
     assert_eq!(ingester_layout(&scenario), Some(IngesterLayout { group: 0, ingesters: 3, zones: 1 }));
-    let wider = with_zones(&with_ingesters(&scenario, 6).unwrap(), 3).unwrap();
-    assert_eq!(ingester_layout(&wider), Some(IngesterLayout { group: 0, ingesters: 6, zones: 3 }));
-    assert_eq!(wider.options.groups[0].zones, ["zone-a", "zone-b", "zone-c"]);
-    assert_eq!(with_ingesters(&with_zones(&wider, 1).unwrap(), 3).unwrap(), scenario);
+    let zoned = with_zones(&with_ingesters(&scenario, 6).unwrap(), 3).unwrap();
+    assert_eq!(ingester_layout(&zoned), Some(IngesterLayout { group: 0, ingesters: 6, zones: 3 }));
+    assert_eq!(zoned.options.groups[0].zones, ["zone-a", "zone-b", "zone-c"]);
+    assert_eq!(with_ingesters(&with_zones(&zoned, 1).unwrap(), 3).unwrap(), scenario);
     assert!(with_zones(&scenario, 0).is_err() && with_zones(&scenario, 27).is_err());
     assert!(with_ingesters(&scenario, 0).is_err());
 
-    let with_querier = add_group(&wider, Target::Querier).unwrap();
-    assert_eq!(ingester_layout(&with_querier), ingester_layout(&wider));
+    let with_querier = add_group(&zoned, Target::Querier).unwrap();
+    assert_eq!(ingester_layout(&with_querier), ingester_layout(&zoned));
     let mixed = add_group(&add_group(&with_querier, Target::All).unwrap(), Target::Querier).unwrap();
     let names: Vec<_> = mixed.options.groups.iter().map(|group| &*group.name).collect();
     assert_eq!(names, ["loki", "querier", "loki-2", "querier-2"]);
     assert_eq!(ingester_layout(&mixed), None);
     assert_eq!(with_ingesters(&mixed, 9).unwrap(), mixed);
-    assert_eq!(remove_group(&with_querier, 1).unwrap(), wider);
+    assert_eq!(remove_group(&with_querier, 1).unwrap(), zoned);
     assert!(remove_group(&scenario, 0).is_err() && remove_group(&scenario, 1).is_err());
 }
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::{Setting, SettingKind};
 use crate::base::go::duration;
-use crate::sim::Span;
+use crate::sim::GoDuration;
 
 pub(super) fn format_value(kind: SettingKind, value: &Value) -> String {
     match (kind, value) {
@@ -21,7 +21,7 @@ pub(super) fn format_value(kind: SettingKind, value: &Value) -> String {
     }
 }
 
-/// The error describes the allowed values.
+/// Parses the text of a setting's value into JSON. The error describes the allowed values.
 pub(super) fn parse_value(setting: &Setting, text: &str) -> Result<Value, String> {
     let trimmed = text.trim();
     if trimmed.is_empty() && setting.is_optional() {
@@ -33,8 +33,8 @@ pub(super) fn parse_value(setting: &Setting, text: &str) -> Result<Value, String
             trimmed.parse().ok().filter(|count| (min..=max).contains(count)).map(|count: u64| count.into())
         }
         SettingKind::Duration { min } => {
-            let parsed = duration::parse(trimmed).ok().map(Span);
-            parsed.filter(|span| *span >= min).map(|span| span.to_string().into())
+            let parsed = duration::parse(trimmed).ok().map(GoDuration);
+            parsed.filter(|value| *value >= min).map(|value| value.to_string().into())
         }
         SettingKind::Percent => parse_percent(trimmed).map(Value::from),
         SettingKind::Text => Some(text.into()),
@@ -57,7 +57,7 @@ fn describe_allowed(kind: SettingKind) -> String {
         SettingKind::Bool => "true or false".into(),
         SettingKind::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
         SettingKind::Count { min, max } => format!("a whole number from {min} to {max}"),
-        SettingKind::Duration { min: Span::ZERO } => {
+        SettingKind::Duration { min: GoDuration::ZERO } => {
             "a number with a unit, such as 200ms, 15s, 1m or 1h30m".into()
         }
         SettingKind::Duration { min } => {
@@ -96,11 +96,11 @@ mod tests {
 
     #[test]
     fn percentages_round_trip_to_the_millionth() {
-        for (text, count) in
+        for (text, millionths) in
             [("0%", 0), ("2%", 20_000), ("0.25%", 2_500), ("0.0001%", 1), ("100%", 1_000_000)]
         {
-            assert_eq!(parse_percent(text), Some(count));
-            assert_eq!(format!("{}%", millionths_as_percent(count)), text);
+            assert_eq!(parse_percent(text), Some(millionths));
+            assert_eq!(format!("{}%", millionths_as_percent(millionths)), text);
         }
         assert_eq!(parse_percent("2.50 %"), Some(25_000));
         assert_eq!(parse_percent("7"), Some(70_000));

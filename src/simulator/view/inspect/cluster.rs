@@ -1,12 +1,14 @@
+//! The inspector's sections for the whole cluster and for a zone.
+
 use std::borrow::Cow;
 
-use super::gossip::byte_size;
+use super::gossip::format_size;
 use super::{InspectorSection, RowTone, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::Instant;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
-use crate::sim::{Pod, Simulation, Span};
+use crate::sim::{Pod, Simulation, GoDuration};
 use crate::simulator::Sample;
 use crate::simulator::setup::settings::millionths_as_percent;
 use crate::simulator::view::snapshot::process_state;
@@ -16,7 +18,7 @@ const MAX_ROWS: usize = 10;
 const RATE_SAMPLES: usize = 10;
 
 /// An overview of the cluster. `samples` are the run's measurements so far, oldest first.
-pub fn cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<InspectorSection> {
+pub fn inspect_cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<InspectorSection> {
     let now = simulation.now().nanos();
     let past_samples = &samples[..samples.partition_point(|sample| sample.at_nanos <= now)];
     vec![
@@ -34,8 +36,8 @@ pub fn zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
     let pods: Vec<_> = simulation.pods.iter().filter(|pod| pod.zone_number == zone).collect();
     let mut section = InspectorSection::new("Zone");
     section.add_row("Pods", pods.len().to_string());
-    let ready = pods.iter().filter(|pod| pod.ready).count();
-    section.add_row("Ready", format!("{ready} of {}", pods.len()));
+    let ready_count = pods.iter().filter(|pod| pod.ready).count();
+    section.add_row("Ready", format!("{ready_count} of {}", pods.len()));
     let row = |pod: &&Pod| {
         let state = process_state(pod);
         (Cow::from(pod.name.to_string()), state.name().to_owned(), tone_of(state))
@@ -61,28 +63,28 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
     let text = states.iter().map(|state| format!("{} {}", count_in(*state), state.name()));
     let tone = states.iter().map(|state| tone_of(*state)).max().unwrap_or_default();
     section.add_row("Processes", text.into_iter().collect::<Vec<_>>().join(", ")).tone(tone);
-    let ready = pods().filter(|pod| pod.ready).count();
-    section.add_row("Ready", format!("{ready} of {}", pods().count())).help(
+    let ready_count = pods().filter(|pod| pod.ready).count();
+    section.add_row("Ready", format!("{ready_count} of {}", pods().count())).help(
         "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
     );
-    let ingesters = pods().filter_map(|pod| {
+    let ingester_states = pods().filter_map(|pod| {
         let lifecycler = pod.process.as_ref()?.slot(RingKind::Ingester)?.lifecycler.as_ref()?;
         lifecycler.is_running().then(|| lifecycler.state().name())
     });
-    let mut states: Vec<(&str, usize)> = Vec::new();
-    for state in ingesters {
-        match states.iter_mut().find(|(existing, _)| *existing == state) {
+    let mut state_counts: Vec<(&str, usize)> = Vec::new();
+    for state in ingester_states {
+        match state_counts.iter_mut().find(|(existing, _)| *existing == state) {
             Some((_, count)) => *count += 1,
-            None => states.push((state, 1)),
+            None => state_counts.push((state, 1)),
         }
     }
-    let text = states.iter().map(|(state, count)| format!("{count} {state}"));
+    let text = state_counts.iter().map(|(state, count)| format!("{count} {state}"));
     let text = text.into_iter().collect::<Vec<_>>().join(", ");
     section
         .add_row("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
         .help("The state each instance has for itself.");
-    let zones = simulation.world.zones.iter().filter(|zone| !zone.is_empty()).count();
-    section.add_row("Zones", if zones == 0 { "none".into() } else { zones.to_string() });
+    let zone_count = simulation.world.zones.iter().filter(|zone| !zone.is_empty()).count();
+    section.add_row("Zones", if zone_count == 0 { "none".into() } else { zone_count.to_string() });
     if let Some(last) = samples.last() {
         let (agreeing, observers) = (last.agreeing, last.observers);
         let at = Instant::from_nanos(last.at_nanos).format_compact();
@@ -97,30 +99,30 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
 fn faults_section(simulation: &Simulation) -> InspectorSection {
     let mut section = InspectorSection::new("Active faults");
     let world = &simulation.world;
-    let pods = |text: fn(&Pod) -> Option<&'static str>| {
-        let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, text(pod)?)));
-        rows.map(|(pod, text)| format!("{} {text}.", pod.name))
+    let describe_pods = |fault_of: fn(&Pod) -> Option<&'static str>| {
+        let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, fault_of(pod)?)));
+        rows.map(|(pod, fault)| format!("{} {fault}.", pod.name))
     };
-    let mut rows: Vec<_> = pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")).collect();
-    rows.extend(pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
-    rows.extend(pods(|pod| pod.disk_full.then_some("has a full disk")));
-    rows.extend(pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
+    let mut rows: Vec<_> = describe_pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")).collect();
+    rows.extend(describe_pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
+    rows.extend(describe_pods(|pod| pod.disk_full.then_some("has a full disk")));
+    rows.extend(describe_pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
     let network = &world.network;
     if network.is_partitioned() {
         rows.push("The network is partitioned.".into());
     }
-    let link =
+    let describe_link =
         |from: u32, to: u32| format!("from {} to {}", pod_name(simulation, from), pod_name(simulation, to));
-    rows.extend(network.cuts().map(|(from, to)| format!("No traffic gets through {}.", link(from, to))));
+    rows.extend(network.cuts().map(|(from, to)| format!("No traffic gets through {}.", describe_link(from, to))));
     let describe_delay = |(from, to, delay): (u32, u32, _)| {
-        format!("Traffic takes {} longer {}.", Span(delay), link(from, to))
+        format!("Traffic takes {} longer {}.", GoDuration(delay), describe_link(from, to))
     };
     rows.extend(network.link_delays().map(describe_delay));
     rows.extend(network.link_losses().map(|(from, to, loss)| {
         format!(
             "{}\u{202f}% of the packets {} are lost.",
             millionths_as_percent(loss.millionths()),
-            link(from, to)
+            describe_link(from, to)
         )
     }));
     rows.extend(
@@ -141,19 +143,19 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
         rows.push("The ring store is down.".into());
     }
     if rows.is_empty() {
-        section.add_sentence("No active faults.").tone(RowTone::Good);
+        section.add_text_row("No active faults.").tone(RowTone::Good);
     }
-    section.add_sentences(rows, RowTone::Bad, MAX_ROWS);
+    section.add_text_rows(rows, RowTone::Bad, MAX_ROWS);
     section
 }
 
 fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
     let mut section = InspectorSection::new("Traffic since the start");
     let ledger = &simulation.world.ledger;
-    let tally = &ledger.tally;
+    let totals = &ledger.tally;
     for (label, ok, failed) in [
-        ("Pushes", tally.pushes_ok, tally.pushes_failed),
-        ("Queries", tally.queries_ok, tally.queries_failed),
+        ("Pushes", totals.pushes_ok, totals.pushes_failed),
+        ("Queries", totals.queries_ok, totals.queries_failed),
     ] {
         let text = match ok + failed {
             0 => "none yet".to_owned(),
@@ -166,26 +168,26 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
         };
         section.add_row(label, text).tone(tone).help("Since the start.");
     }
-    if tally.lines_accepted > 0 {
-        let lost = tally.lines_lost;
+    if totals.lines_accepted > 0 {
+        let lost = totals.lines_lost;
         section
-            .add_row("Log lines", format!("{} accepted, {lost} of them lost", tally.lines_accepted))
+            .add_row("Log lines", format!("{} accepted, {lost} of them lost", totals.lines_accepted))
             .tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
             .help("Lost means: the push succeeded, but no copy of the line exists any more.");
     }
     let mut errors: Vec<_> = ledger.errors.iter().collect();
-    errors.sort_by_key(|(_, times)| std::cmp::Reverse(**times));
-    let row = |(text, times): (&String, &u64)| {
-        (Cow::from(plain_plural(*times as usize, "time")), text.clone(), RowTone::Warn)
+    errors.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
+    let row = |(text, count): (&String, &u64)| {
+        (Cow::from(plain_plural(*count as usize, "time")), text.clone(), RowTone::Warn)
     };
     section.add_rows(errors.into_iter().map(row), 3);
     let recent = &samples[samples.len().saturating_sub(RATE_SAMPLES + 1)..];
-    if let [before, .., last] = recent {
-        let seconds = last.at_nanos.saturating_sub(before.at_nanos).max(1) as f64 / 1e9;
-        let rate = |total: fn(&Sample) -> u64| total(last).saturating_sub(total(before)) as f64 / seconds;
-        let messages = rate(|sample| sample.messages.iter().sum());
-        let sent = rate(|sample| sample.bytes.iter().sum());
-        section.add_row("Gossip", format!("{messages:.1} messages/s, {}/s", byte_size(sent as u64))).help(
+    if let [first, .., last] = recent {
+        let seconds = last.at_nanos.saturating_sub(first.at_nanos).max(1) as f64 / 1e9;
+        let rate = |total: fn(&Sample) -> u64| total(last).saturating_sub(total(first)) as f64 / seconds;
+        let message_rate = rate(|sample| sample.messages.iter().sum());
+        let byte_rate = rate(|sample| sample.bytes.iter().sum());
+        section.add_row("Gossip", format!("{message_rate:.1} messages/s, {}/s", format_size(byte_rate as u64))).help(
             "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
         );
     }

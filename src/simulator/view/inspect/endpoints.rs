@@ -5,7 +5,7 @@ use crate::sim::{self, Response, Simulation};
 
 /// A pod's response to `GET path`. Unlike a real request, this doesn't affect the run: a real request to
 /// `/ready` starts `min_ready_duration`.
-pub fn peek(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
+pub fn peek_endpoint(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
     if path != "/ready" {
         return sim::http_get(simulation, pod, path);
     }
@@ -20,7 +20,7 @@ pub fn peek(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
 
 /// The ring-related paths that a pod serves. If the pod is down, these are the paths that every process
 /// serves.
-pub fn paths(simulation: &Simulation, pod: u32) -> Vec<String> {
+pub fn endpoint_paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     let process = simulation.pods.get(pod as usize).and_then(|pod| pod.process.as_ref());
     let mut kinds: Vec<_> = process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
     kinds.sort_by_key(|kind| *kind != RingKind::Ingester);
@@ -47,17 +47,17 @@ pub fn pretty_json(json: &str) -> String {
     }
     let mut out = String::with_capacity(json.len() * 2);
     let mut depth = 0_usize;
-    let mut rest = json.chars().peekable();
+    let mut chars = json.chars().peekable();
     let newline = |out: &mut String, depth: usize| {
         out.push('\n');
         out.extend(std::iter::repeat_n("  ", depth));
     };
-    while let Some(char) = rest.next() {
+    while let Some(char) = chars.next() {
         match char {
             '"' => {
                 out.push('"');
                 let mut is_escaped = false;
-                for char in rest.by_ref() {
+                for char in chars.by_ref() {
                     out.push(char);
                     match char {
                         '"' if !is_escaped => break,
@@ -67,8 +67,8 @@ pub fn pretty_json(json: &str) -> String {
             }
             '{' | '[' => {
                 out.push(char);
-                while rest.next_if(char::is_ascii_whitespace).is_some() {}
-                match rest.next_if(|next| matches!(next, '}' | ']')) {
+                while chars.next_if(char::is_ascii_whitespace).is_some() {}
+                match chars.next_if(|next| matches!(next, '}' | ']')) {
                     Some(end) => out.push(end),
                     None => {
                         depth += 1;
@@ -102,7 +102,7 @@ mod tests {
     use crate::base::time::Instant;
     use crate::sim::{Command, Scenario, Timeline};
 
-    fn timeline(secs: u64) -> Timeline {
+    fn timeline_at(secs: u64) -> Timeline {
         let mut timeline =
             Timeline::new(Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap()).unwrap();
         timeline.seek(Instant::START + Duration::from_secs(secs));
@@ -111,30 +111,30 @@ mod tests {
 
     #[test]
     fn every_offered_path_responds_without_affecting_the_run() {
-        let mut timeline = timeline(40);
+        let mut timeline = timeline_at(40);
         let mut untouched = timeline.fork();
-        let paths = paths(timeline.present(), 0);
+        let paths = endpoint_paths(timeline.simulation(), 0);
         assert_eq!(paths[0], "/ring");
         for path in paths {
-            let response = peek(timeline.present_mut(), 0, &path);
+            let response = peek_endpoint(timeline.simulation_mut(), 0, &path);
             assert!(response.status == 200 && !response.body.is_empty(), "{path}: {response:?}");
         }
         for timeline in [&mut timeline, &mut untouched] {
             timeline.seek(Instant::START + Duration::from_secs(100));
         }
-        assert_eq!(timeline.present().fingerprint(), untouched.present().fingerprint());
+        assert_eq!(timeline.simulation().fingerprint(), untouched.simulation().fingerprint());
     }
 
     #[test]
     fn peeking_at_ready_gives_the_real_response() {
-        let mut timeline = timeline(12);
-        let peeked = peek(timeline.present_mut(), 0, "/ready");
-        let real = sim::http_get(timeline.fork().present_mut(), 0, "/ready");
+        let mut timeline = timeline_at(12);
+        let peeked = peek_endpoint(timeline.simulation_mut(), 0, "/ready");
+        let real = sim::http_get(timeline.fork().simulation_mut(), 0, "/ready");
         assert_eq!(peeked, real);
         timeline.apply(Command::Kill { pod: "loki-0".into(), dark: false }).unwrap();
         timeline.seek(timeline.now() + Duration::from_nanos(1));
         for path in ["/ready", "/ring"] {
-            assert_eq!(peek(timeline.present_mut(), 0, path).body, "loki-0 is down");
+            assert_eq!(peek_endpoint(timeline.simulation_mut(), 0, path).body, "loki-0 is down");
         }
     }
 

@@ -1,3 +1,5 @@
+//! The inspector's section on a process's memberlist state.
+
 use std::borrow::Cow;
 
 use super::{InspectorSection, RowTone};
@@ -5,14 +7,14 @@ use crate::base::go::duration;
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
 use crate::dskit::memberlist::formula::retransmit_limit;
-use crate::dskit::memberlist::{MemberState, Memberlist, NodeName, Rumour};
+use crate::dskit::memberlist::{MemberState, Memberlist, NodeName, MemberUpdate};
 use crate::sim::{Process, Simulation};
 
 /// The maximum number of rows in each list.
 const MAX_ROWS: usize = 8;
 
 /// The section on a process's memberlist: its members, its health score and its queued updates.
-pub(super) fn memberlist(process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
+pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
     let swim = process.swim.as_ref()?;
     let name = |name: NodeName| node_name(name, simulation);
     let mut section = InspectorSection::new("Memberlist");
@@ -23,17 +25,17 @@ pub(super) fn memberlist(process: &Process, simulation: &Simulation) -> Option<I
     add_members(&mut section, swim);
     add_health_score(&mut section, swim);
     let now = simulation.now();
-    if let Some((target, until)) = swim.current_probe() {
-        let remaining = format_age(until.since(now));
+    if let Some((target, deadline)) = swim.current_probe() {
+        let remaining = format_age(deadline.since(now));
         section.add_row("Probing", format!("{}, suspect in {remaining} unless it answers", name(target)));
     }
     let suspects = swim.members().iter().filter(|member| member.state == MemberState::Suspect);
     let suspect_row = |member: &crate::dskit::memberlist::NodeState| {
-        let deadline_note = swim.suspicion_deadline(member.name).map_or_else(String::new, |ends| {
-            format!(", dead in {} unless it refutes", format_age(ends.since(now)))
+        let deadline_note = swim.suspicion_deadline(member.name).map_or_else(String::new, |deadline| {
+            format!(", dead in {} unless it refutes", format_age(deadline.since(now)))
         });
-        let since = format_age(now.since(member.state_change));
-        (Cow::from("Suspect"), format!("{} for {since}{deadline_note}", name(member.name)), RowTone::Warn)
+        let suspect_for = format_age(now.since(member.state_change));
+        (Cow::from("Suspect"), format!("{} for {suspect_for}{deadline_note}", name(member.name)), RowTone::Warn)
     };
     section.add_rows(suspects.map(suspect_row), MAX_ROWS);
     add_queues(&mut section, process, swim, simulation);
@@ -43,11 +45,11 @@ pub(super) fn memberlist(process: &Process, simulation: &Simulation) -> Option<I
 fn add_members(section: &mut InspectorSection, swim: &Memberlist) {
     let count_in = |state: MemberState| swim.members().iter().filter(|member| member.state == state).count();
     let mut text = format!("{} alive", count_in(MemberState::Alive));
-    for (state, word) in
+    for (state, label) in
         [(MemberState::Suspect, "suspect"), (MemberState::Dead, "dead"), (MemberState::Left, "left")]
     {
         if count_in(state) > 0 {
-            text.push_str(&format!(", {} {word}", count_in(state)));
+            text.push_str(&format!(", {} {label}", count_in(state)));
         }
     }
     let has_failures = count_in(MemberState::Suspect) + count_in(MemberState::Dead) > 0;
@@ -78,27 +80,27 @@ fn add_health_score(section: &mut InspectorSection, swim: &Memberlist) {
 }
 
 fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberlist, simulation: &Simulation) {
-    let mult = swim.config().retransmit_mult;
-    let rumours = swim.queued_rumours().count();
-    let limit = retransmit_limit(mult, swim.estimated_nodes());
-    section.add_row("Member updates to send", rumours.to_string()).help(
+    let retransmit_mult = swim.config().retransmit_mult;
+    let update_count = swim.queued_updates().count();
+    let limit = retransmit_limit(retransmit_mult, swim.estimated_nodes());
+    section.add_row("Member updates to send", update_count.to_string()).help(
         "Each update is sent a limited number of times: retransmit_factor times the number of digits in the \
                cluster's size.",
     );
     let transmits_left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
     let texts = swim
-        .queued_rumours()
-        .map(|(update, sent)| format!("{}; {} left", rumour(update, simulation), transmits_left(sent)));
-    section.add_sentences(texts, RowTone::Plain, MAX_ROWS);
+        .queued_updates()
+        .map(|(update, sent)| format!("{}; {} left", describe_update(update, simulation), transmits_left(sent)));
+    section.add_text_rows(texts, RowTone::Plain, MAX_ROWS);
     let kv = &process.kv;
     let queued = format!(
         "{} of its own, {} forwarded, {} in total",
         kv.queued_local(),
         kv.queued_gossip(),
-        byte_size(kv.queued_bytes() as u64)
+        format_size(kv.queued_bytes() as u64)
     );
     section.add_row("Ring updates to send", queued);
-    let limit = retransmit_limit(mult, swim.num_members());
+    let limit = retransmit_limit(retransmit_mult, swim.num_members());
     let transmits_left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
     let texts = kv.queued().map(|(message, sent)| {
         let ring = simulation.world.rings.get(usize::from(message.key.0)).map_or("?", |kind| kind.name());
@@ -108,23 +110,23 @@ fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberli
         };
         format!("{text}; {} left", transmits_left(sent))
     });
-    section.add_sentences(texts, RowTone::Plain, MAX_ROWS);
+    section.add_text_rows(texts, RowTone::Plain, MAX_ROWS);
 }
 
-/// Describes a member update.
-pub(super) fn rumour(rumour: &Rumour, simulation: &Simulation) -> String {
+/// Describes a member update (alive, suspect, dead or left).
+pub(super) fn describe_update(rumour: &MemberUpdate, simulation: &Simulation) -> String {
     let name = |name: NodeName| node_name(name, simulation);
     match *rumour {
-        Rumour::Alive { name: member, address, incarnation, .. } => {
+        MemberUpdate::Alive { name: member, address, incarnation, .. } => {
             format!("alive: {} at {address}, incarnation {incarnation}", name(member))
         }
-        Rumour::Suspect { name: member, incarnation, from } => {
+        MemberUpdate::Suspect { name: member, incarnation, from } => {
             format!("suspect: {}, incarnation {incarnation}, says {}", name(member), name(from))
         }
-        Rumour::Dead { name: member, incarnation, from } if member == from => {
+        MemberUpdate::Dead { name: member, incarnation, from } if member == from => {
             format!("left: {}, incarnation {incarnation}", name(member))
         }
-        Rumour::Dead { name: member, incarnation, from } => {
+        MemberUpdate::Dead { name: member, incarnation, from } => {
             format!("dead: {}, incarnation {incarnation}, says {}", name(member), name(from))
         }
     }
@@ -136,10 +138,10 @@ pub(super) fn node_name(name: NodeName, simulation: &Simulation) -> &str {
 }
 
 /// Formats a size in B, kB or MB.
-pub(super) fn byte_size(byte_size: u64) -> String {
-    match byte_size {
-        0..10_000 => format!("{byte_size} B"),
-        10_000..10_000_000 => format!("{} kB", byte_size / 1000),
-        _ => format!("{} MB", byte_size / 1_000_000),
+pub(super) fn format_size(bytes: u64) -> String {
+    match bytes {
+        0..10_000 => format!("{bytes} B"),
+        10_000..10_000_000 => format!("{} kB", bytes / 1000),
+        _ => format!("{} MB", bytes / 1_000_000),
     }
 }

@@ -1,13 +1,15 @@
+//! The inspector's section for one ring instance.
+
 use std::time::Duration;
 
-use super::{InspectorSection, RowTone, relative_time};
+use super::{InspectorSection, RowTone, format_relative_time};
 use crate::base::go::duration;
 use crate::base::text::format_percent;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, Ring, ownership_percent};
 
-/// An instance as a reader of the ring sees it at `now`; empty if there is no such index.
-pub fn instance(ring: &Ring, index: u32, now: WallTime) -> Vec<InspectorSection> {
+/// The sections for an instance, as a ring client sees it at `now`; empty if there is no such index.
+pub fn inspect_instance(ring: &Ring, index: u32, now: WallTime) -> Vec<InspectorSection> {
     let Some((id, desc)) = ring.instances().get(index as usize) else { return Vec::new() };
     let mut section = InspectorSection::new(format!("Instance {id}"));
     add_entry_rows(&mut section, desc, now, ring.config().heartbeat_timeout);
@@ -44,7 +46,7 @@ pub(super) fn add_entry_rows(
     };
     let heartbeat = format!(
         "{} ({}), limit {}",
-        relative_time(desc.timestamp, now),
+        format_relative_time(desc.timestamp, now),
         WallTime::from_unix_secs(desc.timestamp).time_of_day(),
         duration::format(timeout)
     );
@@ -60,7 +62,7 @@ pub(super) fn add_entry_rows(
             "Registered",
             format!(
                 "{} ({})",
-                relative_time(registered, now),
+                format_relative_time(registered, now),
                 WallTime::from_unix_secs(registered).time_of_day()
             ),
         );
@@ -68,8 +70,8 @@ pub(super) fn add_entry_rows(
     if desc.read_only {
         section.add_row("Read-only", "yes").tone(RowTone::Warn);
     }
-    let tokens = desc.tokens.len();
-    section.add_row("Tokens", tokens.to_string()).tone(if tokens == 0 {
+    let token_count = desc.tokens.len();
+    section.add_row("Tokens", token_count.to_string()).tone(if token_count == 0 {
         RowTone::Warn
     } else {
         RowTone::Plain
@@ -81,10 +83,10 @@ pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, ind
     let topology = ring.topology();
     let owned = topology.owned_keys().get(index as usize).copied().unwrap_or(0);
     let in_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
-    let tokens = |other: usize| ring.instances()[other].1.tokens.len();
-    let zone_tokens: usize = (0..ring.instances().len()).filter(in_zone).map(tokens).sum();
+    let token_count_of = |other: usize| ring.instances()[other].1.tokens.len();
+    let zone_tokens: usize = (0..ring.instances().len()).filter(in_zone).map(token_count_of).sum();
     let even_percent =
-        if zone_tokens == 0 { 0.0 } else { tokens(index as usize) as f64 / zone_tokens as f64 * 100.0 };
+        if zone_tokens == 0 { 0.0 } else { token_count_of(index as usize) as f64 / zone_tokens as f64 * 100.0 };
     section
         .add_row(
             "Owns",

@@ -1,15 +1,17 @@
+//! The inspector's sections for the link between two pods.
+
 use super::{InspectorSection, RowTone, messages_between, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
-use crate::sim::{Simulation, Span};
+use crate::sim::{Simulation, GoDuration};
 use crate::simulator::setup::settings::millionths_as_percent;
 
 const MAX_MESSAGES: usize = 6;
 
 /// One section for each direction between two pods; empty if either pod doesn't exist.
-pub fn link(simulation: &Simulation, from: u32, to: u32) -> Vec<InspectorSection> {
-    let pods = simulation.pods.len() as u32;
-    if from >= pods || to >= pods {
+pub fn inspect_link(simulation: &Simulation, from: u32, to: u32) -> Vec<InspectorSection> {
+    let pod_count = simulation.pods.len() as u32;
+    if from >= pod_count || to >= pod_count {
         return Vec::new();
     }
     vec![direction_section(simulation, from, to), direction_section(simulation, to, from)]
@@ -40,7 +42,7 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
         RowTone::Warn
     };
     if let Some((_, _, delay)) = delay {
-        parts.push(format!("{} slower", Span(delay)));
+        parts.push(format!("{} slower", GoDuration(delay)));
     }
     if let Some((_, _, loss)) = loss {
         parts.push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
@@ -51,10 +53,10 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
         "In flight",
         if in_flight.is_empty() { "nothing".into() } else { plain_plural(in_flight.len(), "message") },
     );
-    let text = |message: &super::InFlightMessage| {
+    let describe_message = |message: &super::InFlightMessage| {
         let remaining = format_age(message.arrives.since(simulation.now()));
         format!("{} {}, arrives in {remaining}", message.kind, message.id)
     };
-    section.add_sentences(in_flight.iter().map(text), RowTone::Plain, MAX_MESSAGES);
+    section.add_text_rows(in_flight.iter().map(describe_message), RowTone::Plain, MAX_MESSAGES);
     section
 }

@@ -1,15 +1,17 @@
+//! The inspector's sections for one memberlist message: its contents and what its receiver will do with it.
+
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use super::gossip::{byte_size, node_name, rumour};
+use super::gossip::{format_size, node_name, describe_update};
 use super::{InspectorSection, RowTone, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::kv::KvMessage;
-use crate::dskit::memberlist::{MemberState, ProbeMessage, PushNodeState, PushPull, Rumour};
+use crate::dskit::memberlist::{MemberState, ProbeMessage, PushNodeState, PushPull, MemberUpdate};
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 use crate::sim::{
-    Event, EventKind, JournalEvent, MessageKind, PacketArrival, Process, Simulation, Span, state_name,
+    Event, EventKind, JournalEvent, MessageKind, PacketArrival, Process, Simulation, GoDuration, member_state_label,
 };
 
 /// The maximum number of rows in each list.
@@ -29,11 +31,11 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
     let from_sender = scheduled.filter_map(|(arrives, event)| {
         let (id, sender, kind) = match &event.what {
             EventKind::Packet(arrival) => {
-                (arrival.id, Some(arrival.sender), MessageKind::from_head(arrival.packet.head).name())
+                (arrival.id, Some(arrival.sender), MessageKind::from_probe(arrival.packet.head).name())
             }
-            EventKind::StreamIn(stream) => (stream.id, Some(stream.sender), MessageKind::PushPull.name()),
-            EventKind::StreamBack(back) => {
-                (back.id, find_sent(simulation, back.id).map(|sent| sent.from), "push/pull, response")
+            EventKind::StreamIn(request) => (request.id, Some(request.sender), MessageKind::PushPull.name()),
+            EventKind::StreamBack(response) => {
+                (response.id, find_sent(simulation, response.id).map(|sent| sent.from), "push/pull, response")
             }
             _ => return None,
         };
@@ -45,7 +47,7 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
 }
 
 /// The contents of a message that is in flight. After its arrival, only the journal's record of it is shown.
-pub fn message(simulation: &Simulation, id: u64) -> Vec<InspectorSection> {
+pub fn inspect_message(simulation: &Simulation, id: u64) -> Vec<InspectorSection> {
     let mut scheduled = simulation.world.scheduler.iter();
     match scheduled.find(|(_, event)| event.what.message_id() == Some(id)) {
         Some((arrives, event)) => in_flight_sections(simulation, id, arrives, event),
@@ -68,20 +70,20 @@ fn in_flight_sections(
         EventKind::Packet(arrival) => {
             (Some(arrival.sender), packet_sections(&mut section, arrival, to, simulation))
         }
-        EventKind::StreamIn(stream) => {
+        EventKind::StreamIn(request) => {
             let kind =
-                if stream.state.join { "request for a join" } else { "request for a full state exchange" };
+                if request.state.join { "request for a join" } else { "request for a full state exchange" };
             section.add_row("Kind", format!("push/pull: {kind}"));
-            (Some(stream.sender), push_pull_sections(&stream.state, to, simulation))
+            (Some(request.sender), push_pull_sections(&request.state, to, simulation))
         }
-        EventKind::StreamBack(back) => {
+        EventKind::StreamBack(response) => {
             section.add_row("Kind", "push/pull: response of a full state exchange");
-            (None, push_pull_sections(&back.state, to, simulation))
+            (None, push_pull_sections(&response.state, to, simulation))
         }
         _ => return Vec::new(),
     };
     if let (Some(sent), EventKind::StreamIn(_) | EventKind::StreamBack(_)) = (&sent, &event.what) {
-        section.add_row("Size", byte_size(sent.bytes.into()));
+        section.add_row("Size", format_size(sent.bytes.into()));
     }
     let sender = sender.or(sent.as_ref().map(|sent| sent.from));
     if let Some(from) = sender {
@@ -108,14 +110,14 @@ struct SentMessage {
     bytes: u32,
 }
 
-fn find_sent(simulation: &Simulation, message: u64) -> Option<SentMessage> {
+fn find_sent(simulation: &Simulation, message_id: u64) -> Option<SentMessage> {
     simulation.world.journal.entries().rev().find_map(|entry| {
         let from = entry.pod?;
         let (to, arrives, kind, bytes) = match entry.what {
-            JournalEvent::Packet { id, to, arrives, kind, bytes, .. } if id == message => {
+            JournalEvent::Packet { id, to, arrives, kind, bytes, .. } if id == message_id => {
                 (to, arrives, kind.name(), bytes)
             }
-            JournalEvent::PushPull { id, to, arrives, answer, bytes, .. } if id == message => {
+            JournalEvent::PushPull { id, to, arrives, answer, bytes, .. } if id == message_id => {
                 (to, arrives, if answer { "push/pull: response" } else { "push/pull: request" }, bytes)
             }
             _ => return None,
@@ -128,7 +130,7 @@ fn find_sent(simulation: &Simulation, message: u64) -> Option<SentMessage> {
 fn finished_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSection {
     let mut section = InspectorSection::new("Message");
     section.add_row("Kind", sent.kind);
-    section.add_row("Size", byte_size(sent.bytes.into()));
+    section.add_row("Size", format_size(sent.bytes.into()));
     section.add_row("From", pod_name(simulation, sent.from).to_owned());
     section.add_row("To", pod_name(simulation, sent.to).to_owned());
     let now = simulation.now();
@@ -137,14 +139,14 @@ fn finished_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSec
     match sent.arrives {
         Some(at) if at <= now => {
             let ago = format_age(now.since(at));
-            section.add_row("Arrived", format!("{ago} ago, after {}", Span(at.since(sent.at))));
-            section.add_sentence("Its receiver has merged it.");
+            section.add_row("Arrived", format!("{ago} ago, after {}", GoDuration(at.since(sent.at))));
+            section.add_text_row("Its receiver has merged it.");
         }
         Some(_) => {
-            section.add_sentence("It was dropped, or its arrival time was changed.");
+            section.add_text_row("It was dropped, or its arrival time was changed.");
         }
         None => {
-            section.add_sentence("It never arrives: nothing answers at its address.").tone(RowTone::Bad);
+            section.add_text_row("It never arrives: nothing answers at its address.").tone(RowTone::Bad);
         }
     }
     section
@@ -158,13 +160,13 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
     let swim = pod.process.as_ref().and_then(|process| process.swim.as_ref());
     let Some(swim) = swim else {
         section
-            .add_sentence(format!("{receiver} is not running memberlist, so it is dropped."))
+            .add_text_row(format!("{receiver} is not running memberlist, so it is dropped."))
             .tone(RowTone::Bad);
         return section;
     };
     if pod.paused {
         section
-            .add_sentence(format!("{receiver} is paused and handles it when it resumes."))
+            .add_text_row(format!("{receiver} is paused and handles it when it resumes."))
             .tone(RowTone::Warn);
     }
     match event {
@@ -174,11 +176,11 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
             match packet.head {
                 None => {}
                 Some(ProbeMessage::Ping { seq_no, target }) if target == swim.name() => {
-                    section.add_sentence(format!("{receiver} answers {sender} with ack {seq_no}."));
+                    section.add_text_row(format!("{receiver} answers {sender} with ack {seq_no}."));
                 }
                 Some(ProbeMessage::Ping { target, .. }) => {
                     section
-                        .add_sentence(format!(
+                        .add_text_row(format!(
                             "{receiver} does not answer: the ping is for {}, and it is called {} now.",
                             node_name(target, simulation),
                             node_name(swim.name(), simulation)
@@ -187,44 +189,44 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
                 }
                 Some(ProbeMessage::IndirectPing { target, .. }) => {
                     let target = node_name(target, simulation);
-                    section.add_sentence(format!(
+                    section.add_text_row(format!(
                         "{receiver} pings {target} itself and forwards the ack to {sender}, or sends a nack."
                     ));
                 }
                 Some(ProbeMessage::Ack { .. }) => {
                     let is_probing = swim.current_probe().is_some();
-                    section.add_sentence(if is_probing {
+                    section.add_text_row(if is_probing {
                         format!("If it answers {receiver}'s current probe, the probe succeeds.")
                     } else {
                         format!("{receiver} has no probe running and ignores the ack.")
                     });
                 }
                 Some(ProbeMessage::Nack { .. }) => {
-                    section.add_sentence(format!(
+                    section.add_text_row(format!(
                         "{receiver} learns that {sender} is reachable, so the failed probe does not raise its health score."
                     ));
                 }
             }
             if !packet.rumours.is_empty() {
-                section.add_sentence(format!(
+                section.add_text_row(format!(
                     "{receiver} accepts the member updates that are newer than what it knows, and forwards them."
                 ));
             }
             if packet.batch.is_some() {
-                section.add_sentence(format!(
+                section.add_text_row(format!(
                     "{receiver} merges the ring updates, and forwards what changed its own copy."
                 ));
             }
         }
-        EventKind::StreamIn(stream) => {
-            let sender = pod_name(simulation, stream.sender);
-            section.add_sentence(format!(
+        EventKind::StreamIn(request) => {
+            let sender = pod_name(simulation, request.sender);
+            section.add_text_row(format!(
                 "{receiver} sends its full state back to {sender}, then merges this one."
             ));
         }
         EventKind::StreamBack(_) => {
             section
-                .add_sentence(format!("{receiver} merges this. Both then know everything the other knew."));
+                .add_text_row(format!("{receiver} merges this. Both then know everything the other knew."));
         }
         _ => {}
     }
@@ -250,13 +252,13 @@ fn packet_sections(
         Some(ProbeMessage::Nack { seq_no }) => format!("nack {seq_no}: no answer so far"),
     };
     section.add_row("Kind", text);
-    section.add_row("Size", byte_size(packet.bytes.into()));
+    section.add_row("Size", format_size(packet.bytes.into()));
     let mut sections = Vec::new();
     if !packet.rumours.is_empty() {
         let mut updates = InspectorSection::new("Member updates");
         let rows = packet.rumours.iter().map(|update| {
-            let tone = if matches!(update, Rumour::Alive { .. }) { RowTone::Plain } else { RowTone::Warn };
-            (Cow::from(""), rumour(update, simulation), tone)
+            let tone = if matches!(update, MemberUpdate::Alive { .. }) { RowTone::Plain } else { RowTone::Warn };
+            (Cow::from(""), describe_update(update, simulation), tone)
         });
         updates.add_rows(rows, MAX_ROWS);
         sections.push(updates);
@@ -277,12 +279,12 @@ fn push_pull_sections(
     let states = [MemberState::Alive, MemberState::Suspect, MemberState::Dead, MemberState::Left].into_iter();
     let counts = states
         .filter(|state| count_in(*state) > 0)
-        .map(|state| format!("{} {}", count_in(state), state_name(state)));
+        .map(|state| format!("{} {}", count_in(state), member_state_label(state)));
     members.add_row("Members the sender knows", counts.into_iter().collect::<Vec<_>>().join(", "));
     let not_alive = state.nodes.iter().filter(|node| node.state != MemberState::Alive);
     let row = |node: &PushNodeState| {
         let text = format!("{}, incarnation {}", node_name(node.name, simulation), node.incarnation);
-        (Cow::from(state_name(node.state)), text, RowTone::Warn)
+        (Cow::from(member_state_label(node.state)), text, RowTone::Warn)
     };
     members.add_rows(not_alive.map(row), MAX_ROWS);
     let mut sections = vec![members];
@@ -321,8 +323,8 @@ fn ring_updates_section<'a>(
     );
     let row = |(is_known, ring, id, entry): (bool, &'static str, &Arc<str>, &InstanceDesc)| {
         let tone = if is_known { RowTone::Plain } else { RowTone::Good };
-        let word = if is_known { "known" } else { "new" };
-        (Cow::from(ring), format!("{}; {word}", entry_text(id, entry)), tone)
+        let status = if is_known { "known" } else { "new" };
+        (Cow::from(ring), format!("{}; {status}", entry_text(id, entry)), tone)
     };
     section.add_rows(rows.into_iter().map(row), MAX_ROWS);
     section

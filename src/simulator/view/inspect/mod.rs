@@ -16,12 +16,12 @@ mod wrong_beliefs;
 
 use std::borrow::Cow;
 
-pub use cluster::{cluster, zone};
-pub use instance::instance;
-pub use link::link;
-pub use message::{InFlightMessage, message, messages_between};
-pub use node::node;
-pub use summary::summary;
+pub use cluster::{inspect_cluster, zone};
+pub use instance::inspect_instance;
+pub use link::inspect_link;
+pub use message::{InFlightMessage, inspect_message, messages_between};
+pub use node::inspect_node;
+pub use summary::summary_section;
 
 use crate::base::time::{WallTime, format_age};
 use crate::sim::Simulation;
@@ -72,12 +72,12 @@ impl InspectorSection {
     }
 
     /// Adds a row that has no label.
-    fn add_sentence(&mut self, value: impl Into<String>) -> &mut InspectorRow {
+    fn add_text_row(&mut self, value: impl Into<String>) -> &mut InspectorRow {
         self.add_row("", value)
     }
 
-    /// Adds up to `limit` sentences, followed by a count of the remaining ones.
-    fn add_sentences(&mut self, texts: impl IntoIterator<Item = String>, tone: RowTone, limit: usize) {
+    /// Adds up to `limit` rows without labels, followed by a count of the remaining ones.
+    fn add_text_rows(&mut self, texts: impl IntoIterator<Item = String>, tone: RowTone, limit: usize) {
         self.add_rows(texts.into_iter().map(|text| (Cow::from(""), text, tone)), limit);
     }
 
@@ -96,7 +96,7 @@ impl InspectorSection {
             }
         }
         if omitted > 0 {
-            self.add_sentence(format!("and {omitted} more"));
+            self.add_text_row(format!("and {omitted} more"));
         }
     }
 }
@@ -118,7 +118,7 @@ fn pod_name(simulation: &Simulation, pod: u32) -> &str {
 }
 
 /// Formats a Unix timestamp relative to `now`, ending in `ago` or `ahead`.
-fn relative_time(unix_secs: i64, now: WallTime) -> String {
+fn format_relative_time(unix_secs: i64, now: WallTime) -> String {
     let at = WallTime::from_unix_secs(unix_secs);
     match now.since(at) {
         Some(age) => format!("{} ago", format_age(age)),

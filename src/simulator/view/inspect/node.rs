@@ -1,22 +1,24 @@
+//! The inspector's sections for one pod and its process.
+
 use super::{InspectorSection, RowTone, gossip, instance, timers, wrong_beliefs};
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{InstanceState, Ring};
-use crate::sim::{Pod, Process, ServiceState, Simulation, Span};
+use crate::sim::{Pod, Process, ServiceState, Simulation, GoDuration};
 
 /// All sections for a pod and its process; empty if the pod doesn't exist. `ring` is needed for the pod's
 /// share of the token space.
-pub fn node(simulation: &Simulation, pod: u32, ring: Option<&Ring>) -> Vec<InspectorSection> {
+pub fn inspect_node(simulation: &Simulation, pod: u32, ring: Option<&Ring>) -> Vec<InspectorSection> {
     let Some(pod) = simulation.pods.get(pod as usize) else { return Vec::new() };
     let mut sections = vec![pod_section(pod, simulation)];
     if let Some(process) = pod.process.as_deref() {
         sections.push(own_entry_section(pod, process, ring, simulation));
-        sections.extend(gossip::memberlist(process, simulation));
+        sections.extend(gossip::memberlist_section(process, simulation));
     }
-    sections.push(timers::section(pod, simulation));
+    sections.push(timers::timers_section(pod, simulation));
     if let Some(process) = pod.process.as_deref() {
-        sections.extend(wrong_beliefs::section(pod, process, simulation));
+        sections.extend(wrong_beliefs::differences_section(pod, process, simulation));
         sections.extend(other_rings_section(process));
         sections.push(services_section(process));
     }
@@ -34,20 +36,20 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         }
         None => ("down; its address refuses connections".into(), RowTone::Bad),
         Some(process) => {
-            let age = process.age(simulation.now());
+            let age = process.uptime(simulation.now());
             let predates_run = age > simulation.now().since(process.began);
-            let began = if predates_run { "before the run".into() } else { process.began.format_compact() };
-            let since = format!("{}, since {began}", format_age(age));
+            let start_text = if predates_run { "before the run".into() } else { process.began.format_compact() };
+            let uptime_text = format!("{}, since {start_text}", format_age(age));
             match (pod.paused, process.stop_received) {
-                (true, _) => (format!("paused; runs for {since}"), RowTone::Bad),
-                (_, true) => (format!("stopping; runs for {since}"), RowTone::Warn),
-                _ => (format!("runs for {since}"), RowTone::Good),
+                (true, _) => (format!("paused; runs for {uptime_text}"), RowTone::Bad),
+                (_, true) => (format!("stopping; runs for {uptime_text}"), RowTone::Warn),
+                _ => (format!("runs for {uptime_text}"), RowTone::Good),
             }
         }
     };
     section.add_row("Process", state).tone(tone);
-    let starts = pod.epoch;
-    section.add_row("Started", plain_plural(starts as usize, "time")).tone(if starts > 1 {
+    let start_count = pod.epoch;
+    section.add_row("Started", plain_plural(start_count as usize, "time")).tone(if start_count > 1 {
         RowTone::Warn
     } else {
         RowTone::Plain
@@ -78,7 +80,7 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         section.add_row("Cluster", "another cluster on the same network");
     }
     if pod.clock_offset != 0 {
-        let offset = Span(std::time::Duration::from_nanos(pod.clock_offset.unsigned_abs()));
+        let offset = GoDuration(std::time::Duration::from_nanos(pod.clock_offset.unsigned_abs()));
         let direction = if pod.clock_offset > 0 { "ahead" } else { "behind" };
         section.add_row("Clock", format!("{offset} {direction}")).tone(RowTone::Warn);
     }
@@ -96,7 +98,7 @@ fn own_entry_section(
     let slot = process.slot(RingKind::Ingester);
     let lifecycler = slot.and_then(|slot| slot.lifecycler.as_ref());
     let Some(lifecycler) = lifecycler else {
-        section.add_sentence("It is not an ingester, so it is not in the ingesters' ring.");
+        section.add_text_row("It is not an ingester, so it is not in the ingesters' ring.");
         return section;
     };
     let entry = process.desc(RingKind::Ingester).and_then(|desc| desc.ingesters.get(&pod.name));
@@ -104,10 +106,10 @@ fn own_entry_section(
         None => {
             let reason =
                 if lifecycler.is_running() { "It has not registered yet." } else { "It has not joined yet." };
-            section.add_sentence(reason).tone(RowTone::Warn);
+            section.add_text_row(reason).tone(RowTone::Warn);
         }
         Some(entry) if entry.state == InstanceState::Left => {
-            section.add_sentence("It has left the ring. Only a tombstone remains, which readers do not see.");
+            section.add_text_row("It has left the ring. Only a tombstone remains, which readers do not see.");
         }
         Some(entry) => {
             instance::add_entry_rows(
@@ -122,13 +124,13 @@ fn own_entry_section(
             if lifecycler.is_running() && lifecycler.state() != entry.state {
                 let state = lifecycler.state();
                 section
-                    .add_sentence(format!("It considers itself {state}; the ring shows {}.", entry.state))
+                    .add_text_row(format!("It considers itself {state}; the ring shows {}.", entry.state))
                     .tone(RowTone::Warn);
             }
             if lifecycler.is_running() && lifecycler.tokens() != &entry.tokens {
                 let (own_tokens, ring_tokens) = (lifecycler.tokens().len(), entry.tokens.len());
                 section
-                    .add_sentence(format!(
+                    .add_text_row(format!(
                         "It thinks it owns {}; the ring shows {ring_tokens}.",
                         plain_plural(own_tokens, "token")
                     ))
@@ -157,21 +159,21 @@ fn other_rings_section(process: &Process) -> Option<InspectorSection> {
 
 fn services_section(process: &Process) -> InspectorSection {
     let mut section = InspectorSection::new("Services");
-    for running in &process.modules {
-        let tone = match running.state {
+    for module_instance in &process.modules {
+        let tone = match module_instance.state {
             ServiceState::Running => RowTone::Good,
             ServiceState::Failed => RowTone::Bad,
             ServiceState::Terminated => RowTone::Plain,
             _ => RowTone::Warn,
         };
-        section.add_row(running.module.name, running.state.name()).tone(tone);
+        section.add_row(module_instance.module.name, module_instance.state.name()).tone(tone);
     }
     section
 }
 
 fn data_section(pod: &Pod) -> InspectorSection {
     let mut section = InspectorSection::new("Data");
-    let in_memory = pod.process.as_ref().map_or(0, |process| process.requests.in_memory());
+    let in_memory = pod.process.as_ref().map_or(0, |process| process.requests.in_memory_count());
     section
         .add_row("In memory", plain_plural(in_memory, "record"))
         .help("One record is one stream of one push. The next flush writes it to the object store.");

@@ -3,7 +3,7 @@
 
 use std::borrow::Cow;
 
-use super::{InspectorSection, RowTone, relative_time};
+use super::{InspectorSection, RowTone, format_relative_time};
 use crate::base::text::format_percent;
 use crate::base::time::{WallTime, format_age};
 use crate::dskit::memberlist::{MemberState, NodeName};
@@ -12,7 +12,7 @@ use crate::sim::{Pod, Simulation};
 
 /// The summary rows for a pod; empty if the pod doesn't exist. `shown_ring` is the displayed ring, with its
 /// observer's wall-clock time.
-pub fn summary(simulation: &Simulation, pod: u32, shown_ring: Option<(&Ring, WallTime)>) -> InspectorSection {
+pub fn summary_section(simulation: &Simulation, pod: u32, shown_ring: Option<(&Ring, WallTime)>) -> InspectorSection {
     let mut section = InspectorSection::new("In short");
     let Some(pod) = simulation.pods.get(pod as usize) else { return section };
     let entry = shown_ring.and_then(|(ring, now)| Some((ring, now, ring.index_of(&pod.name)?)));
@@ -42,7 +42,7 @@ pub fn summary(simulation: &Simulation, pod: u32, shown_ring: Option<(&Ring, Wal
     if let Some((ring, now, index)) = entry {
         let owned = ring.topology().owned_keys().get(index as usize).copied().unwrap_or(0);
         section.add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned))));
-        section.add_row("last heartbeat", relative_time(ring.instance(index).timestamp, now));
+        section.add_row("last heartbeat", format_relative_time(ring.instance(index).timestamp, now));
     }
     section
 }
@@ -58,15 +58,15 @@ fn memberlist_status(pod: &Pod, simulation: &Simulation) -> Option<(Cow<'static,
     let states: Vec<_> = members.map(|member| member.state).collect();
     let count = |state: MemberState| states.iter().filter(|other| **other == state).count();
     let total = states.len();
-    for (state, word, tone) in [
+    for (state, label, tone) in [
         (MemberState::Dead, "dead", RowTone::Bad),
         (MemberState::Suspect, "suspect", RowTone::Warn),
         (MemberState::Left, "left", RowTone::Plain),
     ] {
         match count(state) {
             0 => {}
-            matching if matching == total => return Some((word.into(), tone)),
-            matching => return Some((format!("{word}, say {matching} of {total}").into(), tone)),
+            matching if matching == total => return Some((label.into(), tone)),
+            matching => return Some((format!("{label}, say {matching} of {total}").into(), tone)),
         }
     }
     (total > 0).then(|| ("alive".into(), RowTone::Plain))

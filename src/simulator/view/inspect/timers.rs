@@ -1,3 +1,5 @@
+//! The inspector's section that lists a pod's upcoming timers.
+
 use super::gossip::node_name;
 use super::{InspectorSection, RowTone};
 use crate::base::time::{Instant, format_age};
@@ -8,25 +10,25 @@ use crate::sim::{EventKind, Pod, Process, Simulation};
 const MAX_ROWS: usize = 8;
 
 /// The section that lists a pod's next timers.
-pub(super) fn section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
+pub(super) fn timers_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     let now = simulation.now();
     let process = pod.process.as_deref();
     let scheduled = simulation.world.scheduler.iter().filter(|(_, event)| {
         event.pod == pod.index
             && (event.epoch == 0 || process.is_some_and(|process| process.epoch == event.epoch))
     });
-    let mut due: Vec<_> = scheduled
+    let mut timers: Vec<_> = scheduled
         .filter_map(|(at, event)| Some((at, describe_event(at, &event.what, process, simulation)?)))
         .collect();
-    due.sort();
+    timers.sort();
     let mut section = InspectorSection::new("Due next");
     if pod.paused {
-        section.add_sentence("It is paused, so all of this waits until it resumes.").tone(RowTone::Warn);
+        section.add_text_row("It is paused, so all of this waits until it resumes.").tone(RowTone::Warn);
     }
-    if due.is_empty() {
-        section.add_sentence("Nothing.");
+    if timers.is_empty() {
+        section.add_text_row("Nothing.");
     }
-    for (at, description) in due.into_iter().take(MAX_ROWS) {
+    for (at, description) in timers.into_iter().take(MAX_ROWS) {
         section.add_row(
             format!("in {}", format_age(at.since(now))),
             format!("{description}, at {}", at.format_compact()),
@@ -103,8 +105,8 @@ fn describe_swim_timer(
             format!("it declares {} dead", node_name(name, simulation))
         }
         MemberlistTimer::ProbeVerdict { .. } => {
-            let (target, until) = swim.current_probe()?;
-            if until != at {
+            let (target, deadline) = swim.current_probe()?;
+            if deadline != at {
                 return None;
             }
             format!("it suspects {}, unless that node answers", node_name(target, simulation))

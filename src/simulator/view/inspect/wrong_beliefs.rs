@@ -1,3 +1,5 @@
+//! The inspector's section that lists where a process's ring and member list differ from the true state.
+
 use std::collections::BTreeMap;
 
 use super::gossip::node_name;
@@ -5,13 +7,13 @@ use super::{InspectorSection, RowTone};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::{DisplayedState, InstanceState};
-use crate::sim::{Pod, Process, Simulation, state_name};
+use crate::sim::{Pod, Process, Simulation, member_state_label};
 
 const MAX_DIFFERENCES: usize = 12;
 
 /// The section that compares a process's view with the true state; `None` if the process neither watches a
 /// ring nor gossips.
-pub(super) fn section(pod: &Pod, process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
+pub(super) fn differences_section(pod: &Pod, process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
     if process.slot(RingKind::Ingester).is_none() && process.swim.is_none() {
         return None;
     }
@@ -19,9 +21,9 @@ pub(super) fn section(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     differences.extend(member_differences(pod, process, simulation));
     let mut section = InspectorSection::new("Its view compared with the true state");
     if differences.is_empty() {
-        section.add_sentence("Everything it believes is correct.").tone(RowTone::Good);
+        section.add_text_row("Everything it believes is correct.").tone(RowTone::Good);
     }
-    section.add_sentences(differences, RowTone::Warn, MAX_DIFFERENCES);
+    section.add_text_rows(differences, RowTone::Warn, MAX_DIFFERENCES);
     Some(section)
 }
 
@@ -35,13 +37,13 @@ fn own_state(pod: &Pod) -> Option<InstanceState> {
 }
 
 fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Vec<String> {
-    let mut texts = Vec::new();
+    let mut differences = Vec::new();
     if process.slot(RingKind::Ingester).is_none() {
-        return texts;
+        return differences;
     }
     let Some(desc) = process.desc(RingKind::Ingester) else {
-        texts.push("It has no copy of the ring yet.".to_owned());
-        return texts;
+        differences.push("It has no copy of the ring yet.".to_owned());
+        return differences;
     };
     let health = process.health(&simulation.world);
     let is_same_cluster = |other: &&Pod| other.foreign == pod.foreign;
@@ -51,19 +53,19 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
     for (id, entry) in desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left) {
         let shown_state = DisplayedState::from_instance(entry, health);
         match by_name.get(id) {
-            None => texts.push(format!("Its ring shows {id} as {shown_state}, but there is no such pod.")),
+            None => differences.push(format!("Its ring shows {id} as {shown_state}, but there is no such pod.")),
             Some(other) if !other.is_up() => {
-                texts.push(format!("Its ring shows {id} as {shown_state}, but {id} is down."))
+                differences.push(format!("Its ring shows {id} as {shown_state}, but {id} is down."))
             }
             Some(other) => {
-                let truth = own_state(other);
-                if truth.map(DisplayedState::Stated) != Some(shown_state) {
-                    let truth = truth.map_or("has not joined", InstanceState::name);
-                    let paused = if other.paused { ", and is paused" } else { "" };
+                let actual_state = own_state(other);
+                if actual_state.map(DisplayedState::Stated) != Some(shown_state) {
+                    let actual_name = actual_state.map_or("has not joined", InstanceState::name);
+                    let paused_note = if other.paused { ", and is paused" } else { "" };
                     let state_clause =
-                        if truth == "has not joined" { truth.to_owned() } else { format!("is {truth}") };
-                    texts.push(format!(
-                        "Its ring shows {id} as {shown_state}, but {id} {state_clause}{paused}."
+                        if actual_name == "has not joined" { actual_name.to_owned() } else { format!("is {actual_name}") };
+                    differences.push(format!(
+                        "Its ring shows {id} as {shown_state}, but {id} {state_clause}{paused_note}."
                     ));
                 }
             }
@@ -74,15 +76,15 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
     };
     for other in simulation.pods.iter().filter(is_same_cluster).filter(|other| !has_entry(other)) {
         if let Some(state) = own_state(other) {
-            texts.push(format!("Its ring is missing {}, which is {state}.", other.name));
+            differences.push(format!("Its ring is missing {}, which is {state}.", other.name));
         }
     }
-    texts
+    differences
 }
 
 fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Vec<String> {
-    let mut texts = Vec::new();
-    let Some(swim) = &process.swim else { return texts };
+    let mut differences = Vec::new();
+    let Some(swim) = &process.swim else { return differences };
     let others =
         simulation.pods.iter().filter(|other| other.foreign == pod.foreign && other.index != pod.index);
     let node_name_of = |other: &Pod| {
@@ -94,9 +96,9 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
         match swim.member(*node).map(|member| member.state) {
             Some(MemberState::Alive) => {}
             Some(state) => {
-                texts.push(format!("Its memberlist has {name} as {}, but it is running.", state_name(state)))
+                differences.push(format!("Its memberlist has {name} as {}, but it is running.", member_state_label(state)))
             }
-            None => texts.push(format!("Its memberlist does not know {name}.")),
+            None => differences.push(format!("Its memberlist does not know {name}.")),
         }
     }
     let is_running =
@@ -106,12 +108,12 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     };
     for member in swim.members().iter().filter(|member| !member.dead_or_left() && !is_running(member.name)) {
         let name = node_name(member.name, simulation);
-        let state = state_name(member.state);
-        texts.push(if is_foreign(member.name) {
+        let state = member_state_label(member.state);
+        differences.push(if is_foreign(member.name) {
             format!("Its memberlist has {name} as {state}, but that node belongs to another cluster.")
         } else {
             format!("Its memberlist has {name} as {state}, but that process is gone.")
         });
     }
-    texts
+    differences
 }

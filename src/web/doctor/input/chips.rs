@@ -22,7 +22,7 @@ use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
 use crate::web::page::listen;
 
 /// How many chips the collapsed list shows besides those with problems, so that the verdict stays in view.
-/// Must match the style sheet.
+/// Must match the stylesheet.
 const MAX_COLLAPSED_CHIPS: usize = 6;
 
 /// Selectors for the cards that open over the page; at most one of each is open.
@@ -51,15 +51,15 @@ pub(crate) fn InputList() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     // A process's other rings come after the ingester rings, and are collapsed.
     let processes = Memo::new(move |_| {
-        session.tracked.with(|sources| {
+        session.tracked_sources.with(|sources| {
             let (other_rings, ingester_rings) =
-                sources.iter().partition::<Vec<_>, _>(|watched| watched.source.has_other_ring());
+                sources.iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
             let origin =
-                |watched: &TrackedSource| address::split_origin(&watched.source.address).0.to_owned();
-            let origins: BTreeSet<_> = ingester_rings.iter().map(|watched| origin(watched)).collect();
+                |tracked: &TrackedSource| address::split_origin(&tracked.source.address).0.to_owned();
+            let origins: BTreeSet<_> = ingester_rings.iter().map(|tracked| origin(tracked)).collect();
             let other_rings =
-                other_rings.into_iter().map(|watched| (watched.id, origins.contains(&origin(watched))));
-            ingester_rings.iter().map(|watched| (watched.id, false)).chain(other_rings).collect::<Vec<_>>()
+                other_rings.into_iter().map(|tracked| (tracked.id, origins.contains(&origin(tracked))));
+            ingester_rings.iter().map(|tracked| (tracked.id, false)).chain(other_rings).collect::<Vec<_>>()
         })
     });
     let files = Memo::new(move |_| {
@@ -83,7 +83,7 @@ pub(crate) fn InputList() -> impl IntoView {
                     {move || if is_collapsed.get() { format!("Show all {}", count.get()) } else { "Show fewer".to_owned() }}
                 </button></li>
             </Show>
-            // Without a verdict, the top of the page has the button.
+            // If there is no diagnosis yet, this button is shown at the top of the page instead.
             <Show when=move || has_diagnosis.get()><li><ConsentButton /></li></Show>
             <Show when=move || { count.get() > 0 }>
                 <li>
@@ -103,21 +103,21 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let name = Memo::new(move |_| {
         session
-            .with_source(id, |watched| {
-                watched.source.display_name(watched.source.history.latest()).to_string()
+            .with_source(id, |tracked| {
+                tracked.source.display_name(tracked.source.history.latest()).to_string()
             })
             .unwrap_or_default()
     });
     let status = Memo::new(move |_| session.with_source(id, status_of).unwrap_or_default());
     let is_paused = Memo::new(move |_| {
-        session.with_source(id, |watched| watched.poller.as_ref().map(Poller::is_paused)).flatten()
+        session.with_source(id, |tracked| tracked.poller.as_ref().map(Poller::is_paused)).flatten()
     });
     let toggle_label = move || if is_paused.get() == Some(true) { "Start" } else { "Pause" };
     let status_suffix = move || match status.get() {
         // The diagram already shows the age of the data.
         ("given" | "recorded", ..) => String::new(),
         ("fine", ..) => {
-            let age = session.age(id).map(|age| format!("{} ago", format_coarse_age(age)));
+            let age = session.response_age(id).map(|age| format!("{} ago", format_coarse_age(age)));
             format!(" · {}", age.unwrap_or_default())
         }
         ("paused", ..) => " · paused".to_owned(),
@@ -125,9 +125,9 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
         ("silent", ..) => " isn’t responding".to_owned(),
         _ => " can’t be read".to_owned(),
     };
-    let factor = Memo::new(move |_| {
+    let differing_factor = Memo::new(move |_| {
         let reported = session
-            .with_source(id, |watched| watched.source.metrics.as_ref()?.replication_factor)??
+            .with_source(id, |tracked| tracked.source.metrics.as_ref()?.replication_factor)??
             .to_string();
         session.settings.with(|settings| settings.replication_factor.trim() != reported).then_some(reported)
     });
@@ -141,7 +141,7 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
                 <div class="card">
                     <p class=move || format!("note {}", status.get().1) data-testid="source-status">{move || status.get().2}</p>
                     <p class="note">{move || session.with_source(id, source_summary)}</p>
-                    {move || factor.get().map(|factor| view! {
+                    {move || differing_factor.get().map(|factor| view! {
                         <p class="note">
                             {format!("Its metrics report replication factor {factor}. ")}
                             <button type="button" class="chip" data-testid="use-rf" on:click=move |_| {
@@ -174,19 +174,19 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
 }
 
 /// A source's status as `(key, CSS class, description)`.
-fn status_of(watched: &TrackedSource) -> (&'static str, &'static str, String) {
-    if let Some((_, failure)) = &watched.failure {
+fn status_of(tracked: &TrackedSource) -> (&'static str, &'static str, String) {
+    if let Some((_, failure)) = &tracked.failure {
         return (failure.key(), "bad", failure.summary());
     }
-    if let Some((may_be_down, reason)) = watched.source.missing_page_reason() {
+    if let Some((may_be_down, reason)) = tracked.source.missing_page_reason() {
         return (if may_be_down { "silent" } else { "refused" }, "bad", reason);
     }
-    let (key, tone, description) = match watched.source.kind {
+    let (key, tone, description) = match tracked.source.kind {
         SourceKind::Given => ("given", "", "Pasted or dropped"),
         SourceKind::Recorded => ("recorded", "", "From a recording"),
-        SourceKind::Polled if watched.poller_is(Poller::is_paused) => ("paused", "warn", "Paused"),
+        SourceKind::Polled if tracked.poller_is(Poller::is_paused) => ("paused", "warn", "Paused"),
         SourceKind::Polled
-            if watched.source.history.latest().is_none() && watched.poller_is(Poller::is_in_flight) =>
+            if tracked.source.history.latest().is_none() && tracked.poller_is(Poller::is_in_flight) =>
         {
             ("asking", "", "Asking…")
         }
@@ -196,15 +196,15 @@ fn status_of(watched: &TrackedSource) -> (&'static str, &'static str, String) {
 }
 
 /// For example, `3 instances · 3 members · 4 ms · 12 pages`.
-fn source_summary(watched: &TrackedSource) -> String {
-    let (source, count) = (&watched.source, |count: usize, noun| text::plural(count as u64, noun));
-    let facts = [
+fn source_summary(tracked: &TrackedSource) -> String {
+    let (source, count) = (&tracked.source, |count: usize, noun| text::plural(count as u64, noun));
+    let parts = [
         source.history.latest().map(|frame| count(frame.roster.entries().len(), "instance")),
         source.memberlist.as_ref().map(|page| count(page.members.len(), "member")),
-        watched.last_latency.map(|duration| format!("{} ms", duration.as_millis())),
+        tracked.last_latency.map(|duration| format!("{} ms", duration.as_millis())),
         Some(text::plural(source.history.recorded_count(), "page")),
     ];
-    facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// The chip of a log, a configuration, or an unreadable file.
@@ -224,7 +224,7 @@ fn FileChip(id: u32) -> impl IntoView {
         })?
     });
     let is_bad = move || problem.with(Option::is_some);
-    // Without a verdict, the top of the page says what is wrong.
+    // If there is no diagnosis yet, the top of the page shows the error, so the card stays closed.
     let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
     view! {
         <li data-testid="input" data-kind=move || kind.get().key()>

@@ -1,4 +1,4 @@
-//! Addresses from a link, which are only requested after the user agrees.
+//! The consent button: addresses that come from a link are only requested after the user agrees.
 
 use leptos::prelude::*;
 
@@ -8,12 +8,12 @@ use crate::web::doctor::session::ClusterSession;
 impl ClusterSession {
     /// The IDs of all paused sources, if any of them has never returned a page.
     fn awaiting_consent(self) -> Vec<u32> {
-        self.tracked.with(|sources| {
+        self.tracked_sources.with(|sources| {
             let paused: Vec<_> =
-                sources.iter().filter(|watched| watched.poller_is(Poller::is_paused)).collect();
-            let has_unfetched = paused.iter().any(|watched| watched.source.history.recorded_count() == 0);
+                sources.iter().filter(|tracked| tracked.poller_is(Poller::is_paused)).collect();
+            let has_unfetched = paused.iter().any(|tracked| tracked.source.history.recorded_count() == 0);
             if has_unfetched {
-                paused.iter().map(|watched| watched.id).collect::<Vec<_>>()
+                paused.iter().map(|tracked| tracked.id).collect::<Vec<_>>()
             } else {
                 Vec::new()
             }
@@ -21,7 +21,7 @@ impl ClusterSession {
     }
 }
 
-/// A button that starts polling those sources. Renders nothing if there are none.
+/// A button that starts polling the sources that are awaiting consent. Renders nothing if there are none.
 #[component]
 pub(crate) fn ConsentButton() -> impl IntoView {
     let session = expect_context::<ClusterSession>();

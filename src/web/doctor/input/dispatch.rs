@@ -13,7 +13,7 @@ use crate::web::browser;
 use crate::web::doctor::logs::reader;
 use crate::web::doctor::session::{ClusterSession, FileContent, InputFile};
 
-/// The limit on logs and configurations together.
+/// The maximum number of logs and configurations, counted together.
 const MAX_INPUT_FILES: usize = 200;
 
 /// The name of pasted text; every paste but the first also gets a number.
@@ -22,7 +22,7 @@ const PASTE_NAME: &str = "your paste";
 impl ClusterSession {
     pub(in crate::web) fn add_text(self, text: &str) {
         if text.trim().is_empty() {
-            self.problem
+            self.input_error
                 .set(Some("The field is empty. Paste a log, a configuration or a ring page first.".into()));
             return;
         }
@@ -43,7 +43,7 @@ impl ClusterSession {
     fn add_named_text(self, name: &str, text: &str, is_example: bool) {
         match Blob::new_with_str_sequence(&js_sys::Array::of1(&text.into())) {
             Ok(blob) => self.add_inputs(vec![(name.to_owned(), blob)], is_example),
-            Err(_) => self.problem.set(Some("The browser could not store this text.".into())),
+            Err(_) => self.input_error.set(Some("The browser could not store this text.".into())),
         }
     }
 
@@ -53,9 +53,9 @@ impl ClusterSession {
     }
 
     fn add_inputs(self, inputs: Vec<(String, Blob)>, is_example: bool) {
-        self.problem.set(None);
+        self.input_error.set(None);
         self.drop_examples();
-        let sources_before = self.tracked.with_untracked(Vec::len);
+        let sources_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {
             let mut new_files = Vec::new();
@@ -70,11 +70,11 @@ impl ClusterSession {
                                 let message = format!(
                                     "Only {MAX_INPUT_FILES} inputs are allowed, so {name} was left out."
                                 );
-                                self.problem.set(Some(message));
+                                self.input_error.set(Some(message));
                             }
                         }
                     }
-                    Err(message) => self.problem.set(Some(message)),
+                    Err(message) => self.input_error.set(Some(message)),
                 }
             }
             self.files.update(|existing| existing.append(&mut new_files));
@@ -82,18 +82,18 @@ impl ClusterSession {
             if self.has_user_input() {
                 self.drop_examples();
             }
-            if self.tracked.with_untracked(Vec::len) > sources_before + 1 {
+            if self.tracked_sources.with_untracked(Vec::len) > sources_before + 1 {
                 self.select_majority_ring();
             }
             self.read_logs();
             self.opening_count.update(|count| *count -= 1);
-            // The input field is below the verdict, which is off screen on a phone.
+            // On a phone, the verdict is off screen while the input field below it is in use.
             request_animation_frame(|| browser::scroll_up_to("verdict"));
         });
     }
 
-    /// If the text extends an existing input, removes that input and returns its name. Otherwise returns
-    /// `name`, or `None` if the text has nothing new.
+    /// If `blob` is a longer version of an existing input, removes that input and returns its name. Returns
+    /// `None` if `blob` has nothing new, and `name` if it is unrelated to all inputs.
     async fn replace_if_extends(self, name: String, blob: &Blob) -> Option<String> {
         // Two pods may log the same lines, so files with different names are different logs. A paste has no
         // name of its own.
@@ -104,11 +104,11 @@ impl ClusterSession {
             matching.map(|file| (file.id, file.name.clone(), file.blob.clone())).collect::<Vec<_>>()
         });
         for (id, existing_name, existing_blob) in candidates {
-            if !reader::has_prefix_relation(&existing_blob, blob).await {
+            if !reader::is_either_a_prefix(&existing_blob, blob).await {
                 continue;
             }
             if blob.size() <= existing_blob.size() {
-                self.problem.set(Some(format!("Nothing new: {existing_name} already has this.")));
+                self.input_error.set(Some(format!("Nothing new: {existing_name} already has this.")));
                 return None;
             }
             self.remove(id);
@@ -121,15 +121,15 @@ impl ClusterSession {
     /// a source instead.
     async fn open_file(self, name: String, blob: Blob, is_example: bool) -> Option<InputFile> {
         let size = blob.size();
-        let Some(start) = reader::read_range(&blob, 0.0, size.min(DETECTION_BYTES as f64)).await else {
-            self.problem.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
+        let Some(prefix) = reader::read_range(&blob, 0.0, size.min(DETECTION_BYTES as f64)).await else {
+            self.input_error.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
             return None;
         };
-        let (kind, content) = match kind::identify(&start, size <= DETECTION_BYTES as f64) {
+        let (kind, content) = match kind::identify(&prefix, size <= DETECTION_BYTES as f64) {
             Ok(kind) => (kind, self.load_content(kind, &name, &blob, is_example).await?),
-            Err(foreign) => (
+            Err(unsupported) => (
                 InputKind::Log,
-                FileContent::Unreadable(format!("{}.", text::capitalize(&foreign.to_string()))),
+                FileContent::Unreadable(format!("{}.", text::capitalize(&unsupported.to_string()))),
             ),
         };
         Some(InputFile { id: self.next_id(), name, kind, blob, is_example, content })
@@ -160,7 +160,7 @@ impl ClusterSession {
         };
         match kind {
             InputKind::Config => Some(match config::examine(&text) {
-                Ok(examined) => FileContent::Config(examined.into()),
+                Ok(report) => FileContent::Config(report.into()),
                 Err(error) => FileContent::Unreadable(text::capitalize(&error.to_string())),
             }),
             _ => self.add_page_text(name, &text, is_example).err().map(FileContent::Unreadable),
@@ -169,11 +169,11 @@ impl ClusterSession {
 
     /// Reloads a file as another kind.
     pub(crate) fn set_kind(self, id: u32, kind: InputKind) {
-        let found = self.files.with_untracked(|files| {
+        let name_and_blob = self.files.with_untracked(|files| {
             let file = files.iter().find(|candidate| candidate.id == id && candidate.kind != kind)?;
             Some((file.name.clone(), file.blob.clone()))
         });
-        let Some((name, blob)) = found else { return };
+        let Some((name, blob)) = name_and_blob else { return };
         wasm_bindgen_futures::spawn_local(async move {
             let content = self.load_content(kind, &name, &blob, false).await;
             self.files.update(|files| match content {
@@ -195,7 +195,7 @@ impl ClusterSession {
 
     pub(crate) fn start_over(self) {
         self.remove_where(|_, _| true);
-        self.problem.set(None);
+        self.input_error.set(None);
     }
 
     /// Removes the examples, which are never mixed with the user's own data.
@@ -217,20 +217,20 @@ impl ClusterSession {
             files.len() != before
         });
         self.read_logs();
-        self.tracked.maybe_update(|sources| {
+        self.tracked_sources.maybe_update(|sources| {
             let removed: Vec<_> =
-                sources.extract_if(.., |watched| should_remove(watched.id, watched.is_example)).collect();
-            removed.iter().filter_map(|watched| watched.controller.as_ref()).for_each(AbortController::abort);
+                sources.extract_if(.., |tracked| should_remove(tracked.id, tracked.is_example)).collect();
+            removed.iter().filter_map(|tracked| tracked.controller.as_ref()).for_each(AbortController::abort);
             !removed.is_empty()
         });
-        let first = self.tracked.with_untracked(|sources| sources.first().map(|watched| watched.id));
+        let first_id = self.tracked_sources.with_untracked(|sources| sources.first().map(|tracked| tracked.id));
         let is_gone = |id| untrack(|| self.with_source(id, |_| ())).is_none();
         if self.selected.get_untracked().is_some_and(is_gone) {
-            self.selected.set(first);
+            self.selected.set(first_id);
         }
-        if first.is_none() {
+        if first_id.is_none() {
             self.cursor.set(None);
-            self.mark.set(None);
+            self.marked_at.set(None);
         }
     }
 }

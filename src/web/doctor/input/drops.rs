@@ -10,23 +10,23 @@ use crate::cluster::access::address;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::page::{carries_files, listen};
 
-/// Accepts dropped files for the lifetime of the reactive owner. `dropping` is true while files are dragged
-/// over the page.
-pub(crate) fn accept_drops(session: ClusterSession, dropping: RwSignal<bool>) {
+/// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
+/// dragged over the page.
+pub(crate) fn accept_drops(session: ClusterSession, is_dragging: RwSignal<bool>) {
     listen(ev::dragover, move |event| {
         if carries_files(&event) {
             event.prevent_default();
-            dropping.set(true);
+            is_dragging.set(true);
         }
     });
     listen(ev::dragleave, move |event| {
         // When the pointer leaves the window, there is no related element.
         if event.related_target().is_none() {
-            dropping.set(false);
+            is_dragging.set(false);
         }
     });
     listen(ev::drop, move |event| {
-        dropping.set(false);
+        is_dragging.set(false);
         if carries_files(&event) {
             event.prevent_default();
             if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
@@ -40,10 +40,10 @@ pub(crate) fn accept_drops(session: ClusterSession, dropping: RwSignal<bool>) {
 pub(crate) fn accept_pastes(session: ClusterSession) {
     listen(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
-        let is_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
+        let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
         let is_other_field =
-            target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA")) && !is_field;
-        let has_text = is_field && field::element().is_some_and(|field| !field.value().is_empty());
+            target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA")) && !is_main_field;
+        let has_text = is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
         let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !has_text) else { return };
         if let Some(files) = data.files().filter(|files| files.length() > 0) {
             event.prevent_default();
@@ -51,7 +51,7 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
             return;
         }
         let text = data.get_data("text/plain").unwrap_or_default();
-        if text.trim().is_empty() || is_field && address::looks_like_address(&text) {
+        if text.trim().is_empty() || is_main_field && address::looks_like_address(&text) {
             return;
         }
         // A long text would freeze the field, so it goes straight to the list of inputs.

@@ -107,29 +107,30 @@ pub(crate) fn Examples(has_inputs: Memo<bool>) -> impl IntoView {
 }
 
 impl ClusterSession {
-    /// Opens an example, with the settings of a link if it came with one. Returns whether there is anything to open.
+    /// Opens an example, with `link_settings` if it came from a link. Returns false if the example doesn't
+    /// exist or the user has their own data open.
     pub(crate) fn open_example(self, key: &str, link_settings: Option<RingSettings>) -> bool {
         let Some(example) = EXAMPLES.into_iter().find(|example| example.key == key) else {
-            self.problem.set(Some(format!("This link is for an example that doesn’t exist: {key}.")));
+            self.input_error.set(Some(format!("This link is for an example that doesn’t exist: {key}.")));
             return false;
         };
         if self.has_user_input() {
             let message = "This link opens an example, and examples aren’t mixed with your own data. \
                            Press Start over, then open it again.";
-            self.problem.set(Some(message.to_owned()));
+            self.input_error.set(Some(message.to_owned()));
             return false;
         }
-        let address = format!("samples/{}", example.file);
+        let url = format!("samples/{}", example.file);
         wasm_bindgen_futures::spawn_local(async move {
             let response =
-                gloo_net::http::Request::get(&address).send().await.ok().filter(|response| response.ok());
+                gloo_net::http::Request::get(&url).send().await.ok().filter(|response| response.ok());
             let text = match response {
                 Some(response) => response.text().await.ok(),
                 None => None,
             };
             let Some(text) = text else {
-                let message = format!("Could not load the example from {address}. Are you still online?");
-                return self.problem.set(Some(message));
+                let message = format!("Could not load the example from {url}. Are you still online?");
+                return self.input_error.set(Some(message));
             };
             self.add_example(example.name, &text);
             self.settings.update(|settings| match link_settings {

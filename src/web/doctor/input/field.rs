@@ -75,7 +75,7 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         }>
             <Show when=move || !has_inputs.get()><Introduction /></Show>
             <PasteRow node has_inputs error submit />
-            <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.problem.get())}</p>
+            <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.input_error.get())}</p>
             <div class="row">
                 <FilePicker />
                 <AddressOptionsPanel options />
@@ -227,11 +227,11 @@ struct AddressOptions {
 
 impl AddressOptions {
     fn start_polling(self, session: ClusterSession, address: &str) -> Result<(), String> {
-        let value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
-        let address = address::complete(address).map_err(|reason| reason.to_string())?;
-        let headers = build_headers(&value(self.tenant), &value(self.user), &value(self.secret))?;
+        let input_value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
+        let address = address::complete_address(address).map_err(|reason| reason.to_string())?;
+        let headers = build_headers(&input_value(self.tenant), &input_value(self.user), &input_value(self.secret))?;
         let with_extra_pages = self.fetch_extra.get_untracked().is_some_and(|node| node.checked());
-        session.watch_user_source(value(self.name).trim(), &address, headers, with_extra_pages);
+        session.watch_user_source(input_value(self.name).trim(), &address, headers, with_extra_pages);
         if let Some(name) = self.name.get_untracked() {
             name.set_value("");
         }

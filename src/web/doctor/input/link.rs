@@ -1,4 +1,5 @@
-//! The page's URL state: the addresses to poll, the interval, and the settings that ring pages don't show.
+//! The URL state of My cluster: the addresses to poll, the interval, and the ring settings that `/ring`
+//! responses don't include.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -21,25 +22,25 @@ pub(crate) struct UrlState {
 impl UrlState {
     pub(crate) fn parse(hash: &str) -> Self {
         let (route, query) = hash.split_once('?').unwrap_or((hash, ""));
-        let mut link = Self { settings: RingSettings::from_query(query), ..Self::default() };
-        if route.trim_matches('/') == "ring" && link.settings == RingSettings::default() {
-            examples::DEFAULT_EXAMPLE.clone_into(&mut link.settings.sample);
+        let mut state = Self { settings: RingSettings::from_query(query), ..Self::default() };
+        if route.trim_matches('/') == "ring" && state.settings == RingSettings::default() {
+            examples::DEFAULT_EXAMPLE.clone_into(&mut state.settings.sample);
         }
         for (name, value) in query::decode(query) {
             match (name, value) {
-                ("url", Some(value)) if link.addresses.len() < address::MAX_ADDRESSES_IN_LINK => {
-                    link.addresses.extend(address::complete(&value).ok());
+                ("url", Some(value)) if state.addresses.len() < address::MAX_ADDRESSES_IN_LINK => {
+                    state.addresses.extend(address::complete_address(&value).ok());
                 }
-                ("every", Some(value)) => link.interval = duration::parse(&value).ok(),
-                ("connect", Some(_)) => link.show_connect = true,
+                ("every", Some(value)) => state.interval = duration::parse(&value).ok(),
+                ("connect", Some(_)) => state.show_connect = true,
                 _ => {}
             }
         }
-        link
+        state
     }
 }
 
-/// Whether a URL hash, without its `#`, routes to this page. `doctor`, `live` and `ring` are aliases that
+/// Whether a URL hash, without its `#`, routes to My cluster. `doctor`, `live` and `ring` are aliases that
 /// keep old links working.
 pub(in crate::web) fn is_cluster_route(hash: &str) -> bool {
     matches!(

@@ -1,4 +1,4 @@
-//! Adds pasted ring pages and recordings, and works out which process each page is from.
+//! Adds pasted endpoint responses (pages) and recordings, and works out which process each page is from.
 
 use leptos::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording;
-use crate::cluster::watch::{Source, SourceKind, heartbeat_gap};
+use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ProcessEvidence, Readiness};
 use crate::web::browser;
@@ -27,19 +27,20 @@ impl ClusterSession {
         let mut processes = Vec::new();
         let is_page = gather::add_pages(&mut processes, name, text);
         if processes.is_empty() {
-            if let Some(refusal) = text.lines().find(|line| line.starts_with(KUBECTL_ERROR_PREFIX)) {
-                return Err(format!("Kubernetes says: {refusal}"));
+            if let Some(error_line) = text.lines().find(|line| line.starts_with(KUBECTL_ERROR_PREFIX)) {
+                return Err(format!("Kubernetes says: {error_line}"));
             }
             if pod_list::parse(text).is_some() {
                 return Err("None of these pods is one of Loki’s. Is this the right namespace?".into());
             }
         }
-        // A page without a ring is fine if there are other sources: people save all pages of a process.
-        if !processes.is_empty() || is_page && !self.tracked.with_untracked(Vec::is_empty) {
-            for ProcessEvidence { name, host, answer, readiness, .. } in processes {
+        // A page without a ring is accepted if there are other sources, because users often save all pages of
+        // a process.
+        if !processes.is_empty() || is_page && !self.tracked_sources.with_untracked(Vec::is_empty) {
+            for ProcessEvidence { name, host, answer: response, readiness, .. } in processes {
                 let origin =
                     host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
-                match answer {
+                match response {
                     Ok(ProcessPages { pod: Some(pod), .. }) => {
                         self.add_listed_pod(&name, &origin.unwrap_or_default(), pod);
                     }
@@ -47,7 +48,7 @@ impl ClusterSession {
                         pages.origin = pages.origin.or(origin);
                         self.add_pages(&name, pages, readiness, is_example);
                     }
-                    Err(reason) => self.add_refusal(&name, &origin.unwrap_or_default(), &reason),
+                    Err(reason) => self.add_error_response(&name, &origin.unwrap_or_default(), &reason),
                 }
             }
             return Ok(());
@@ -62,29 +63,29 @@ impl ClusterSession {
     }
 
     /// Records the error that a process returned instead of a page.
-    fn add_refusal(self, name: &str, address: &str, reason: &str) {
+    fn add_error_response(self, name: &str, address: &str, reason: &str) {
         let existing = self.find_by_origin(name, address);
         let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
-        self.update_source(id, |watched| watched.source.set_error(reason));
+        self.update_source(id, |tracked| tracked.source.set_error(reason));
         self.notify_sources();
     }
 
     /// Records a pod from Kubernetes' pod list, which has names, and addresses without ports.
     fn add_listed_pod(self, name: &str, address: &str, pod: ListedPod) {
-        let existing = self.find_source(|watched| {
-            has_name(watched, name)
-                || !address.is_empty() && host_of(&watched.source.address) == host_of(address)
+        let existing = self.find_source(|tracked| {
+            has_name(tracked, name)
+                || !address.is_empty() && host_of(&tracked.source.address) == host_of(address)
         });
         let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
-        self.update_source(id, |watched| watched.source.set_pod_status(pod));
+        self.update_source(id, |tracked| tracked.source.set_pod_status(pod));
         self.notify_sources();
     }
 
     /// The source that holds an earlier page of the same process, matched by address, or else by name.
     fn find_by_origin(self, name: &str, address: &str) -> Option<u32> {
-        self.find_source(|watched| match address {
-            "" => has_name(watched, name),
-            address => address::split_origin(&watched.source.address).0 == address,
+        self.find_source(|tracked| match address {
+            "" => has_name(tracked, name),
+            address => address::split_origin(&tracked.source.address).0 == address,
         })
     }
 
@@ -102,34 +103,34 @@ impl ClusterSession {
             }
             None => (name.clone(), address(""), other.page),
         });
-        let mut first = None;
+        let mut first_id = None;
         for (name, address, page) in ingester_ring.into_iter().chain(others) {
             let id = self.add_ring_page(&name, &address, pages.at, &page);
-            first = first.or(Some(id));
+            first_id = first_id.or(Some(id));
         }
         if !pages.is_empty() || readiness.is_some() {
-            let id = first.or_else(|| self.find_by_origin(&name, &origin));
+            let id = first_id.or_else(|| self.find_by_origin(&name, &origin));
             let id =
                 id.unwrap_or_else(|| self.add_source(Source::new(&name, &address(""), SourceKind::Given)));
-            self.update_source(id, |watched| {
-                watched.source.memberlist = pages.memberlist.or(watched.source.memberlist.take());
-                watched.source.has_no_memberlist |= pages.has_no_memberlist;
-                watched.source.metrics = pages.metrics.or(watched.source.metrics.take());
-                watched.source.partitions = pages.partitions.or(watched.source.partitions.take());
-                watched.source.readiness = readiness.or(watched.source.readiness);
-                watched.source.clear_error();
+            self.update_source(id, |tracked| {
+                tracked.source.memberlist = pages.memberlist.or(tracked.source.memberlist.take());
+                tracked.source.has_no_memberlist |= pages.has_no_memberlist;
+                tracked.source.metrics = pages.metrics.or(tracked.source.metrics.take());
+                tracked.source.partitions = pages.partitions.or(tracked.source.partitions.take());
+                tracked.source.readiness = readiness.or(tracked.source.readiness);
+                tracked.source.clear_error();
             });
-            first = Some(id);
+            first_id = Some(id);
         }
-        let Some(first) = first else { return };
-        self.update_source(first, |watched| watched.is_example = is_example);
+        let Some(first_id) = first_id else { return };
+        self.update_source(first_id, |tracked| tracked.is_example = is_example);
         // Select the new source, unless it has no ring or the selected one is being polled.
-        let has_ring = |watched: &mut TrackedSource| watched.source.history.latest().is_some();
-        let new_has_ring = self.update_source(first, has_ring) == Some(true);
+        let has_ring = |tracked: &mut TrackedSource| tracked.source.history.latest().is_some();
+        let new_has_ring = self.update_source(first_id, has_ring) == Some(true);
         let stays_selected =
-            |watched: &mut TrackedSource| has_ring(watched) && (watched.poller.is_some() || !new_has_ring);
+            |tracked: &mut TrackedSource| has_ring(tracked) && (tracked.poller.is_some() || !new_has_ring);
         if self.selected.get_untracked().and_then(|id| self.update_source(id, stays_selected)) != Some(true) {
-            self.selected.set(Some(first));
+            self.selected.set(Some(first_id));
         }
         self.notify_sources();
     }
@@ -138,17 +139,17 @@ impl ClusterSession {
     fn add_ring_page(self, name: &str, address: &str, at: Option<WallTime>, page: &RingPage) -> u32 {
         // If the page belongs to this source, returns the source's ID and whether the page is newer than its
         // last one.
-        let match_source = |watched: &TrackedSource| {
+        let match_source = |tracked: &TrackedSource| {
             let is_same_source = match address {
-                "" => has_name(watched, name),
-                address => *watched.source.address == *address,
+                "" => has_name(tracked, name),
+                address => *tracked.source.address == *address,
             };
-            let last = watched.source.history.latest().filter(|_| is_same_source).map(|last| last.to_page());
+            let last = tracked.source.history.latest().filter(|_| is_same_source).map(|last| last.to_page());
             let is_newer = last.as_ref().is_none_or(|last| last.could_precede(page));
             let is_older = || last.as_ref().is_some_and(|last| page.could_precede(last));
-            (is_same_source && (is_newer || is_older())).then_some((watched.id, is_newer))
+            (is_same_source && (is_newer || is_older())).then_some((tracked.id, is_newer))
         };
-        let existing = self.tracked.with_untracked(|sources| sources.iter().find_map(match_source));
+        let existing = self.tracked_sources.with_untracked(|sources| sources.iter().find_map(match_source));
         let (id, is_newer) = existing
             .unwrap_or_else(|| (self.add_source(Source::new(name, address, SourceKind::Given)), true));
         // A dump of all pages of a process has the ring twice; the value in the KV store is slightly older.
@@ -156,19 +157,19 @@ impl ClusterSession {
             return id;
         }
         // Use the page's own time, capped at the time of pasting, which is also the fallback.
-        let clock = browser::wall_clock();
-        let at = at.or(page.now).map_or(clock, |at| at.min(clock));
-        let gap = heartbeat_gap(self.heartbeat_timeout());
-        self.update_source(id, |watched| {
-            watched.source.history.record(at, page, gap);
-            watched.source.clear_error();
-            watched.failure = None;
+        let now = browser::wall_clock();
+        let at = at.or(page.now).map_or(now, |at| at.min(now));
+        let gap = max_heartbeat_gap_for(self.heartbeat_timeout());
+        self.update_source(id, |tracked| {
+            tracked.source.history.record(at, page, gap);
+            tracked.source.clear_error();
+            tracked.failure = None;
         });
         id
     }
 
     fn add_recording(self, name: &str, text: &str) -> Result<(), String> {
-        let gap = heartbeat_gap(self.heartbeat_timeout());
+        let gap = max_heartbeat_gap_for(self.heartbeat_timeout());
         for source in recording::parse(text, gap).map_err(|error| format!("{name}: {error}."))? {
             let id = self.add_source(source.into());
             if self.selected.get_untracked().is_none() {
@@ -180,14 +181,14 @@ impl ClusterSession {
     }
 
     fn find_source(self, predicate: impl Fn(&TrackedSource) -> bool) -> Option<u32> {
-        self.tracked.with_untracked(|sources| {
-            sources.iter().find(|watched| predicate(watched)).map(|watched| watched.id)
+        self.tracked_sources.with_untracked(|sources| {
+            sources.iter().find(|tracked| predicate(tracked)).map(|tracked| tracked.id)
         })
     }
 
     pub(crate) fn add_source(self, source: Source) -> u32 {
         let id = self.next_id();
-        let watched = TrackedSource {
+        let tracked = TrackedSource {
             id,
             source,
             is_example: false,
@@ -199,12 +200,12 @@ impl ClusterSession {
             last_latency: None,
             responded_at: None,
         };
-        self.tracked.update_untracked(|sources| sources.push(watched));
+        self.tracked_sources.update_untracked(|sources| sources.push(tracked));
         id
     }
 }
 
 /// Whether a source has this name, and the name identifies a process rather than a page.
-fn has_name(watched: &TrackedSource, name: &str) -> bool {
-    *watched.source.name == *name && !gather::is_named_after_page(name)
+fn has_name(tracked: &TrackedSource, name: &str) -> bool {
+    *tracked.source.name == *name && !gather::is_named_after_page(name)
 }

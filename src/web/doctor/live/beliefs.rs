@@ -1,4 +1,4 @@
-//! A matrix of all copies of the ring at one time.
+//! The belief matrix: every pod's copy of the ring at one time, side by side.
 
 use leptos::prelude::*;
 
@@ -17,42 +17,42 @@ const HINT: &str = "Each row is one pod’s copy of the ring, the newest on top;
 #[derive(Default)]
 struct BeliefCanvas {
     snapshot: Snapshot,
-    picture: BeliefMatrix,
+    diagram: BeliefMatrix,
     hovered_cell: Option<BeliefCell>,
 }
 
 impl BeliefCanvas {
     fn describe(&self) -> String {
-        self.hovered_cell.map(|cell| beliefs::describe(&self.snapshot, cell)).unwrap_or_default()
+        self.hovered_cell.map(|cell| beliefs::describe_cell(&self.snapshot, cell)).unwrap_or_default()
     }
 }
 
 #[component]
 pub(crate) fn Beliefs() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let drawing = CanvasHandle::new(BeliefCanvas::default(), |matrix, size, scene| {
+    let drawing = CanvasHandle::new(BeliefCanvas::default(), |state, size, scene| {
         let interaction =
-            Interaction { hover: matrix.hovered_cell.map(Hover::from), ..Interaction::default() };
-        matrix.picture.paint(&matrix.snapshot, &interaction, size, scene);
+            Interaction { hover: state.hovered_cell.map(Hover::from), ..Interaction::default() };
+        state.diagram.paint(&state.snapshot, &interaction, size, scene);
         false
     });
     let (text, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     Effect::new(move || {
-        let Some((_, end)) = session.extent() else { return };
+        let Some((_, end)) = session.recorded_range() else { return };
         let (at, timeout) = (session.cursor.get().unwrap_or(end), session.heartbeat_timeout());
-        drawing.with(|matrix| {
+        drawing.with(|state| {
             session.with_ring_copies(|sources| {
-                observed::fill_beliefs(sources, at, timeout, &mut matrix.snapshot)
+                observed::fill_beliefs(sources, at, timeout, &mut state.snapshot)
             });
-            summary.set(format!("Copies side by side. {}", beliefs::summary(&matrix.snapshot)));
-            text.set(matrix.describe());
+            summary.set(format!("Copies side by side. {}", beliefs::summary(&state.snapshot)));
+            text.set(state.describe());
         });
         drawing.repaint();
     });
-    let hover = move |at: Option<Point>| {
-        drawing.with(|matrix| {
-            matrix.hovered_cell = at.and_then(|at| matrix.picture.hit_test(at));
-            text.set(matrix.describe());
+    let hover = move |position: Option<Point>| {
+        drawing.with(|state| {
+            state.hovered_cell = position.and_then(|position| state.diagram.hit_test(position));
+            text.set(state.describe());
         });
         drawing.repaint();
     };

@@ -4,11 +4,12 @@ use leptos::prelude::*;
 
 use crate::base::text;
 use crate::cluster::history::{InstanceChange, changes_between};
-use crate::cluster::watch::heartbeat_gap;
+use crate::cluster::watch::max_heartbeat_gap_for;
 use crate::web::doctor::session::ClusterSession;
 
 const MAX_ROWS: usize = 200;
 
+/// The time, the instance ID, the description, and whether the change is a problem.
 type ChangeRow = (String, String, String, bool);
 
 fn change_row(change: &InstanceChange) -> ChangeRow {
@@ -33,13 +34,13 @@ pub(crate) fn Changes() -> impl IntoView {
     });
     let rows = Signal::derive(move || matches.with(|(rows, ..)| rows.clone()));
     let count_text = move || {
-        let (shown, total, dropped) =
+        let (shown_count, total, dropped) =
             matches.with(|(rows, total, dropped)| (rows.len() as u64, *total, *dropped));
         let dropped_note = match dropped {
             0 => String::new(),
             count => format!(", {} older ones aren’t kept", text::format_count(count)),
         };
-        format!("{} of {}{dropped_note}", text::format_count(shown), text::format_count(total))
+        format!("{} of {}{dropped_note}", text::format_count(shown_count), text::format_count(total))
     };
     view! {
         <section class="panel" aria-labelledby="changes-title" id="changes">
@@ -86,7 +87,7 @@ fn TimeComparison() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let difference = Memo::new(move |_| {
         let (mark, current, gap) =
-            (session.mark.get()?, session.frame()?, heartbeat_gap(session.heartbeat_timeout()));
+            (session.marked_at.get()?, session.current_frame()?, max_heartbeat_gap_for(session.heartbeat_timeout()));
         session.with_selected_source(|source| {
             let marked = source.history.frame_at(mark)?;
             // The earlier one comes first, whether or not it is the marked one.
@@ -95,12 +96,12 @@ fn TimeComparison() -> impl IntoView {
             Some((old.at.to_rfc3339(), new.at.to_rfc3339(), rows))
         })?
     });
-    let mark = move |_| session.mark.set(session.frame().map(|frame| frame.at));
+    let mark_current_time = move |_| session.marked_at.set(session.current_frame().map(|frame| frame.at));
     view! {
         <details id="two-instants">
             <summary>"Compare two times"</summary>
             <div class="row">
-                <button type="button" id="mark-instant" on:click=mark>"Mark this time"</button>
+                <button type="button" id="mark-instant" on:click=mark_current_time>"Mark this time"</button>
                 <p class="note">"Then go to another time to see what changed in between."</p>
             </div>
             {move || difference.get().map(|(from, to, rows)| {

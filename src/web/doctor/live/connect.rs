@@ -12,8 +12,8 @@ use crate::web::doctor::widgets::prose::CommandBlock;
 /// A process's address after `kubectl port-forward`, and its default address without Kubernetes.
 const LOCAL_ADDRESS: &str = "http://127.0.0.1:3100";
 
-/// Snippets that let this site read `address`, the smallest change first. Empty if the web UI wasn't loaded
-/// from a server.
+/// Snippets that let this site read `address`, starting with the least invasive. Empty if the web UI wasn't
+/// loaded from a server.
 fn access_snippets(address: &str, needs_consent: bool) -> Vec<ProxySnippet> {
     let own_origin = Origin::parse(&browser::origin());
     let upstream = match address::split_origin(address).0 {
@@ -26,11 +26,12 @@ fn access_snippets(address: &str, needs_consent: bool) -> Vec<ProxySnippet> {
     }
 }
 
-/// Shows the option that changes nothing in the cluster; the others are collapsed.
+/// The connection instructions. The option that changes nothing in the cluster is shown first, and the others
+/// are collapsed.
 #[component]
 pub(crate) fn HowToConnect() -> impl IntoView {
     let mut options = access_snippets(LOCAL_ADDRESS, false).into_iter();
-    let first = options.next().map(|ProxySnippet { text, note, .. }| {
+    let first_option = options.next().map(|ProxySnippet { text, note, .. }| {
         view! {
             <h2>"Let this page read your ring"</h2>
             <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
@@ -41,7 +42,7 @@ pub(crate) fn HowToConnect() -> impl IntoView {
     });
     view! {
         <section id="how-to-connect">
-            {first}
+            {first_option}
             <SnippetList title="For a whole team: configure the proxy in front of Loki" options=options.collect() />
         </section>
     }

@@ -10,9 +10,9 @@ use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
 use crate::web::doctor::widgets::folds::CollapsibleSection;
 
-const MAX_SHOWN: usize = 50;
+const MAX_ROWS: usize = 50;
 
-/// Renders nothing if there is only one copy of the ring.
+/// The list of differences between the pods' copies of the ring. Renders nothing if there is only one copy.
 #[component]
 pub(crate) fn Disagreements() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
@@ -22,7 +22,7 @@ pub(crate) fn Disagreements() -> impl IntoView {
         if has_wrong_clock.get() != Some(false) {
             return None;
         }
-        let (_, end) = session.extent()?;
+        let (_, end) = session.recorded_range()?;
         let at = session.cursor.get().unwrap_or(end);
         session.with_ring_copies(|sources| {
             if sources.iter().filter(|source| source.history.latest().is_some()).count() < 2 {
@@ -32,12 +32,12 @@ pub(crate) fn Disagreements() -> impl IntoView {
             let is_unresponsive = |source: &Source| source.history.failure_at(at).is_some();
             let frames = frames_at(sources, at).into_iter().zip(sources);
             let frames = frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source)));
-            let all = disagreements(&frames.into_iter().collect::<Vec<_>>());
+            let all_disagreements = disagreements(&frames.into_iter().collect::<Vec<_>>());
             let to_row = |disagreement: &Disagreement| {
                 let names: Vec<_> = disagreement.sources.iter().map(|index| &*sources[*index].name).collect();
                 (disagreement.id.to_string(), names.join(", "), disagreement.difference.to_string())
             };
-            Some((all.len(), all.iter().take(MAX_SHOWN).map(to_row).collect::<Vec<_>>()))
+            Some((all_disagreements.len(), all_disagreements.iter().take(MAX_ROWS).map(to_row).collect::<Vec<_>>()))
         })?
     });
     let title =
@@ -57,7 +57,7 @@ pub(crate) fn Disagreements() -> impl IntoView {
                             </li>
                         }).collect_view()}
                     </ul>
-                    {(count > MAX_SHOWN).then(|| view! { <p class="note">{format!("and {} more", count - MAX_SHOWN)}</p> })}
+                    {(count > MAX_ROWS).then(|| view! { <p class="note">{format!("and {} more", count - MAX_ROWS)}</p> })}
                     <p class="note">"Gossip takes a few seconds. If a difference lasts longer, a pod doesn’t hear \
                                      the others: compare their /memberlist pages."</p>
                 })}

@@ -13,7 +13,7 @@ use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::poller::{PollAction, Poller, is_stale};
 use crate::cluster::recording;
-use crate::cluster::watch::{Source, SourceKind, heartbeat_gap};
+use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::simulator::setup::demo;
 use crate::simulator::setup::demo::DemoCluster;
 use crate::web::doctor::session::{ClusterSession, TrackedSource};
@@ -45,34 +45,35 @@ impl ClusterSession {
         with_extra_pages: bool,
         paused: bool,
     ) -> u32 {
-        // Only the ring shows whether the owners of partitions are healthy.
-        let is_partitions = address.ends_with(PARTITIONS_PATH) && !address.contains("/dataobj-consumer/");
-        let ring_address = is_partitions.then(|| address::sibling_page(address, "/ring"));
+        // The health of the partitions' owners is only in `/ring`, so that endpoint is polled as the main
+        // one.
+        let is_partition_ring = address.ends_with(PARTITIONS_PATH) && !address.contains("/dataobj-consumer/");
+        let ring_address = is_partition_ring.then(|| address::sibling_endpoint(address, "/ring"));
         let address = ring_address.as_deref().unwrap_or(address);
         let extra_paths = if with_extra_pages {
             vec!["/memberlist", "/metrics", PARTITIONS_PATH]
         } else {
-            is_partitions.then_some(PARTITIONS_PATH).into_iter().collect::<Vec<_>>()
+            is_partition_ring.then_some(PARTITIONS_PATH).into_iter().collect::<Vec<_>>()
         };
         // A recording is never turned into a polled source.
-        let is_same_source = |watched: &&TrackedSource| {
-            *watched.source.address == *address && watched.source.kind != SourceKind::Recorded
+        let is_same_source = |tracked: &&TrackedSource| {
+            *tracked.source.address == *address && tracked.source.kind != SourceKind::Recorded
         };
         let existing = self
-            .tracked
-            .with_untracked(|sources| sources.iter().find(is_same_source).map(|watched| watched.id));
+            .tracked_sources
+            .with_untracked(|sources| sources.iter().find(is_same_source).map(|tracked| tracked.id));
         let id = existing.unwrap_or_else(|| {
             let name = if name.is_empty() { address::display_name(address) } else { name };
             self.add_source(Source::new(name, address, SourceKind::Polled))
         });
         // Seeds the jitter, so that several users don't send their requests at the same time.
         let seed = u64::from(id) ^ (browser::wall_clock().unix_nanos() / 1_000_000) as u64;
-        self.update_source(id, |watched| {
-            (watched.headers, watched.extra_paths) = (headers, extra_paths);
-            if watched.poller.is_none() {
+        self.update_source(id, |tracked| {
+            (tracked.headers, tracked.extra_paths) = (headers, extra_paths);
+            if tracked.poller.is_none() {
                 let mut poller = Poller::new(self.interval.get_untracked(), seed);
                 poller.set_paused(paused);
-                (watched.poller, watched.source.kind) = (Some(poller), SourceKind::Polled);
+                (tracked.poller, tracked.source.kind) = (Some(poller), SourceKind::Polled);
             }
         });
         if self.selected.get_untracked().is_none() {
@@ -92,14 +93,14 @@ impl ClusterSession {
         self.set_interval(Duration::from_secs(2));
         for pod in demo::PODS {
             let id = self.watch(pod, &demo::ring_url(pod), Headers::default(), true, false);
-            self.update_source(id, |watched| watched.is_example = true);
+            self.update_source(id, |tracked| tracked.is_example = true);
         }
         self.notify_sources();
     }
 
     /// Requests every source that is due. Call this several times per second.
     pub(crate) fn poll_due_sources(self) {
-        let now = now();
+        let now = monotonic_now();
         let mut due = Vec::new();
         self.for_each_poller(|id, poller| {
             if poller.next_action(now) == PollAction::Fetch {
@@ -111,58 +112,58 @@ impl ClusterSession {
 
     /// Requests a source now.
     pub(crate) fn refresh(self, id: u32) {
-        let refresh = |watched: &mut TrackedSource| Some(watched.poller.as_mut()?.refresh(now()));
+        let refresh = |tracked: &mut TrackedSource| Some(tracked.poller.as_mut()?.refresh(monotonic_now()));
         if self.update_source(id, refresh).flatten() == Some(PollAction::Fetch) {
             self.fetch_source(id);
         }
     }
 
     fn for_each_poller(self, mut change: impl FnMut(u32, &mut Poller)) {
-        self.tracked.update_untracked(|sources| {
-            for watched in sources {
-                watched.poller.iter_mut().for_each(|poller| change(watched.id, poller));
+        self.tracked_sources.update_untracked(|sources| {
+            for tracked in sources {
+                tracked.poller.iter_mut().for_each(|poller| change(tracked.id, poller));
             }
         });
     }
 
     fn fetch_source(self, id: u32) {
         let Ok(controller) = AbortController::new() else { return };
-        let request = self.update_source(id, |watched| {
-            watched.controller = Some(controller.clone());
-            let is_first = watched.source.history.latest().is_none();
+        let request = self.update_source(id, |tracked| {
+            tracked.controller = Some(controller.clone());
+            let is_first = tracked.source.history.latest().is_none();
             (
-                Arc::clone(&watched.source.address),
-                watched.headers.clone(),
-                watched.extra_paths.clone(),
+                Arc::clone(&tracked.source.address),
+                tracked.headers.clone(),
+                tracked.extra_paths.clone(),
                 is_first,
             )
         });
         let Some((address, headers, extra_paths, is_first)) = request else { return };
-        // Only the first request changes what is shown.
+        // Only the first request changes the displayed status while it is in flight.
         if is_first {
             self.notify_sources();
         }
         wasm_bindgen_futures::spawn_local(async move {
-            let response = self.get(&address, &headers, &controller).await;
+            let response = self.fetch_page_or_demo(&address, &headers, &controller).await;
             if !self.record_response(id, response) {
                 return;
             }
-            for page in extra_paths {
-                let address = address::sibling_page(&address, page);
-                let response = self.get(&address, &headers, &controller).await;
-                self.record_extra_page(id, page, response.ok().map(|response| response.text));
+            for path in extra_paths {
+                let address = address::sibling_endpoint(&address, path);
+                let response = self.fetch_page_or_demo(&address, &headers, &controller).await;
+                self.record_extra_page(id, path, response.ok().map(|response| response.text));
             }
         });
     }
 
-    async fn get(
+    async fn fetch_page_or_demo(
         self,
         address: &str,
         headers: &Headers,
         controller: &AbortController,
     ) -> Result<FetchedPage, FetchError> {
         let simulated =
-            self.demo.try_update_value(|demo| demo.as_mut()?.get(address, browser::wall_clock())).flatten();
+            self.demo.try_update_value(|demo| demo.as_mut()?.handle_get(address, browser::wall_clock())).flatten();
         let Some(demo_response) = simulated else {
             return fetch::fetch_page(address, headers, controller).await;
         };
@@ -181,70 +182,70 @@ impl ClusterSession {
 
     /// Records the response to a ring request. Returns whether it contained a ring.
     fn record_response(self, id: u32, response: Result<FetchedPage, FetchError>) -> bool {
-        let (at, now, gap) = (browser::wall_clock(), now(), heartbeat_gap(self.heartbeat_timeout()));
-        let has_ring = self.update_source(id, |watched| {
+        let (at, now, gap) = (browser::wall_clock(), monotonic_now(), max_heartbeat_gap_for(self.heartbeat_timeout()));
+        let has_ring = self.update_source(id, |tracked| {
             let failure = match response {
                 Err(FetchError::Aborted) => {
-                    watched.poller.iter_mut().for_each(|poller| poller.on_abort(now));
+                    tracked.poller.iter_mut().for_each(|poller| poller.on_abort(now));
                     return false;
                 }
                 Err(FetchError::Failed(request, failure)) => Some((request, failure)),
                 Ok(response) => {
-                    watched.last_latency = Some(response.latency);
+                    tracked.last_latency = Some(response.latency);
                     match ring::parse(&response.text) {
                         Ok(page) => {
                             // The server's time is estimated to be halfway through the request.
-                            let nanos = i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
-                            watched.source.history.record(at.offset(-nanos), &page, gap);
+                            let half_latency_nanos = i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
+                            tracked.source.history.record(at.add_nanos(-half_latency_nanos), &page, gap);
                             None
                         }
                         Err(error) => {
                             let request = FailedRequest {
-                                address: watched.source.address.to_string(),
+                                address: tracked.source.address.to_string(),
                                 page_origin: browser::origin(),
-                                needs_consent: watched.headers.needs_preflight(),
+                                needs_consent: tracked.headers.needs_preflight(),
                             };
                             Some((request, FetchFailure::Page(error)))
                         }
                     }
                 }
             };
-            let Some(poller) = &mut watched.poller else { return false };
+            let Some(poller) = &mut tracked.poller else { return false };
             match &failure {
                 None => {
                     poller.on_success();
-                    watched.responded_at = Some(now);
+                    tracked.responded_at = Some(now);
                 }
                 Some((_, failure)) => {
                     poller.on_failure(now);
                     if failure.may_be_down() {
-                        watched.source.history.record_failure(at, &failure.summary());
+                        tracked.source.history.record_failure(at, &failure.summary());
                     }
                 }
             }
-            watched.failure = failure;
-            watched.failure.is_none()
+            tracked.failure = failure;
+            tracked.failure.is_none()
         });
         self.notify_sources();
         has_ring == Some(true)
     }
 
-    fn record_extra_page(self, id: u32, page: &'static str, text: Option<String>) {
-        self.update_source(id, |watched| match (page, &text) {
-            (_, None) => watched.extra_paths.retain(|other| *other != page),
+    fn record_extra_page(self, id: u32, path: &'static str, text: Option<String>) {
+        self.update_source(id, |tracked| match (path, &text) {
+            (_, None) => tracked.extra_paths.retain(|other| *other != path),
             ("/memberlist", Some(text)) => {
-                watched.source.memberlist = memberlist::parse(text);
-                watched.source.has_no_memberlist = memberlist::is_unused(text);
+                tracked.source.memberlist = memberlist::parse(text);
+                tracked.source.has_no_memberlist = memberlist::is_memberlist_unused(text);
             }
-            (PARTITIONS_PATH, Some(text)) => watched.source.partitions = partition_ring::parse(text),
-            (_, Some(text)) => watched.source.metrics = metrics::parse(text),
+            (PARTITIONS_PATH, Some(text)) => tracked.source.partitions = partition_ring::parse(text),
+            (_, Some(text)) => tracked.source.metrics = metrics::parse(text),
         });
         self.notify_sources();
     }
 
     pub(crate) fn set_paused(self, id: u32, paused: bool) {
-        self.update_source(id, |watched| {
-            watched.poller.iter_mut().for_each(|poller| poller.set_paused(paused))
+        self.update_source(id, |tracked| {
+            tracked.poller.iter_mut().for_each(|poller| poller.set_paused(paused))
         });
         self.notify_sources();
         self.poll_due_sources();
@@ -252,7 +253,7 @@ impl ClusterSession {
 
     pub(crate) fn set_interval(self, interval: Duration) {
         self.interval.set(interval);
-        let now = now();
+        let now = monotonic_now();
         self.for_each_poller(|_, poller| poller.set_interval(interval, now));
     }
 
@@ -266,16 +267,16 @@ impl ClusterSession {
 
     /// Cancels the requests in flight, when the user leaves the page.
     pub(crate) fn abort_all(self) {
-        self.tracked.with_untracked(|sources| {
-            sources.iter().filter_map(|watched| watched.controller.as_ref()).for_each(AbortController::abort);
+        self.tracked_sources.with_untracked(|sources| {
+            sources.iter().filter_map(|tracked| tracked.controller.as_ref()).for_each(AbortController::abort);
         });
     }
 
     /// The polled addresses, for the URL. Headers are never included.
-    pub(crate) fn addresses(self) -> BTreeSet<String> {
-        self.tracked.with(|sources| {
-            let polled = sources.iter().filter(|watched| watched.poller.is_some() && !watched.is_example);
-            polled.map(|watched| watched.source.address.to_string()).collect()
+    pub(crate) fn polled_addresses(self) -> BTreeSet<String> {
+        self.tracked_sources.with(|sources| {
+            let polled = sources.iter().filter(|tracked| tracked.poller.is_some() && !tracked.is_example);
+            polled.map(|tracked| tracked.source.address.to_string()).collect()
         })
     }
 
@@ -291,33 +292,33 @@ impl ClusterSession {
 
     /// The age of a source's last response: by the monotonic clock if it is polled, otherwise by the wall
     /// clock.
-    pub(crate) fn age(self, id: u32) -> Option<Duration> {
+    pub(crate) fn response_age(self, id: u32) -> Option<Duration> {
         self.tick.track();
-        self.with_source(id, |watched| match watched.responded_at {
-            Some(at) => Some(now().since(at)),
-            None => browser::wall_clock().since(watched.source.history.latest()?.at),
+        self.with_source(id, |tracked| match tracked.responded_at {
+            Some(at) => Some(monotonic_now().since(at)),
+            None => browser::wall_clock().since(tracked.source.history.latest()?.at),
         })?
     }
 
-    /// The notice for a diagram that doesn't show the present.
+    /// The warning shown over the diagram if its data is stale, recorded, or from the past.
     pub(crate) fn staleness_notice(self) -> Option<String> {
         let id = self.selected.get()?;
-        let (kind, paused, failing) = self.with_source(id, |watched| {
-            watched.source.history.latest().filter(|_| !watched.is_example)?;
-            let paused = watched.poller_is(Poller::is_paused);
-            Some((watched.source.kind, paused, watched.failure.is_some()))
+        let (kind, is_paused, is_failing) = self.with_source(id, |tracked| {
+            tracked.source.history.latest().filter(|_| !tracked.is_example)?;
+            let is_paused = tracked.poller_is(Poller::is_paused);
+            Some((tracked.source.kind, is_paused, tracked.failure.is_some()))
         })??;
         if let Some(cursor) = self.cursor.get() {
             return Some(format!("PAST: the ring at {}", cursor.to_rfc3339()));
         }
-        let age = self.age(id)?;
+        let age = self.response_age(id)?;
         let text = format_coarse_age(age);
         match kind {
             SourceKind::Recorded => Some("RECORDED: not your cluster now".to_owned()),
             SourceKind::Given if age > Duration::from_secs(60) => Some(format!("PASTED: {text} old")),
             SourceKind::Given => None,
-            SourceKind::Polled if failing || is_stale(age, self.interval.get()) => {
-                let suffix = match (failing, paused) {
+            SourceKind::Polled if is_failing || is_stale(age, self.interval.get()) => {
+                let suffix = match (is_failing, is_paused) {
                     (true, _) => ", no ring since",
                     (false, true) => ", paused",
                     (false, false) => "",
@@ -329,7 +330,7 @@ impl ClusterSession {
     }
 }
 
-fn now() -> Instant {
+fn monotonic_now() -> Instant {
     Instant::from_nanos((browser::performance_now() * 1e6) as u64)
 }
 

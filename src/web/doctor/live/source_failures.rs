@@ -19,10 +19,10 @@ type FailingSource = (u32, String, FailedRequest, FetchFailure);
 pub(crate) fn SourceFailures() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let failing = Memo::new(move |_| {
-        session.tracked.with(|sources| {
-            let failing = sources.iter().filter_map(|watched| {
-                let (request, failure) = watched.failure.clone()?;
-                Some((watched.id, watched.source.name.to_string(), request, failure))
+        session.tracked_sources.with(|sources| {
+            let failing = sources.iter().filter_map(|tracked| {
+                let (request, failure) = tracked.failure.clone()?;
+                Some((tracked.id, tracked.source.name.to_string(), request, failure))
             });
             failing.collect::<Vec<FailingSource>>()
         })
@@ -70,7 +70,7 @@ fn FailurePanel(failing: FailingSource) -> impl IntoView {
     }
 }
 
-/// The ring pages, and which components serve them.
+/// A list of Loki's ring endpoints and the components that serve them.
 #[component]
 fn RingPathList() -> impl IntoView {
     view! {
@@ -85,7 +85,7 @@ fn RingPathList() -> impl IntoView {
     }
 }
 
-/// What to do if the browser blocks this site from reading the response.
+/// The workarounds that are offered if CORS blocks this site from reading the response.
 #[component]
 fn CorsWorkarounds(request: FailedRequest) -> impl IntoView {
     view! {

@@ -44,19 +44,19 @@ pub(crate) fn HistoryControls() -> impl IntoView {
         let latest = if session.cursor.get().is_none() { " (latest)" } else { "" };
         format!("Response {} of {}{latest}, {at}", current_index() + 1, frame_times.with(Vec::len))
     };
-    let problem = RwSignal::new(None::<String>);
+    let error_message = RwSignal::new(None::<String>);
     let open_in_simulator = move |_| match session
         .with_ring_untracked(|ring_view| scenario_from_ring(ring_view.ring(), ring_view.now))
     {
-        Some(Ok(handover)) => pending.open_in_simulator(handover),
-        Some(Err(error)) => problem.set(Some(error.to_string())),
+        Some(Ok(scenario)) => pending.open_in_simulator(scenario),
+        Some(Err(error)) => error_message.set(Some(error.to_string())),
         None => {}
     };
     let save = move |_| {
         let now = browser::wall_clock().to_rfc3339();
-        let stamp: String = now.chars().filter(|c| c.is_ascii_digit() || *c == 'T').take(15).collect();
+        let timestamp: String = now.chars().filter(|c| c.is_ascii_digit() || *c == 'T').take(15).collect();
         browser::download(
-            &format!("ringside-recording-{stamp}.json"),
+            &format!("ringside-recording-{timestamp}.json"),
             &session.to_recording(),
             "application/json",
         );
@@ -88,7 +88,7 @@ pub(crate) fn HistoryControls() -> impl IntoView {
                     <button type="button" id="what-if" on:click=open_in_simulator>"Continue in the simulator"</button>
                     <button type="button" id="save-recording" on:click=save>"Save recording"</button>
                 </div>
-                <p class="error" role="alert">{move || problem.get()}</p>
+                <p class="error" role="alert">{move || error_message.get()}</p>
             </div>
         </CollapsibleSection>
     }

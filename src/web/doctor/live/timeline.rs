@@ -13,14 +13,14 @@ use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::drawing::{CanvasHandle, HoverReadout};
 use crate::web::surface::{capture_pointer, pointer_position};
 
-/// How many pixels from a milestone the pointer still hits it.
+/// The maximum distance in pixels at which the pointer hits a milestone.
 const HIT_TOLERANCE: f64 = 3.0;
 
 #[derive(Default)]
 struct TimelineState {
     snapshot: Snapshot,
     history: History,
-    picture: TimelineDiagram,
+    diagram: TimelineDiagram,
     /// The time range shown, if the user has zoomed.
     window: Option<TimeWindow>,
     hover: Option<Hover>,
@@ -37,7 +37,7 @@ impl TimelineState {
 
     /// The time at position `x`; `None` for the right end, which means the present.
     fn time_at(&self, x: f64) -> Option<WallTime> {
-        let at = self.picture.instant_at(x);
+        let at = self.diagram.instant_at(x);
         self.start.filter(|_| at < self.history.explored).map(|start| observed::to_wall_time(start, at))
     }
 
@@ -70,14 +70,14 @@ pub(crate) fn Timeline() -> impl IntoView {
     let drawing = CanvasHandle::new(TimelineState::default(), |state, size, scene| {
         let interaction = Interaction { hover: state.hover, ..Interaction::default() };
         let window = state.visible_window();
-        state.picture.paint(&state.history, &state.snapshot, window, &interaction, size, scene);
+        state.diagram.paint(&state.history, &state.snapshot, window, &interaction, size, scene);
         false
     });
     let (text, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     show_history(session, drawing, text, summary);
-    let hover = move |at: Option<Point>| {
+    let hover = move |position: Option<Point>| {
         drawing.with(|state| {
-            state.hover = at.and_then(|at| state.picture.hit_test(at, HIT_TOLERANCE));
+            state.hover = position.and_then(|position| state.diagram.hit_test(position, HIT_TOLERANCE));
             text.set(state.describe());
         });
         drawing.repaint();
@@ -92,18 +92,18 @@ pub(crate) fn Timeline() -> impl IntoView {
             return;
         }
         capture_pointer(&event);
-        let at = pointer_position(&event);
+        let position = pointer_position(&event);
         let x = drawing.with(|state| {
             state.is_pressed = true;
-            match state.picture.hit_test(at, HIT_TOLERANCE) {
-                // Seek just past the milestone, so that it has happened.
+            match state.diagram.hit_test(position, HIT_TOLERANCE) {
+                // Seek to just after the milestone, so that the ring includes its change.
                 Some(Hover::Milestone(index)) => {
-                    Some(state.picture.x_of(state.history.milestones.get(index)?.at) + 0.5)
+                    Some(state.diagram.x_of(state.history.milestones.get(index)?.at) + 0.5)
                 }
                 _ => None,
             }
         });
-        seek(x.flatten().unwrap_or(at.x));
+        seek(x.flatten().unwrap_or(position.x));
     };
     let on_pointer_move = move |event: PointerEvent| match drawing.with(|state| state.is_pressed) {
         Some(true) => seek(pointer_position(&event).x),
@@ -121,7 +121,7 @@ pub(crate) fn Timeline() -> impl IntoView {
         let factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
         set_window(&|state| {
             let mut window = state.visible_window();
-            window.zoom_at(state.picture.instant_at(f64::from(event.offset_x())), factor);
+            window.zoom_at(state.diagram.instant_at(f64::from(event.offset_x())), factor);
             Some(window)
         });
     };
@@ -147,14 +147,14 @@ fn show_history(
     summary: RwSignal<String>,
 ) {
     Effect::new(move || {
-        let Some((start, end)) = session.extent() else { return };
+        let Some((start, end)) = session.recorded_range() else { return };
         let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
         let source_index =
-            session.tracked.with(|sources| sources.iter().position(|watched| Some(watched.id) == selected));
+            session.tracked_sources.with(|sources| sources.iter().position(|tracked| Some(tracked.id) == selected));
         drawing.with(|state| {
             state.start = Some(start);
             (state.snapshot, state.history) = session
-                .with_sources(|sources| observed::timeline(sources, source_index.unwrap_or_default(), at));
+                .with_sources(|sources| observed::build_timeline(sources, source_index.unwrap_or_default(), at));
             summary.set(format!(
                 "Timeline of {} instances with {} changes. The list of changes below has the same data.",
                 state.history.lanes.len(),

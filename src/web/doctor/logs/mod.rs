@@ -13,7 +13,7 @@ use timeline::LogTimeline;
 
 use super::session::ClusterSession;
 use super::widgets::folds::{CollapsibleSection, finding_view, unless_in_summary};
-use super::widgets::prose::{expandable_list, external_link, labelled_text, prose};
+use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
 use crate::base::{query, text};
 use crate::doctor::finding::Urgency;
 use crate::doctor::logs::{EvidenceLine, Incident, LogReport, RelatedLines, UnknownLine};
@@ -29,7 +29,7 @@ const INITIAL_UNKNOWN_KINDS: usize = 12;
 pub(super) fn LogSection() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let has_ring = Memo::new(move |_| session.has_ring());
-    move || session.log.get().map(|report| view! { <LogReportView report has_ring=has_ring.get() /> })
+    move || session.log_report.get().map(|report| view! { <LogReportView report has_ring=has_ring.get() /> })
 }
 
 #[component]
@@ -64,9 +64,9 @@ fn LogReportView(report: Arc<LogReport>, has_ring: bool) -> impl IntoView {
 }
 
 /// For example, `What the logs say: 2 incidents in 42 lines`.
-fn section_title(report: &LogReport, incidents: usize) -> String {
+fn section_title(report: &LogReport, incident_count: usize) -> String {
     let subject = if report.totals.files.len() > 1 { "logs say" } else { "log says" };
-    let incidents = text::plural(incidents as u64, "incident");
+    let incidents = text::plural(incident_count as u64, "incident");
     format!("What the {subject}: {incidents} in {}", text::plural(report.totals.lines, "line"))
 }
 
@@ -103,13 +103,13 @@ fn incident_view(incident: Incident, is_first: bool, is_open: bool, has_ring: bo
 fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl IntoView + use<> {
     // The summary at the top already shows parts of the most urgent incident.
     let repeats_part =
-        move |part: IncidentSection| move |candidate: &Finding| is_first && candidate.repeats.contains(&part);
+        move |section: IncidentSection| move |candidate: &Finding| is_first && candidate.repeats.contains(&section);
     let evidence = incident.evidence.clone();
     let is_urgent = incident.verdict > Urgency::Harmless;
     let links = if is_urgent { incident.links.clone() } else { Vec::new() };
     view! {
-            <p>{prose(&incident.happened)}</p>
-            {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{prose(reason)}</p> })}
+            <p>{render_text(&incident.happened)}</p>
+            {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{render_text(reason)}</p> })}
             {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
             {if is_urgent && has_ring && incident.asks_rings {
     // The advice follows from the ring pages, not from this line.
@@ -171,7 +171,8 @@ fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
     })
 }
 
-/// A collapsed list of kinds of lines with their counts. `title` gets the total, such as "3 lines".
+/// A collapsed list of kinds of lines with their counts. `title` builds the heading from the total, such as
+/// "3 lines".
 fn line_counts(
     id: Option<&'static str>,
     kinds: Vec<RelatedLines>,
@@ -206,7 +207,7 @@ fn evidence_row(evidence: &EvidenceLine) -> impl IntoView + use<> {
     }
 }
 
-/// Unknown lines are counted and shown, never interpreted.
+/// The section that counts and lists the warnings and errors that aren't in the catalogue.
 #[component]
 fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     let count = unknown.iter().map(|line| line.count).sum::<u64>() + others;

@@ -1,4 +1,4 @@
-//! Feeds logs to the decoder in chunks, in a worker or on the main thread.
+//! Feeds logs to the analyzer in chunks, in a worker or on the main thread.
 
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
@@ -7,7 +7,7 @@ use web_sys::Blob;
 use crate::doctor::input::archive;
 use crate::doctor::input::archive::ArchivedFile;
 use crate::doctor::input::kind::DETECTION_BYTES;
-use crate::doctor::logs::{LogDecoder, LogReport};
+use crate::doctor::logs::{LogAnalyzer, LogReport};
 
 const COMPARE_CHUNK_BYTES: f64 = (1 << 20) as f64;
 
@@ -25,18 +25,18 @@ pub(crate) struct ReadProgress {
     pub(crate) lines: f64,
 }
 
-/// Decodes the logs one after the other. `on_progress` returns whether to continue; the result is `None` if
+/// Analyzes the logs one after the other. `on_progress` returns whether to continue; the result is `None` if
 /// it cancels.
-pub(crate) async fn decode_logs(
+pub(crate) async fn analyze_logs(
     logs: &[LogFile],
     chunk_size: f64,
     mut on_progress: impl FnMut(ReadProgress) -> bool,
 ) -> Result<Option<LogReport>, String> {
-    let mut decoder = LogDecoder::new();
+    let mut analyzer = LogAnalyzer::new();
     let total_bytes = logs.iter().map(|log| log.blob.size()).sum();
     let mut bytes_read = 0.0;
     for LogFile { name, blob } in logs {
-        decoder.begin_file(name);
+        analyzer.begin_file(name);
         let size = blob.size();
         // A short log may have been mangled by a chat app, which can only be undone on the whole text.
         let is_short = size <= DETECTION_BYTES as f64;
@@ -47,15 +47,15 @@ pub(crate) async fn decode_logs(
             let bytes = read_range(blob, offset, end).await;
             let bytes =
                 bytes.ok_or_else(|| format!("Could not read {name}. Has it been moved or deleted?"))?;
-            decoder.feed(&if is_short { archive::decode_if_small(&bytes) } else { bytes.as_slice().into() });
+            analyzer.feed(&if is_short { archive::decode_if_small(&bytes) } else { bytes.as_slice().into() });
             bytes_read += end - offset;
             offset = end;
-            if !on_progress(ReadProgress { bytes_read, total_bytes, lines: decoder.lines() as f64 }) {
+            if !on_progress(ReadProgress { bytes_read, total_bytes, lines: analyzer.line_count() as f64 }) {
                 return Ok(None);
             }
         }
     }
-    Ok(Some(decoder.finish()))
+    Ok(Some(analyzer.finish()))
 }
 
 pub(crate) async fn read_range(blob: &Blob, from: f64, to: f64) -> Option<Vec<u8>> {
@@ -64,8 +64,9 @@ pub(crate) async fn read_range(blob: &Blob, from: f64, to: f64) -> Option<Vec<u8
     Some(Uint8Array::new(&buffer).to_vec())
 }
 
-/// Whether one text starts with all lines of the other. Stops reading at the first difference.
-pub(crate) async fn has_prefix_relation(a: &Blob, b: &Blob) -> bool {
+/// Whether the shorter blob is a prefix of the longer one, ending at a line boundary. Stops reading at the
+/// first difference.
+pub(crate) async fn is_either_a_prefix(a: &Blob, b: &Blob) -> bool {
     let (shorter, longer) = if a.size() <= b.size() { (a, b) } else { (b, a) };
     let (mut offset, length) = (0.0, shorter.size());
     while offset < length {
@@ -90,8 +91,8 @@ pub(crate) async fn read_text(blob: &Blob, max_bytes: usize) -> Option<String> {
 
 /// The files in an archive with their names, or the file itself if it isn't an archive.
 pub(crate) async fn unpack_archive(name: String, blob: Blob) -> Result<Vec<(String, Blob)>, String> {
-    let start = read_range(&blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await;
-    if !start.is_some_and(|start| archive::is_archive(&start)) {
+    let prefix = read_range(&blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await;
+    if !prefix.is_some_and(|prefix| archive::is_archive(&prefix)) {
         return Ok(vec![(name, blob)]);
     }
     // Read one byte beyond the limit, so that `unpack` can detect an oversized archive.

@@ -10,26 +10,27 @@ use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
 use crate::web::doctor::verdict::local_time;
 
-/// Further events are in the section about the logs.
+/// The maximum number of key events. The log section lists all events.
 const MAX_EVENTS: usize = 5;
 
 /// The list starts this many seconds before the problem.
 const LEAD_SECS: i64 = 120;
 
 /// Whether there is a diagram of when each pod ran that is small enough to go beside the verdict.
-pub(crate) fn has_lanes(log: &LogReport) -> bool {
-    fits_beside_verdict(&log.timeline) && build_lanes(&log.timeline).is_some()
+pub(crate) fn has_lanes(report: &LogReport) -> bool {
+    fits_beside_verdict(&report.timeline) && build_lanes(&report.timeline).is_some()
 }
 
-/// Renders nothing if there is only one event, because the headline already has it.
+/// The list of key events. Renders nothing if there is only one event, because the headline already mentions
+/// it.
 #[component]
 pub(crate) fn KeyEvents() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let since = diagnosis.select(|result| result.situation.since);
+    let since = diagnosis.select(|result| result.diagnosis.since);
     let events = Memo::new(move |_| {
-        let log = session.log.get();
+        let report = session.log_report.get();
         let selected =
-            log.map(|log| select_key_events(&log.timeline, since.get().flatten())).unwrap_or_default();
+            report.map(|report| select_key_events(&report.timeline, since.get().flatten())).unwrap_or_default();
         if selected.len() > 1 { selected } else { Vec::new() }
     });
     let row = |event: LogEvent| {
@@ -67,7 +68,7 @@ fn select_key_events(timeline: &[LogEvent], since: Option<WallTime>) -> Vec<LogE
 pub(crate) fn CompactPodLanes() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     move || {
-        let log = session.log.get()?;
-        build_lanes(&log.timeline).map(|(snapshot, history)| view! { <PodLanes snapshot history /> })
+        let report = session.log_report.get()?;
+        build_lanes(&report.timeline).map(|(snapshot, history)| view! { <PodLanes snapshot history /> })
     }
 }

@@ -28,13 +28,13 @@ pub(crate) fn fits_beside_verdict(events: &[LogEvent]) -> bool {
 #[component]
 pub(crate) fn LogTimeline(events: Vec<LogEvent>) -> impl IntoView {
     // With few pods, the diagram is beside the verdict instead.
-    let picture = if fits_beside_verdict(&events) { None } else { build_lanes(&events) };
-    let picture = picture.map(|(snapshot, history)| view! { <PodLanes snapshot history /> });
+    let lanes = if fits_beside_verdict(&events) { None } else { build_lanes(&events) };
+    let diagram = lanes.map(|(snapshot, history)| view! { <PodLanes snapshot history /> });
     (!events.is_empty()).then(|| {
         view! {
             <section class="panel" aria-labelledby="timeline-title" id="timeline">
                 <h2 id="timeline-title">"All events (UTC)"</h2>
-                {picture}
+                {diagram}
                 <ol class="moments">{expandable_list(events, INITIAL_EVENTS, "moments", event_row)}</ol>
             </section>
         }
@@ -63,8 +63,8 @@ pub(crate) fn PodLanes(snapshot: Snapshot, history: History) -> impl IntoView {
     }
 }
 
-fn event_row(event_row: &LogEvent) -> impl IntoView + use<> {
-    let (class, sign) = match event_row.kind {
+fn event_row(event: &LogEvent) -> impl IntoView + use<> {
+    let (class, icon) = match event.kind {
         LogEventKind::Start => ("plain", "▷"),
         LogEventKind::Joined => ("good", "●"),
         LogEventKind::Up => ("good", "✓"),
@@ -76,9 +76,9 @@ fn event_row(event_row: &LogEvent) -> impl IntoView + use<> {
     };
     view! {
         <li data-testid="moment">
-            <time class="mono" title=event_row.at.to_rfc3339()>{event_row.at.time_of_day()}</time>
-            <span class=format!("moment-sign {class}") aria-hidden="true">{sign}</span>
-            <span>{event_row.text.clone()}</span>
+            <time class="mono" title=event.at.to_rfc3339()>{event.at.time_of_day()}</time>
+            <span class=format!("moment-sign {class}") aria-hidden="true">{icon}</span>
+            <span>{event.text.clone()}</span>
         </li>
     }
 }

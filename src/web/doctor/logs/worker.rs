@@ -1,9 +1,10 @@
-//! Reads logs in a web worker, which runs the page's own WebAssembly module. Nothing else is downloaded, and
-//! both always have the same version. If no worker can start, the main thread reads the logs in slices.
+//! Reads logs in a web worker, which runs the web UI's own WASM module. Nothing else is downloaded, and the
+//! worker and the main thread always have the same version. If no worker can start, the main thread reads the
+//! logs in slices.
 //!
-//! The page sends `[script URL, module]` and waits for `["ready"]`, then sends the logs as
+//! The main thread sends `[script URL, module]` and waits for `["ready"]`, then sends the logs as
 //! `[[name, blob], …]`. The worker answers with `["progress", bytes read, total bytes, lines]`, and at the
-//! end with `["reading", JSON]` or `["failed", reason]`. To cancel, the page terminates the worker.
+//! end with `["reading", JSON]` or `["failed", reason]`. To cancel, the main thread terminates the worker.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -20,12 +21,13 @@ use super::reader::{LogFile, ReadProgress};
 use crate::doctor::logs::LogReport;
 use crate::web::browser;
 
-/// Relative to the page.
+/// The worker's entry point, relative to the web UI's URL.
 const WORKER_SCRIPT: &str = "./worker.js";
 
 const WORKER_CHUNK_BYTES: f64 = (1 << 20) as f64;
 
-/// Smaller than in a worker, because compressed data can grow by a factor of twenty.
+/// The chunk size on the main thread. It is smaller than in a worker so that the UI stays responsive:
+/// compressed data can grow by a factor of twenty.
 const MAIN_THREAD_CHUNK_BYTES: f64 = (64 << 10) as f64;
 
 /// A worker that hasn't answered within this time is treated as failed.
@@ -89,7 +91,7 @@ fn start_worker() -> Result<Worker, String> {
     sent.map_err(|error| error_message(&error)).map(|()| worker)
 }
 
-/// The URL of the WASM module's JavaScript glue, from the page's head.
+/// The URL of the WASM module's JavaScript glue, from the document's `<head>`.
 fn glue_script_url() -> Option<String> {
     let document = browser::window()?.document()?;
     let script = document.query_selector("script[data-js]").ok()??.get_attribute("data-js")?;
@@ -113,7 +115,7 @@ async fn read_logs(
     match result {
         // Fall back only if the worker never started. A later error would also occur on the main thread.
         Err(reason) if !is_ready.get() && notify(JobEvent::FellBack(reason.clone())) => {
-            reader::decode_logs(logs, MAIN_THREAD_CHUNK_BYTES, |progress| {
+            reader::analyze_logs(logs, MAIN_THREAD_CHUNK_BYTES, |progress| {
                 notify(JobEvent::Progress(progress))
             })
             .await
@@ -183,7 +185,7 @@ pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, lo
     });
     let (scope, logs) = (scope.clone(), logs.into_iter().collect::<Vec<_>>());
     spawn_local(async move {
-        let response = match decode_to_json(&scope, &logs).await {
+        let response = match analyze_to_json(&scope, &logs).await {
             Ok(json) => Array::of2(&"reading".into(), &json.into()),
             Err(reason) => Array::of2(&"failed".into(), &reason.into()),
         };
@@ -192,7 +194,7 @@ pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, lo
     });
 }
 
-async fn decode_to_json(scope: &DedicatedWorkerGlobalScope, logs: &[LogFile]) -> Result<String, String> {
+async fn analyze_to_json(scope: &DedicatedWorkerGlobalScope, logs: &[LogFile]) -> Result<String, String> {
     let post_progress = |ReadProgress { bytes_read, total_bytes, lines }| {
         scope
             .post_message(&Array::of4(
@@ -203,7 +205,7 @@ async fn decode_to_json(scope: &DedicatedWorkerGlobalScope, logs: &[LogFile]) ->
             ))
             .is_ok()
     };
-    let report = reader::decode_logs(logs, WORKER_CHUNK_BYTES, post_progress).await?;
+    let report = reader::analyze_logs(logs, WORKER_CHUNK_BYTES, post_progress).await?;
     let report = report.ok_or("the page is gone")?;
     serde_json::to_string(&report).map_err(|error| error.to_string())
 }

@@ -16,8 +16,8 @@ const ANIMATION_MILLIS: f64 = 220.0;
 /// The camera and pointer state of the diagram.
 pub(crate) struct ViewportState {
     session: ClusterSession,
-    /// The source whose ring `camera` belongs to. Another source resets the camera.
-    source: u32,
+    /// The ID of the source whose ring `camera` shows. Switching to another source resets the camera.
+    source_id: u32,
     pub(crate) camera: Option<Camera>,
     animation: Option<CameraAnimation>,
     zoomed: RwSignal<bool>,
@@ -37,11 +37,11 @@ impl ViewportState {
     /// Paints the ring. Returns whether the camera is still animating.
     fn paint(&mut self, size: Size, scene: &mut Scene) -> bool {
         let focus = self.session.focus.get_untracked();
-        self.session.with_ring_mut(|ring_view| {
-            if std::mem::replace(&mut self.source, ring_view.source) != ring_view.source {
+        self.session.with_ring_mut(|displayed| {
+            if std::mem::replace(&mut self.source_id, displayed.source_id) != displayed.source_id {
                 (self.camera, self.animation) = (None, None);
             }
-            let home = ring_view.picture.home_camera(size);
+            let home = displayed.diagram.home_camera(size);
             let mut camera = self.camera.unwrap_or(home);
             if let Some(animation) = self.animation {
                 let progress =
@@ -54,7 +54,7 @@ impl ViewportState {
             }
             camera.refit(&home);
             self.camera = Some(camera);
-            ring_view.picture.paint(&camera, focus, scene);
+            displayed.diagram.paint(&camera, focus, scene);
             if self.zoomed.get_untracked() == camera.is_home() {
                 self.zoomed.set(!camera.is_home());
             }
@@ -65,13 +65,13 @@ impl ViewportState {
 
 #[derive(Clone, Copy)]
 pub(crate) struct RingCanvas {
-    drawing: CanvasHandle<ViewportState>,
+    handle: CanvasHandle<ViewportState>,
     pub(crate) session: ClusterSession,
 }
 
 impl RingCanvas {
     pub(crate) fn with<T>(self, access: impl FnOnce(&mut ViewportState) -> T) -> Option<T> {
-        self.drawing.with(access)
+        self.handle.with(access)
     }
 
     /// Moves the camera without animation.
@@ -82,7 +82,7 @@ impl RingCanvas {
                 adjust(camera);
             }
         });
-        self.drawing.repaint();
+        self.handle.repaint();
     }
 
     /// Moves the camera smoothly, or at once with reduced motion.
@@ -97,7 +97,7 @@ impl RingCanvas {
             adjust(&mut to);
             state.animation = Some(CameraAnimation { from, to, start: browser::performance_now() });
         });
-        self.drawing.repaint();
+        self.handle.repaint();
     }
 
     pub(crate) fn reset_zoom(self) {
@@ -115,20 +115,20 @@ impl RingCanvas {
     fn point_of_interest(self, camera: &Camera) -> Option<Point> {
         let focus = self.session.focus.get_untracked();
         let (centre_key, _) = camera.to_polar(camera.size().center());
-        self.session.with_ring_untracked(|ring_view| {
+        self.session.with_ring_untracked(|displayed| {
             let token =
-                focus.token.or_else(|| ring_view.picture.nearest_token(focus.instance?, centre_key as u32));
-            let arc = token.and_then(|position| ring_view.picture.arc(position));
+                focus.token.or_else(|| displayed.diagram.nearest_token(focus.instance?, centre_key as u32));
+            let arc = token.and_then(|position| displayed.diagram.arc(position));
             let selected = arc.map(|arc| f64::from(arc.token) - arc.keys as f64 / 2.0);
-            let stream = ring_view.picture.traced_key().map(f64::from);
+            let stream = displayed.diagram.traced_key().map(f64::from);
             let points = [selected, stream].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
             points.into_iter().find(|&point| camera.size().contains(point, 0.0))
         })?
     }
 }
 
-/// The accessible label describes at most this many instances; the rest are in the table.
-const MAX_LABEL_FACTS: usize = 12;
+/// The maximum number of instances that the accessible label describes. The instance table lists all of them.
+const MAX_LABEL_DESCRIPTIONS: usize = 12;
 
 /// The canvas, its buttons and the readout.
 #[component]
@@ -137,29 +137,29 @@ pub(crate) fn RingFigure() -> impl IntoView {
     let zoomed = RwSignal::new(false);
     let state = ViewportState {
         session,
-        source: u32::MAX,
+        source_id: u32::MAX,
         camera: None,
         animation: None,
         zoomed,
         pointers: Vec::new(),
         drag_distance: 0.0,
     };
-    let canvas = RingCanvas { drawing: CanvasHandle::new(state, ViewportState::paint), session };
+    let canvas = RingCanvas { handle: CanvasHandle::new(state, ViewportState::paint), session };
     Effect::new(move || {
         session.ring_version.track();
         session.focus.track();
         session.trace.track();
-        canvas.drawing.repaint();
+        canvas.handle.repaint();
     });
     let notice = Memo::new(move |_| session.staleness_notice());
     let label = Memo::new(move |_| {
-        let label = session.with_ring(|ring_view| {
+        let label = session.with_ring(|displayed| {
             let (instances, tokens) =
-                (ring_view.ring().instances().len(), ring_view.ring().topology().tokens().len());
-            let facts = ring_view.picture.descriptions();
+                (displayed.ring().instances().len(), displayed.ring().topology().tokens().len());
+            let descriptions = displayed.diagram.descriptions();
             format!(
                 "The ring: {instances} instances, {tokens} tokens. {}",
-                facts[..facts.len().min(MAX_LABEL_FACTS)].join(" ")
+                descriptions[..descriptions.len().min(MAX_LABEL_DESCRIPTIONS)].join(" ")
             )
         });
         label.unwrap_or_default()
@@ -171,7 +171,7 @@ pub(crate) fn RingFigure() -> impl IntoView {
                     id="ring-canvas" tabindex="0" role="application" aria-roledescription="picture of the ring"
                     aria-label=label aria-describedby="canvas-help readout"
                     class:zoomed=move || zoomed.get()
-                    node_ref=canvas.drawing.node
+                    node_ref=canvas.handle.node
                     on:pointerdown=move |event| canvas.pointer_down(&event)
                     on:pointermove=move |event| canvas.pointer_move(&event)
                     on:pointerup=move |event| canvas.pointer_up(&event)

@@ -19,21 +19,21 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     let filter = RwSignal::new(String::new());
     let order = RwSignal::new(SortOrder::PROBLEMS_FIRST);
     let sorted_indices = Memo::new(move |_| {
-        let indices = session.with_ring(|ring_view| {
-            filter.with(|filter| filter_and_sort(&ring_view.rows, filter, order.get()))
+        let indices = session.with_ring(|displayed| {
+            filter.with(|filter| filter_and_sort(&displayed.rows, filter, order.get()))
         });
         Arc::new(indices.unwrap_or_default())
     });
     let count = move || sorted_indices.with(|indices| indices.len());
-    let total = move || session.with_ring(|ring_view| ring_view.rows.len()).unwrap_or(0);
-    let zones = Memo::new(move |_| {
-        session.with_ring(|ring_view| ring_view.ring().topology().zones().len()).unwrap_or(0)
+    let total = move || session.with_ring(|displayed| displayed.rows.len()).unwrap_or(0);
+    let zone_count = Memo::new(move |_| {
+        session.with_ring(|displayed| displayed.ring().topology().zones().len()).unwrap_or(0)
     });
-    let head = InstanceColumn::ALL.map(|column| column_header(column, order, zones));
+    let headers = InstanceColumn::ALL.map(|column| column_header(column, order, zone_count));
     let row = move |position, instance: u32| {
-        session.with_ring_untracked(|ring_view| {
-            let row = ring_view.rows.get(instance as usize)?;
-            Some(table_row(session, row, position, ring_view.picture.colour(instance)))
+        session.with_ring_untracked(|displayed| {
+            let row = displayed.rows.get(instance as usize)?;
+            Some(table_row(session, row, position, displayed.diagram.colour(instance)))
         })
     };
     let selected = move || session.focus.with(|focus| focus.instance);
@@ -61,7 +61,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
                     }>"Clear"</button>
                 </p>
             </Show>
-            {virtual_table("ring-table", "Rows", head, sorted_indices, selected, row)}
+            {virtual_table("ring-table", "Rows", headers, sorted_indices, selected, row)}
             <p class="note">
                 "“Owns” is computed as on Loki’s ring page: each zone counts as its own ring, \
                  so the shares of a zone add up to 100\u{202f}%. Replication, state and health are ignored."
@@ -70,7 +70,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     }
 }
 
-fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zones: Memo<usize>) -> impl IntoView {
+fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zone_count: Memo<usize>) -> impl IntoView {
     let aria_sort = move || {
         let order = order.get();
         match (order.column == Some(column), order.descending) {
@@ -85,7 +85,7 @@ fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zones: Memo
         _ => "",
     };
     let title = move || match column {
-        InstanceColumn::Ownership if zones.get() > 1 => "Owns (of its zone)",
+        InstanceColumn::Ownership if zone_count.get() > 1 => "Owns (of its zone)",
         _ => column.title(),
     };
     view! {
@@ -98,7 +98,8 @@ fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zones: Memo
     }
 }
 
-/// `colour` is that of the instance's disc in the diagram, if it has its own.
+/// Renders one instance's row. `colour` is the colour of the instance's disc in the diagram, if it has its
+/// own.
 fn table_row(
     session: ClusterSession,
     row: &InstanceRow,

@@ -36,9 +36,9 @@ impl ClusterSession {
             self.settings.with(|settings| (settings.to_config(), settings.ignore_unhealthy))
         });
         Effect::new(move || {
-            // A subset of the files could show a different ring.
+            // Wait until all files are open, because a subset of them could show a different ring.
             if self.opening_count.get() == 0 {
-                self.tracked.track();
+                self.tracked_sources.track();
                 self.selected.track();
                 self.cursor.track();
                 let ((config, now, _), ignore_unhealthy) = ring_settings.get();
@@ -52,8 +52,8 @@ impl ClusterSession {
         });
         Effect::new(move || {
             self.ring_version.track();
-            let (tenant, labels, service_name) = stream.get();
-            untrack(|| self.retrace(&tenant, &labels, service_name));
+            let (tenant, labels, adds_service_name) = stream.get();
+            untrack(|| self.update_trace(&tenant, &labels, adds_service_name));
         });
     }
 
@@ -76,12 +76,12 @@ impl ClusterSession {
     fn rebuild_ring(
         self,
         mut config: RingConfig,
-        typed_now: Option<WallTime>,
+        now_override: Option<WallTime>,
         ignore_unhealthy: Option<bool>,
         processes: &BTreeMap<Arc<str>, ProcessState>,
     ) {
         let previous = self.ring.try_update_value(Option::take).flatten();
-        let (Some(source), Some(frame)) = (self.selected.get(), self.frame()) else {
+        let (Some(source), Some(frame)) = (self.selected.get(), self.current_frame()) else {
             if previous.is_some() {
                 self.focus.set(RealRingFocus::default());
                 self.ring_version.update(|version| *version += 1);
@@ -95,16 +95,16 @@ impl ClusterSession {
             (Some(false), _) => ReplicationStrategy::Default,
             (None, Some(kind)) => RingKind::preset(kind, false).strategy,
         };
-        let now = match (typed_now, page.now) {
-            (Some(typed), _) => (typed, "as typed"),
+        let now = match (now_override, page.now) {
+            (Some(time), _) => (time, "as typed"),
             (None, Some(now)) => (now, "from the data"),
             (None, None) => (frame.at, "this browser’s clock, as the data has no time"),
         };
         // Keep the selection if the previous ring came from the same source.
-        let is_same_source = previous.as_ref().is_some_and(|previous| previous.source == source);
+        let is_same_source = previous.as_ref().is_some_and(|previous| previous.source_id == source);
         let focus = if is_same_source { self.focus.get() } else { RealRingFocus::default() };
         let (mut ring, focus) = DisplayedRing::new(source, &page, config, now, previous, focus);
-        ring.picture.set_process_states(processes);
+        ring.diagram.set_process_states(processes);
         self.ring.set_value(Some(ring));
         if self.focus.get() != focus {
             self.focus.set(focus);
@@ -112,19 +112,19 @@ impl ClusterSession {
         self.ring_version.update(|version| *version += 1);
     }
 
-    fn retrace(self, tenant: &str, labels: &str, service_name: bool) {
+    fn update_trace(self, tenant: &str, labels: &str, adds_service_name: bool) {
         let has_custom_stream = self.settings.with(RingSettings::has_custom_stream);
         let parsed = Labels::parse(labels).map_err(|error| error.to_string());
-        let trace = self.with_ring_mut(|ring_view| {
-            ring_view.picture.clear_trace();
+        let trace = self.with_ring_mut(|displayed| {
+            displayed.diagram.clear_traced_stream();
             let labels = parsed?;
             let labels_text = labels.to_string();
-            let labels = if service_name { with_service_name(&labels) } else { labels };
-            let trace = trace_stream(ring_view.ring(), tenant, &labels, ring_view.now);
+            let labels = if adds_service_name { with_service_name(&labels) } else { labels };
+            let trace = trace_stream(displayed.ring(), tenant, &labels, displayed.now);
             let replicas =
                 trace.write.candidates.iter().map(|candidate| (candidate.instance, candidate.health.is_ok()));
             if has_custom_stream && !trace.write.candidates.is_empty() {
-                ring_view.picture.trace(&labels_text, trace.key, replicas);
+                displayed.diagram.set_traced_stream(&labels_text, trace.key, replicas);
             }
             Ok(Arc::new(trace))
         });
@@ -141,7 +141,7 @@ impl ClusterSession {
     /// Selects a token and its owner; `None` clears the selection.
     pub(super) fn select_token(self, position: Option<usize>) {
         let owner = position.and_then(|position| {
-            self.with_ring_untracked(|ring_view| ring_view.picture.arc(position)).flatten()
+            self.with_ring_untracked(|displayed| displayed.diagram.arc(position)).flatten()
         });
         self.focus.update(|focus| {
             focus.token = position;

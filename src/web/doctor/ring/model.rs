@@ -11,9 +11,9 @@ use crate::loki::tally::{self, InstanceStats};
 
 pub(crate) struct DisplayedRing {
     /// The ID of the source that the ring is from.
-    pub(crate) source: u32,
+    pub(crate) source_id: u32,
     /// The diagram, which owns the ring itself.
-    pub(crate) picture: RealRingDiagram,
+    pub(crate) diagram: RealRingDiagram,
     pub(crate) rows: Vec<InstanceRow>,
     /// The time at which the ring was evaluated.
     pub(crate) now: WallTime,
@@ -25,7 +25,7 @@ impl DisplayedRing {
     /// Evaluates a page at `now`, and carries `focus` over to the new ring. `previous` is reused to save work
     /// if little has changed.
     pub(crate) fn new(
-        source: u32,
+        source_id: u32,
         page: &RingPage,
         config: RingConfig,
         (now, now_source): (WallTime, &'static str),
@@ -40,24 +40,24 @@ impl DisplayedRing {
                 ring
             }
         };
-        let rows = tally::instance_stats(&ring, now).iter().map(|share| table_row(&ring, share)).collect();
-        let (picture, focus) = match previous {
+        let rows = tally::instance_stats(&ring, now).iter().map(|stats| table_row(&ring, stats)).collect();
+        let (diagram, focus) = match previous {
             Some(previous) => {
-                let focus = refocus(focus, previous.ring(), &ring);
-                (previous.picture.with_ring(ring, now), focus)
+                let focus = remap_focus(focus, previous.ring(), &ring);
+                (previous.diagram.with_ring(ring, now), focus)
             }
             None => (RealRingDiagram::new(ring, now), focus),
         };
-        (Self { source, picture, rows, now, now_source }, focus)
+        (Self { source_id, diagram, rows, now, now_source }, focus)
     }
 
     pub(crate) fn ring(&self) -> &Ring {
-        self.picture.ring()
+        self.diagram.ring()
     }
 }
 
 /// Translates a selection to a ring whose indices may have changed.
-fn refocus(focus: RealRingFocus, old_ring: &Ring, new_ring: &Ring) -> RealRingFocus {
+fn remap_focus(focus: RealRingFocus, old_ring: &Ring, new_ring: &Ring) -> RealRingFocus {
     if Arc::ptr_eq(old_ring.topology(), new_ring.topology()) {
         return focus;
     }
@@ -66,18 +66,18 @@ fn refocus(focus: RealRingFocus, old_ring: &Ring, new_ring: &Ring) -> RealRingFo
     RealRingFocus { instance, ..RealRingFocus::default() }
 }
 
-fn table_row(ring: &Ring, share: &InstanceStats) -> InstanceRow {
-    let instance = ring.instance(share.index);
+fn table_row(ring: &Ring, stats: &InstanceStats) -> InstanceRow {
+    let instance = ring.instance(stats.index);
     InstanceRow {
-        index: share.index,
-        id: ring.id(share.index).to_string(),
+        index: stats.index,
+        id: ring.id(stats.index).to_string(),
         zone: instance.zone.to_string(),
         address: instance.addr.to_string(),
-        state: share.shown_state,
-        heartbeat_age: share.heartbeat_age,
-        tokens: share.tokens,
-        percent: share.percent,
-        expected_percent: share.expected_percent,
+        state: stats.shown_state,
+        heartbeat_age: stats.heartbeat_age,
+        tokens: stats.tokens,
+        percent: stats.percent,
+        expected_percent: stats.expected_percent,
         read_only: instance.read_only,
         registered: instance.registered_timestamp,
     }

@@ -1,4 +1,5 @@
-//! The partitions of a Loki with Kafka: which ingesters read each of them, and where the traced stream goes.
+//! The partition ring of a Kafka-based Loki: which ingesters read each partition, and where the traced stream
+//! goes.
 
 use leptos::prelude::*;
 
@@ -25,7 +26,7 @@ pub(crate) fn Partitions() -> impl IntoView {
         session.with_sources(|sources| build_view(sources, &settings))
     });
     let has_partitions = Memo::new(move |_| view.with(Option::is_some));
-    let picture = move || {
+    let diagram_svg = move || {
         let mut scene = Scene::default();
         let title = view.with(|view| {
             let view = view.as_ref()?;
@@ -34,15 +35,15 @@ pub(crate) fn Partitions() -> impl IntoView {
         });
         svg::render_svg(&scene, SIZE, &title.unwrap_or_default(), SvgColours::OfPage)
     };
-    let facts = move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
+    let descriptions = move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
     view! {
         <Show when=move || has_partitions.get()>
             <CollapsibleSection id="partitions" title="Partitions, and who reads them" open=Signal::derive(|| true)>
-                <figure class="partitions" inner_html=picture></figure>
+                <figure class="partitions" inner_html=diagram_svg></figure>
                 <details>
                     <summary>"Every partition and its owners"</summary>
                     <ul id="partition-facts">
-                        {move || facts().into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view()}
+                        {move || descriptions().into_iter().map(|description| view! { <li>{description}</li> }).collect_view()}
                     </ul>
                 </details>
             </CollapsibleSection>
@@ -50,22 +51,23 @@ pub(crate) fn Partitions() -> impl IntoView {
     }
 }
 
-/// The partitions of the first process that shows them, with the newest ring of the ingesters.
+/// Builds the view from the first source that has a partition ring, and from the latest ingester ring of any
+/// source.
 fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<PartitionsView> {
     let partitions = sources.iter().find_map(|source| source.partitions.as_deref())?;
     let frames = sources.iter().filter(|source| !source.has_other_ring());
-    let newest = frames.filter_map(|source| source.history.latest()).max_by_key(|frame| frame.at);
+    let latest_frame = frames.filter_map(|source| source.history.latest()).max_by_key(|frame| frame.at);
     let heartbeat_timeout = settings.to_config().0.heartbeat_timeout;
-    let ring = newest.map(|frame| {
+    let ring = latest_frame.map(|frame| {
         let config = RingConfig { heartbeat_timeout, ..RingConfig::default() };
         (Ring::new(&frame.to_page().desc, config), frame.now())
     });
     let mut view = PartitionsView::new(partitions, ring.as_ref().map(|(ring, now)| (ring, *now)));
     if let Some(labels) = Labels::parse(&settings.labels).ok().filter(|_| settings.has_custom_stream()) {
-        let pushed = if settings.service_name { with_service_name(&labels) } else { labels.clone() };
+        let pushed_labels = if settings.service_name { with_service_name(&labels) } else { labels.clone() };
         let ring = PartitionRing::new(partitions.iter().cloned());
-        if let Ok(partition) = trace_partition(&ring, None, &settings.tenant, &pushed, 0).partition {
-            view.trace(&labels.to_string(), partition);
+        if let Ok(partition) = trace_partition(&ring, None, &settings.tenant, &pushed_labels, 0).partition {
+            view.set_traced_stream(&labels.to_string(), partition);
         }
     }
     Some(view)

@@ -15,9 +15,9 @@ const CLICK_TOLERANCE: f64 = 5.0;
 const TOUCH_TOLERANCE: f64 = 14.0;
 
 impl RingCanvas {
-    fn hit(self, at: Point, tolerance: f64) -> Option<RealRingTarget> {
+    fn hit_test(self, point: Point, tolerance: f64) -> Option<RealRingTarget> {
         let camera = self.with(|state| state.camera)??;
-        self.session.with_ring_untracked(|ring_view| ring_view.picture.hit_test(&camera, at, tolerance))?
+        self.session.with_ring_untracked(|displayed| displayed.diagram.hit_test(&camera, point, tolerance))?
     }
 
     fn set_hover(self, target: Option<RealRingTarget>) {
@@ -39,32 +39,32 @@ impl RingCanvas {
     }
 
     pub(crate) fn pointer_move(self, event: &PointerEvent) {
-        let at = pointer_position(event);
-        let before = self.with(|state| {
+        let point = pointer_position(event);
+        let drag_state = self.with(|state| {
             let previous = state.pointers.clone();
             if let Some((_, position)) = state.pointers.iter_mut().find(|(id, _)| *id == event.pointer_id()) {
-                state.drag_distance += position.distance(at);
-                *position = at;
+                state.drag_distance += position.distance(point);
+                *position = point;
                 return Some((previous, state.drag_distance));
             }
             None
         });
-        let Some((before, dragged)) = before.flatten() else {
+        let Some((previous_pointers, drag_distance)) = drag_state.flatten() else {
             if event.pointer_type() != "touch" {
-                self.set_hover(self.hit(at, 0.0));
+                self.set_hover(self.hit_test(point, 0.0));
             }
             return;
         };
-        match &before[..] {
-            [(_, from)] if dragged >= CLICK_TOLERANCE => {
+        match &previous_pointers[..] {
+            [(_, from)] if drag_distance >= CLICK_TOLERANCE => {
                 self.set_hover(None);
-                self.move_camera(|camera| camera.pan(at.x - from.x, at.y - from.y));
+                self.move_camera(|camera| camera.pan(point.x - from.x, point.y - from.y));
             }
-            [(first, a), (_, b)] => {
-                let (moved, still) = if *first == event.pointer_id() { (*a, *b) } else { (*b, *a) };
-                let factor = at.distance(still) / moved.distance(still).max(1.0);
-                let midpoint = |p: Point| Point::new((p.x + still.x) / 2.0, (p.y + still.y) / 2.0);
-                let (old, new) = (midpoint(moved), midpoint(at));
+            [(first_id, a), (_, b)] => {
+                let (moved, fixed) = if *first_id == event.pointer_id() { (*a, *b) } else { (*b, *a) };
+                let factor = point.distance(fixed) / moved.distance(fixed).max(1.0);
+                let midpoint = |p: Point| Point::new((p.x + fixed.x) / 2.0, (p.y + fixed.y) / 2.0);
+                let (old, new) = (midpoint(moved), midpoint(point));
                 self.move_camera(|camera| {
                     camera.zoom_at(old, factor.clamp(0.2, 5.0));
                     camera.pan(new.x - old.x, new.y - old.y);
@@ -82,7 +82,7 @@ impl RingCanvas {
         });
         if clicked == Some(true) {
             let tolerance = if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 0.0 };
-            match self.hit(pointer_position(event), tolerance) {
+            match self.hit_test(pointer_position(event), tolerance) {
                 Some(RealRingTarget::Instance(instance)) => self.session.select_instance(Some(instance)),
                 Some(RealRingTarget::Token(position)) => self.session.select_token(Some(position)),
                 None => self.session.select_instance(None),
@@ -98,7 +98,8 @@ impl RingCanvas {
         self.set_hover(None);
     }
 
-    /// Only zooms while the diagram has the focus, or with Ctrl or ⌘; otherwise the page scrolls.
+    /// Zooms, but only while the diagram has the focus or Ctrl or ⌘ is held. Otherwise the wheel scrolls the
+    /// page.
     pub(crate) fn wheel(self, event: &WheelEvent) {
         if !(browser::has_focus("ring-canvas") || event.ctrl_key() || event.meta_key()) {
             return;
@@ -111,10 +112,10 @@ impl RingCanvas {
         };
         // A pinch on a touchpad arrives as small wheel steps with the control key.
         let pixels_per_doubling = if event.ctrl_key() { 60.0 } else { 260.0 };
-        let at = pointer_position(event);
+        let point = pointer_position(event);
         let factor = (-event.delta_y() * unit / pixels_per_doubling).clamp(-2.0, 2.0).exp2();
-        self.move_camera(|camera| camera.zoom_at(at, factor));
-        self.set_hover(self.hit(at, 0.0));
+        self.move_camera(|camera| camera.zoom_at(point, factor));
+        self.set_hover(self.hit_test(point, 0.0));
     }
 
     pub(crate) fn key_down(self, event: &KeyboardEvent) {
@@ -140,15 +141,15 @@ impl RingCanvas {
         let session = self.session;
         let focus = session.focus.get_untracked();
         let next = session
-            .with_ring_untracked(|ring_view| ring_view.picture.step_token(focus.token, focus.instance, step))
+            .with_ring_untracked(|displayed| displayed.diagram.step_token(focus.token, focus.instance, step))
             .flatten();
         let Some(position) = next else { return };
         // Unlike `select_token`, this keeps the selected instance, so that the next step continues through
         // the same tokens.
         session.focus.update(|focus| focus.token = Some(position));
-        let announcement = session.with_ring_untracked(|ring_view| {
-            let arc = ring_view.picture.arc(position)?;
-            Some(format!("Token {} of {}", arc.token, ring_view.picture.ring().id(arc.owner)))
+        let announcement = session.with_ring_untracked(|displayed| {
+            let arc = displayed.diagram.arc(position)?;
+            Some(format!("Token {} of {}", arc.token, displayed.diagram.ring().id(arc.owner)))
         });
         session.page.announcement.set(announcement.flatten().unwrap_or_default());
         self.reveal_token(false);
@@ -156,7 +157,7 @@ impl RingCanvas {
 
     fn step_instance(self, step: i64) {
         let session = self.session;
-        let count = session.with_ring_untracked(|ring_view| ring_view.rows.len()).unwrap_or(0) as i64;
+        let count = session.with_ring_untracked(|displayed| displayed.rows.len()).unwrap_or(0) as i64;
         if count == 0 {
             return;
         }
@@ -167,8 +168,8 @@ impl RingCanvas {
         };
         let next = (from + step).rem_euclid(count) as u32;
         session.select_instance(Some(next));
-        let announcement = session.with_ring_untracked(|ring_view| {
-            let row = &ring_view.rows[next as usize];
+        let announcement = session.with_ring_untracked(|displayed| {
+            let row = &displayed.rows[next as usize];
             format!(
                 "{}, {}, owns {}",
                 row.id,
@@ -179,11 +180,12 @@ impl RingCanvas {
         session.page.announcement.set(announcement.unwrap_or_default());
     }
 
-    /// Moves the selected token into view. `zoom_in` also zooms until its arc is visible by itself.
+    /// Moves the selected token into view. With `zoom_in`, also zooms until the token's arc is clearly
+    /// visible.
     fn reveal_token(self, zoom_in: bool) {
         let session = self.session;
         let Some(position) = session.focus.get_untracked().token else { return };
-        let Some(arc) = session.with_ring_untracked(|ring_view| ring_view.picture.arc(position)).flatten()
+        let Some(arc) = session.with_ring_untracked(|displayed| displayed.diagram.arc(position)).flatten()
         else {
             return;
         };

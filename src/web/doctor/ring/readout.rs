@@ -14,7 +14,7 @@ pub(crate) fn RingReadout() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let parts = Memo::new(move |_| {
         let focus = session.focus.get();
-        session.with_ring(|ring_view| describe(ring_view, focus)).unwrap_or_default()
+        session.with_ring(|displayed| describe(displayed, focus)).unwrap_or_default()
     });
     view! {
         <p class="readout" id="readout">
@@ -30,14 +30,14 @@ pub(crate) fn RingReadout() -> impl IntoView {
     }
 }
 
-fn describe(ring_view: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
+fn describe(displayed: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
     let selected = focus.token.map(RealRingTarget::Token).or(focus.instance.map(RealRingTarget::Instance));
-    let picture = &ring_view.picture;
+    let diagram = &displayed.diagram;
     match focus.hover.or(selected) {
         Some(RealRingTarget::Token(position)) => {
-            let Some(arc) = picture.arc(position) else { return Vec::new() };
-            let owner = picture.ring().id(arc.owner);
-            let Some(state) = ring_view.rows.get(arc.owner as usize).map(|row| row.state) else {
+            let Some(arc) = diagram.arc(position) else { return Vec::new() };
+            let owner = diagram.ring().id(arc.owner);
+            let Some(state) = displayed.rows.get(arc.owner as usize).map(|row| row.state) else {
                 return Vec::new();
             };
             vec![
@@ -48,7 +48,7 @@ fn describe(ring_view: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
             ]
         }
         Some(RealRingTarget::Instance(instance)) => {
-            let Some(row) = ring_view.rows.get(instance as usize) else { return Vec::new() };
+            let Some(row) = displayed.rows.get(instance as usize) else { return Vec::new() };
             let age = row
                 .heartbeat_age
                 .map_or("in the future".to_owned(), |age| format!("{} ago", format_age(age)));

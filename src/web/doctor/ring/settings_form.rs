@@ -5,12 +5,12 @@ use leptos::prelude::*;
 use crate::cluster::settings::RingSettings;
 use crate::web::doctor::session::ClusterSession;
 
-/// An invalid value falls back to the default, and its field shows an error.
+/// The form for the ring settings. An invalid value falls back to the default, and its field shows an error.
 #[component]
 pub(crate) fn SettingsForm() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let now_note = move || {
-        session.with_ring(|ring_view| format!("{} ({})", ring_view.now.to_rfc3339(), ring_view.now_source))
+        session.with_ring(|displayed| format!("{} ({})", displayed.now.to_rfc3339(), displayed.now_source))
     };
     view! {
         <section class="panel settings" aria-labelledby="settings-title">

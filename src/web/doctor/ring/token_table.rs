@@ -10,18 +10,19 @@ use crate::draw::{RealRingTarget, TokenArc};
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::virtual_table::virtual_table;
 
-/// Initially collapsed, and empty until an instance is selected.
+/// The table of the selected instance's tokens. It is initially collapsed, and empty until an instance is
+/// selected.
 #[component]
 pub(crate) fn TokenTable() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
     let tokens = Memo::new(move |_| {
-        let tokens = session.with_ring(|ring_view| token_positions(ring_view, instance.get()?)).flatten();
+        let tokens = session.with_ring(|displayed| token_positions(displayed, instance.get()?)).flatten();
         Arc::new(tokens.unwrap_or_default())
     });
     let title = move || {
-        let name = session.with_ring(|ring_view| {
-            let (id, _) = ring_view.ring().instances().get(instance.get()? as usize)?;
+        let name = session.with_ring(|displayed| {
+            let (id, _) = displayed.ring().instances().get(instance.get()? as usize)?;
             Some(id.to_string())
         });
         match name.flatten() {
@@ -34,7 +35,7 @@ pub(crate) fn TokenTable() -> impl IntoView {
             None => "Tokens: select an instance".to_owned(),
         }
     };
-    let head = view! {
+    let headers = view! {
         <th scope="col" class="number">"Token"</th>
         <th scope="col">"Owns keys"</th>
         <th scope="col" class="number">"Keys"</th>
@@ -42,13 +43,13 @@ pub(crate) fn TokenTable() -> impl IntoView {
     };
     let selected = move || session.focus.with(|focus| focus.token);
     let render_row = move |index, token| {
-        let arc = session.with_ring_untracked(|ring_view| ring_view.picture.arc(token)).flatten();
+        let arc = session.with_ring_untracked(|displayed| displayed.diagram.arc(token)).flatten();
         arc.map(|arc| token_row(session, arc, index))
     };
     view! {
         <details class="panel table" id="tokens-details">
             <summary><h2>{title}</h2></summary>
-            {virtual_table("token-table", "Tokens", head, tokens, selected, render_row)}
+            {virtual_table("token-table", "Tokens", headers, tokens, selected, render_row)}
             <p class="note">
                 "A key belongs to the first token above it, in any zone. The column “Owns” above \
                  counts each zone by itself, so the numbers differ when there are several zones."
@@ -58,9 +59,9 @@ pub(crate) fn TokenTable() -> impl IntoView {
 }
 
 /// The positions of an instance's tokens among all tokens of the ring.
-fn token_positions(ring_view: &DisplayedRing, instance: u32) -> Option<Vec<usize>> {
-    let (_, desc) = ring_view.ring().instances().get(instance as usize)?;
-    Some(desc.tokens.iter().filter_map(|&token| ring_view.picture.position_of(instance, token)).collect())
+fn token_positions(displayed: &DisplayedRing, instance: u32) -> Option<Vec<usize>> {
+    let (_, desc) = displayed.ring().instances().get(instance as usize)?;
+    Some(desc.tokens.iter().filter_map(|&token| displayed.diagram.position_of(instance, token)).collect())
 }
 
 fn token_row(session: ClusterSession, arc: TokenArc, index: usize) -> impl IntoView {
@@ -81,12 +82,12 @@ fn token_row(session: ClusterSession, arc: TokenArc, index: usize) -> impl IntoV
     }
 }
 
-/// The keys that a token owns, including both ends.
+/// Formats the range of keys that a token owns, including both ends.
 pub(crate) fn format_key_range(arc: TokenArc) -> String {
     format!("{} – {}", arc.from, arc.token.wrapping_sub(1))
 }
 
 /// The arc's share of all keys.
 pub(crate) fn format_key_share(arc: TokenArc) -> String {
-    text::format_percent(arc.keys as f64 / crate::draw::geometry::KEYS * 100.0)
+    text::format_percent(arc.keys as f64 / crate::draw::geometry::KEY_COUNT * 100.0)
 }

@@ -11,9 +11,9 @@ use crate::dskit::ring::{InstanceState, ReplicationStrategy, RingError, SkipReas
 use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
 use crate::web::doctor::session::ClusterSession;
 
-/// Further steps are initially collapsed.
+/// The number of walk steps that are visible before the list is expanded.
 const INITIAL_STEPS: usize = 20;
-/// Further steps are only counted.
+/// The maximum number of walk steps that are rendered.
 const MAX_STEPS: usize = 150;
 
 #[component]
@@ -43,7 +43,7 @@ pub(crate) fn TracePanel() -> impl IntoView {
             />
             <div id="trace-result">
                 {move || trace().and_then(|trace| {
-                    session.with_ring_untracked(|ring_view| trace_result(session, ring_view, &trace))
+                    session.with_ring_untracked(|displayed| trace_result(session, displayed, &trace))
                 })}
             </div>
         </section>
@@ -52,7 +52,7 @@ pub(crate) fn TracePanel() -> impl IntoView {
 
 fn trace_result(
     session: ClusterSession,
-    ring_view: &DisplayedRing,
+    displayed: &DisplayedRing,
     trace: &Arc<StreamTrace>,
 ) -> impl IntoView + use<> {
     let steps = &trace.write.walk.steps;
@@ -64,7 +64,7 @@ fn trace_result(
             replica_count += usize::from(step.outcome.is_ok());
             let candidate =
                 step.outcome.is_ok().then(|| trace.write.candidates.get(replica_count - 1)).flatten();
-            step_view(session, ring_view, step, replica_count, candidate)
+            step_view(session, displayed, step, replica_count, candidate)
         })
         .collect::<Vec<_>>();
     let collapsed = step_views.split_off(step_views.len().min(INITIAL_STEPS));
@@ -81,7 +81,7 @@ fn trace_result(
         </dl>
         <ol class="replicas" id="trace-replicas" aria-label="Replicas">
             {trace.write.candidates.iter().zip(1..)
-                .map(|(candidate, number)| replica_view(ring_view, candidate, number))
+                .map(|(candidate, number)| replica_view(displayed, candidate, number))
                 .collect_view()}
         </ol>
         <VerdictLine id="trace-write" title="Push" outcome=trace.write.outcome.clone()
@@ -104,10 +104,10 @@ fn trace_result(
 }
 
 /// Renders an instance that the walk found.
-fn replica_view(ring_view: &DisplayedRing, candidate: &Candidate, number: usize) -> impl IntoView + use<> {
-    let ring = ring_view.ring();
+fn replica_view(displayed: &DisplayedRing, candidate: &Candidate, number: usize) -> impl IntoView + use<> {
+    let ring = displayed.ring();
     let zone = &ring.instance(candidate.instance).zone;
-    let state = ring_view.rows[candidate.instance as usize].state;
+    let state = displayed.rows[candidate.instance as usize].state;
     let parts = [&**ring.id(candidate.instance), zone, state.name()];
     let line = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ");
     view! {
@@ -117,9 +117,9 @@ fn replica_view(ring_view: &DisplayedRing, candidate: &Candidate, number: usize)
     }
 }
 
-/// Why an instance that the walk found doesn't count.
-fn unhealthy_reason(ring_view: &DisplayedRing, reason: UnhealthyReason) -> String {
-    let is_ingester_ring = ring_view.ring().config().strategy == ReplicationStrategy::Default;
+/// Explains why a replica that the walk selected doesn't count towards the quorum.
+fn unhealthy_reason(displayed: &DisplayedRing, reason: UnhealthyReason) -> String {
+    let is_ingester_ring = displayed.ring().config().strategy == ReplicationStrategy::Default;
     match reason {
         UnhealthyReason::State(InstanceState::Leaving) if is_ingester_ring => {
             "LEAVING: gets no pushes, still answers queries".to_owned()
@@ -128,15 +128,15 @@ fn unhealthy_reason(ring_view: &DisplayedRing, reason: UnhealthyReason) -> Strin
     }
 }
 
-/// Offers zone awareness for a ring with zones.
+/// A hint that offers to turn on zone awareness, shown if the ring has several zones and the setting is off.
 #[component]
 fn ZoneAwarenessHint() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let zone_count = Memo::new(move |_| {
-        let count = session.with_ring(|ring_view| {
+        let count = session.with_ring(|displayed| {
             let named_zones =
-                ring_view.ring().topology().zones().iter().filter(|zone| !zone.is_empty()).count();
-            if ring_view.ring().config().zone_awareness_enabled { 0 } else { named_zones }
+                displayed.ring().topology().zones().iter().filter(|zone| !zone.is_empty()).count();
+            if displayed.ring().config().zone_awareness_enabled { 0 } else { named_zones }
         });
         count.unwrap_or(0)
     });
@@ -158,21 +158,21 @@ fn ZoneAwarenessHint() -> impl IntoView {
 
 fn step_view(
     session: ClusterSession,
-    ring_view: &DisplayedRing,
+    displayed: &DisplayedRing,
     step: &WalkStep,
     number: usize,
     candidate: Option<&Candidate>,
 ) -> impl IntoView + use<> {
     let position = step.position;
-    let token = ring_view.picture.arc(position).map_or(0, |arc| arc.token);
-    let name = ring_view.ring().id(step.instance).to_string();
-    let zone = &ring_view.ring().instance(step.instance).zone;
+    let token = displayed.diagram.arc(position).map_or(0, |arc| arc.token);
+    let name = displayed.ring().id(step.instance).to_string();
+    let zone = &displayed.ring().instance(step.instance).zone;
     let (class, badge, reason) = match (step.outcome, candidate) {
-        (Ok(_), Some(Candidate { health: Err(problem), .. })) => {
-            ("step taken unhealthy", number.to_string(), unhealthy_reason(ring_view, *problem))
+        (Ok(_), Some(Candidate { health: Err(cause), .. })) => {
+            ("step taken unhealthy", number.to_string(), unhealthy_reason(displayed, *cause))
         }
-        (Ok(taken), _) => {
-            let extension_note = if taken.extends { "; its state adds one more replica" } else { "" };
+        (Ok(selection), _) => {
+            let extension_note = if selection.extends { "; its state adds one more replica" } else { "" };
             ("step taken", number.to_string(), format!("replica {number}{extension_note}"))
         }
         (Err(SkipReason::SameInstance), _) => ("step", String::new(), "skipped: same instance".to_owned()),
@@ -198,10 +198,10 @@ fn VerdictLine(
     title: &'static str,
     /// The replica set or Loki's error.
     outcome: Result<Replicas, RingError>,
-    /// The calculation behind the outcome.
+    /// The explanation of the quorum calculation behind the outcome.
     arithmetic: String,
 ) -> impl IntoView {
-    let (class, sign, status) = match &outcome {
+    let (class, icon, status) = match &outcome {
         Ok(replicas) if has_no_spare(replicas) => ("warn", "!", "works, without a spare"),
         Ok(_) => ("good", "✓", "works"),
         Err(_) => ("bad", "✕", "fails"),
@@ -215,12 +215,12 @@ fn VerdictLine(
                 if zones == 1 { "" } else { "s" }
             ),
             (None, 0) => format!("{count} instances asked; none of them may fail"),
-            (None, errors) => format!("{count} instances asked; {errors} of them may fail"),
+            (None, max_errors) => format!("{count} instances asked; {max_errors} of them may fail"),
         }
     });
     view! {
         <div class=format!("outcome {class}") id=id data-outcome=if outcome.is_ok() { "ok" } else { "error" }>
-            <p class="outcome-word"><span class="sign" aria-hidden="true">{sign}</span>{format!("{title} {status}")}</p>
+            <p class="outcome-word"><span class="sign" aria-hidden="true">{icon}</span>{format!("{title} {status}")}</p>
             {outcome.as_ref().err().map(|error| view! { <code class="block">{error.to_string()}</code> })}
             {tolerance.map(|tolerance| view! { <p>{tolerance}</p> })}
             <p class="soft">{arithmetic}</p>

@@ -13,7 +13,7 @@ use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::web::doctor::logs::scenario_link;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::folds::{finding_view, unless_in_summary, urgency_label};
-use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, prose, source_list};
+use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, render_text, source_list};
 use crate::web::handover::PendingScenario;
 
 #[component]
@@ -31,44 +31,44 @@ pub(crate) fn ConfigReports() -> impl IntoView {
 
 #[component]
 fn ConfigSection(part: NamedConfigReport, id: String) -> impl IntoView {
-    let NamedConfigReport { name, examined } = part;
+    let NamedConfigReport { name, examined: report } = part;
     let section_id = id.clone();
-    let flavour = examined.flavour.title();
-    let run = config::scenario(&examined).map_err(|error| error.to_string());
-    let (intro, told) = (format!("{flavour}."), format_counts(&examined.findings));
-    let findings = examined.findings.into_iter().map(|item| config_finding(&name, item)).collect_view();
+    let flavour = report.flavour.title();
+    let run = config::build_scenario(&report).map_err(|error| error.to_string());
+    let (intro, counts_text) = (format!("{flavour}."), format_counts(&report.findings));
+    let findings = report.findings.into_iter().map(|finding| config_finding(&name, finding)).collect_view();
     view! {
         <details class="fold" id=section_id data-testid="config-part">
-            <summary><span>"What "<bdi>{name}</bdi>" says: "{told}</span></summary>
+            <summary><span>"What "<bdi>{name}</bdi>" says: "{counts_text}</span></summary>
             <div class="folded">
                 <p class="note">{intro}</p>
                 <ul class="findings" data-testid="config-findings">{findings}</ul>
                 <RunInSimulator run />
-                <EffectiveValues values=examined.effective id />
+                <EffectiveValues values=report.effective id />
             </div>
         </details>
     }
 }
 
-fn config_finding(name: &str, item: ConfigFinding) -> impl IntoView + use<> {
-    let (urgency, scenario) = (Urgency::from(item.severity), item.scenario());
-    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = item;
-    let description = Arc::<str>::from(what.as_str());
+fn config_finding(name: &str, finding: ConfigFinding) -> impl IntoView + use<> {
+    let (urgency, scenario) = (Urgency::from(finding.severity), finding.scenario());
+    let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix } = finding;
+    let description = Arc::<str>::from(summary.as_str());
     let is_same_finding = move |other: &rings::Finding| other.key == "config" && *other.what == *description;
-    let what = match line {
-        Some(line) => format!("Line {line}: {what}"),
-        None => what,
+    let title = match line {
+        Some(line) => format!("Line {line}: {summary}"),
+        None => summary,
     };
     let diff = fix.map(|fix| fix.diff(name));
     finding_view(
         urgency,
         urgency_label(urgency),
         rule.to_owned(),
-        what,
+        title,
         severity == Severity::Act,
         move || {
             view! {
-                {unless_in_summary(&why, is_same_finding.clone(), |why| view! { <p>{prose(why)}</p> })}
+                {unless_in_summary(&reason, is_same_finding.clone(), |reason| view! { <p>{render_text(reason)}</p> })}
                 {unless_in_summary(&advice, is_same_finding.clone(), |advice| labelled_text("Do", advice))}
                 {diff.clone().map(|diff| view! { <DiffView diff /> })}
                 {source_list(source)}
@@ -106,7 +106,7 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
         Err(reason) => {
             view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
         }
-        Ok(ConfigScenario { scenario, assumed, left_out }) => {
+        Ok(ConfigScenario { scenario, assumed: assumptions, left_out: omissions }) => {
             let list = |title: &'static str, items: Vec<String>| {
                 (!items.is_empty()).then(|| view! {
                     <p class="label">{title}</p>
@@ -116,8 +116,8 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
             view! {
                 <div class="doctor-run">
                     <p>"Run this cluster in the simulator, and try to break it:"</p>
-                    {list("Assumed, as the configuration doesn’t say", assumed)}
-                    {list("Left out, as the simulator doesn’t model it", left_out)}
+                    {list("Assumed, as the configuration doesn’t say", assumptions)}
+                    {list("Left out, as the simulator doesn’t model it", omissions)}
                     <div><button type="button" data-testid="run-it" on:click=move |_| {
                         pending.open_in_simulator(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
                     }>"Run it in the simulator"</button></div>
@@ -138,8 +138,8 @@ fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
     let select_id = format!("{id}-values");
     let rows = move || {
         values.with_value(|values| {
-            let shown = values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
-            shown
+            let visible = values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
+            visible
                 .map(|value| {
                     let is_default = value.origin == ValueOrigin::Default;
                     view! {

@@ -8,7 +8,7 @@ use crate::doctor::case::report::Urgency;
 use crate::doctor::config::ConfigFinding;
 use crate::web::doctor::logs::scenario_link;
 use crate::web::doctor::widgets::folds::{CollapsibleSection, finding_view, urgency_label};
-use crate::web::doctor::widgets::prose::{labelled_text, prose};
+use crate::web::doctor::widgets::prose::{labelled_text, render_text};
 
 #[component]
 pub(crate) fn Contradictions() -> impl IntoView {
@@ -31,17 +31,17 @@ pub(crate) fn Contradictions() -> impl IntoView {
     }
 }
 
-fn contradiction_view(item: ConfigFinding) -> impl IntoView {
-    let (urgency, scenario) = (Urgency::from(item.severity), item.scenario());
-    let ConfigFinding { rule, what, why, advice, .. } = item;
+fn contradiction_view(finding: ConfigFinding) -> impl IntoView {
+    let (urgency, scenario) = (Urgency::from(finding.severity), finding.scenario());
+    let ConfigFinding { rule, what: summary, why: reason, advice, .. } = finding;
     finding_view(
         urgency,
         urgency_label(urgency),
         rule.to_owned(),
-        what,
+        summary,
         urgency > Urgency::Harmless,
         move || {
-            view! { <p>{prose(&why)}</p>{labelled_text("Check", &advice)}{scenario.as_deref().map(scenario_link)} }
+            view! { <p>{render_text(&reason)}</p>{labelled_text("Check", &advice)}{scenario.as_deref().map(scenario_link)} }
         },
     )
 }

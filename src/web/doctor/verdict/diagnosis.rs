@@ -18,10 +18,10 @@ use crate::dskit::ring::DisplayedState;
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
 
-/// The doctor's result, with the extras that the page needs.
+/// The cluster's diagnosis, with the additional results that the My cluster page shows.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct PageDiagnosis {
-    pub(crate) situation: ClusterDiagnosis,
+    pub(crate) diagnosis: ClusterDiagnosis,
     /// Contradictions between rings, logs and configurations.
     pub(crate) contradictions: Vec<config::ConfigFinding>,
     /// A sentence that lists the settings behind the verdict; empty if there are no rings.
@@ -64,67 +64,67 @@ impl DiagnosisMemo {
     /// them.
     pub(crate) fn has_finding(self, predicate: impl Fn(&Finding) -> bool) -> bool {
         self.0.with(|diagnosis| {
-            diagnosis.iter().flat_map(|diagnosis| &diagnosis.situation.findings).any(predicate)
+            diagnosis.iter().flat_map(|result| &result.diagnosis.findings).any(predicate)
         })
     }
 }
 
 impl ClusterSession {
     fn diagnose(self) -> Option<PageDiagnosis> {
-        let (log, configs) = (self.log.get(), self.configs.get());
-        let case = ClusterInputs::new(self.collect_evidence(), &configs, log.as_deref());
-        if case.is_empty() {
+        let (log_report, configs) = (self.log_report.get(), self.configs.get());
+        let inputs = ClusterInputs::new(self.collect_evidence(), &configs, log_report.as_deref());
+        if inputs.is_empty() {
             return None;
         }
-        let assumptions = self.with_user_settings(case.assumptions());
+        let assumptions = self.with_user_settings(inputs.assumptions());
         let settings_note =
-            if case.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
-        let processes = rings::process_states(&case.witnesses, &assumptions);
-        let has_wrong_clock = case.witnesses.len() > 1 && rings::has_wrong_clock(&case.witnesses);
-        let result = case.diagnose_with(&assumptions, browser::wall_clock());
-        let (situation, contradictions) = (result.situation, result.together);
-        Some(PageDiagnosis { situation, contradictions, settings_note, processes, has_wrong_clock })
+            if inputs.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
+        let processes = rings::process_states(&inputs.witnesses, &assumptions);
+        let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
+        let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
+        let (diagnosis, contradictions) = (result.situation, result.together);
+        Some(PageDiagnosis { diagnosis, contradictions, settings_note, processes, has_wrong_clock })
     }
 
     /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their
     /// last page.
     fn collect_evidence(self) -> Vec<ProcessEvidence> {
         let (cursor, selected) = (self.cursor.get(), self.selected.get());
-        self.tracked.with(|sources| {
-            let at = if sources.iter().any(|watched| watched.source.kind == SourceKind::Polled) {
+        self.tracked_sources.with(|sources| {
+            let at = if sources.iter().any(|tracked| tracked.source.kind == SourceKind::Polled) {
                 self.tick.track();
                 cursor.unwrap_or_else(browser::wall_clock)
             } else {
                 let last = sources
                     .iter()
-                    .filter_map(|watched| watched.source.history.latest())
+                    .filter_map(|tracked| tracked.source.history.latest())
                     .map(|last| last.at)
                     .max();
                 let at = cursor.unwrap_or_else(browser::wall_clock);
                 last.map_or(at, |last| last.min(at))
             };
-            let mut reports = Vec::new();
+            let mut evidence = Vec::new();
             let (other_rings, ingester_rings) =
-                sources.iter().partition::<Vec<_>, _>(|watched| watched.source.has_other_ring());
-            for watched in ingester_rings.into_iter().chain(other_rings) {
-                let Some(mut report) = ProcessEvidence::from_source(&watched.source, at) else { continue };
-                if let Ok(pages) = &mut report.answer {
-                    self.apply_overrides(pages, selected == Some(watched.id));
+                sources.iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
+            for tracked in ingester_rings.into_iter().chain(other_rings) {
+                let Some(mut process) = ProcessEvidence::from_source(&tracked.source, at) else { continue };
+                if let Ok(pages) = &mut process.answer {
+                    self.apply_overrides(pages, selected == Some(tracked.id));
                 }
-                gather::add_source(&mut reports, report);
+                gather::add_source(&mut evidence, process);
             }
-            reports
+            evidence
         })
     }
 
-    /// Applies the user's overrides: the time of evaluation and, for the pages on screen, the kind of ring.
-    fn apply_overrides(self, pages: &mut ProcessPages, is_shown: bool) {
+    /// Applies the user's overrides: the time of evaluation and, for the selected source, the kind of ring.
+    fn apply_overrides(self, pages: &mut ProcessPages, is_selected: bool) {
         self.settings.with(|settings| {
             let (config, now, _) = settings.to_config();
             if let Some(now) = now {
                 pages.evaluate_at(now, config.heartbeat_timeout);
             }
-            if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_shown) {
+            if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_selected) {
                 pages.override_ring_kind(!ignores_unhealthy);
             }
         });
@@ -154,20 +154,20 @@ impl ClusterSession {
     /// Among pages that were added together, selects the ring that most agree on, and on a tie the newest. A
     /// process that is cut off, or has a wrong clock, would wrongly show the others as unhealthy.
     pub(crate) fn select_majority_ring(self) {
-        let majority = self.tracked.with_untracked(|sources| {
-            if sources.iter().any(|watched| watched.poller.is_some()) {
+        let majority = self.tracked_sources.with_untracked(|sources| {
+            if sources.iter().any(|tracked| tracked.poller.is_some()) {
                 return None;
             }
             let rings =
-                sources.iter().filter(|watched| !watched.source.has_other_ring()).filter_map(|watched| {
-                    let frame = watched.source.history.latest()?;
+                sources.iter().filter(|tracked| !tracked.source.has_other_ring()).filter_map(|tracked| {
+                    let frame = tracked.source.history.latest()?;
                     let page = frame.to_page();
                     let active = page
                         .desc
                         .ingesters
                         .keys()
                         .filter(|id| page.shown_state(id) == DisplayedState::ACTIVE);
-                    Some((watched.id, frame.at, active.cloned().collect::<Vec<_>>()))
+                    Some((tracked.id, frame.at, active.cloned().collect::<Vec<_>>()))
                 });
             let rings: Vec<_> = rings.into_iter().collect();
             let votes = |active: &Vec<_>| rings.iter().filter(|(.., other)| other == active).count();

@@ -1,5 +1,5 @@
-//! The diagnosis at the top of the page: the verdict as a badge and a headline, the first step, and what to
-//! avoid meanwhile. The reasons and all other findings are in collapsed sections.
+//! The diagnosis at the top of the page: the verdict as a badge and a headline, the recommended next step,
+//! and what to avoid meanwhile. The reasons and all other findings are in collapsed sections.
 
 pub(super) mod configurations;
 pub(super) mod contradictions;
@@ -15,7 +15,7 @@ use pending::NoVerdict;
 use super::logs::scenario_link;
 use super::session::ClusterSession;
 use super::widgets::folds::CollapsibleSection;
-use super::widgets::prose::{CommandBlock, labelled_text, prose};
+use super::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
 use crate::doctor::case::report::{InputsReport, Urgency, render_markdown};
@@ -36,7 +36,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let announcement = diagnosis.select(|result| {
         let (headline, consequence) = headline_parts(result);
-        format!("{}: {headline}{consequence}", result.situation.verdict.title())
+        format!("{}: {headline}{consequence}", result.diagnosis.verdict.title())
     });
     Effect::new(move || {
         if let Some(text) = announcement.get() {
@@ -44,7 +44,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         }
     });
     let has_diagnosis = diagnosis.is_available();
-    let verdict = diagnosis.select(|result| result.situation.verdict);
+    let verdict = diagnosis.select(|result| result.diagnosis.verdict);
     view! {
             <section class="answer" aria-labelledby="verdict-headline" id="verdict">
                 <div class="row wrap">
@@ -69,29 +69,29 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
 
 /// The headline in two parts: a short statement of the problem, and its consequence.
 fn headline_parts(result: &PageDiagnosis) -> (String, String) {
-    let situation = &result.situation;
-    let gist = situation.findings.first().map_or(situation.headline.as_str(), Finding::brief);
-    let (_, consequence) = situation.headline_parts();
+    let cluster_diagnosis = &result.diagnosis;
+    let summary = cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
+    let (_, consequence) = cluster_diagnosis.headline_parts();
     let separator = if consequence.is_empty() { "" } else { " " };
-    (format!("{gist}{separator}"), consequence.to_owned())
+    (format!("{summary}{separator}"), consequence.to_owned())
 }
 
 #[component]
 fn VerdictDetails() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let headline = diagnosis.select(headline_parts);
-    let key = diagnosis.select(|result| result.situation.findings.first().map(|finding| finding.key));
+    let key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
     let quote = diagnosis.select(|result| {
-        result.situation.findings.first().map(|finding| finding.quote.clone()).unwrap_or_default()
+        result.diagnosis.findings.first().map(|finding| finding.quote.clone()).unwrap_or_default()
     });
     let step = diagnosis.select(|result| {
-        let situation = &result.situation;
-        let then = situation.follow_up().map(|(label, fix)| (label, fix.to_owned()));
-        (situation.first.clone(), then, situation.avoid.clone())
+        let cluster_diagnosis = &result.diagnosis;
+        let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
+        (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
     view! {
-        <h1 id="verdict-headline" data-key=move || key.get().flatten()>{move || headline.get().map(|(gist, consequence)| {
-            view! { {prose_nowrap(&gist)}<span class="follows">{prose(&consequence)}</span> }
+        <h1 id="verdict-headline" data-key=move || key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {
+            view! { {prose_nowrap(&summary)}<span class="follows">{render_text(&consequence)}</span> }
         })}</h1>
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
@@ -105,14 +105,14 @@ fn VerdictDetails() -> impl IntoView {
 #[component]
 fn SinceLine() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let since = diagnosis.select(|result| result.situation.since);
+    let since = diagnosis.select(|result| result.diagnosis.since);
     let is_log =
-        diagnosis.select(|result| result.situation.findings.first().is_some_and(|first| first.key == "log"));
+        diagnosis.select(|result| result.diagnosis.findings.first().is_some_and(|finding| finding.key == "log"));
     let pods = Memo::new(move |_| {
-        let log = session.log.get().filter(|_| is_log.get() == Some(true))?;
+        let report = session.log_report.get().filter(|_| is_log.get() == Some(true))?;
         // A title that is a whole sentence already names its pod.
-        let first = log.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
-        Some(format_short_list(&first.pods, 3)).filter(|pods| !pods.is_empty())
+        let incident = report.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
+        Some(format_short_list(&incident.pods, 3)).filter(|pods| !pods.is_empty())
     });
     move || {
         let (pods, since) = (pods.get(), since.get().flatten());
@@ -133,25 +133,25 @@ fn SinceLine() -> impl IntoView {
 pub(super) fn Reasons() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let reason = diagnosis.select(|result| {
-        let situation = &result.situation;
-        situation.findings.first().map(|finding| situation.reason(finding)).unwrap_or_default()
+        let cluster_diagnosis = &result.diagnosis;
+        cluster_diagnosis.findings.first().map(|finding| cluster_diagnosis.reason(finding)).unwrap_or_default()
     });
     // A log finding links to its scenario next to its log lines instead.
     let scenario = diagnosis.select(|result| {
-        result.situation.findings.first().filter(|first| first.key != "log")?.scenario.clone()
+        result.diagnosis.findings.first().filter(|finding| finding.key != "log")?.scenario.clone()
     });
-    let basis = diagnosis.select(|result| (result.situation.rests_on.clone(), result.settings_note.clone()));
+    let basis = diagnosis.select(|result| (result.diagnosis.rests_on.clone(), result.settings_note.clone()));
     let others = diagnosis.select(other_findings);
     let title = diagnosis.select(other_findings_title);
     let has_diagnosis = diagnosis.is_available();
     view! {
         <Show when=move || has_diagnosis.get()>
             <CollapsibleSection id="why" title="Why, and what this is based on">
-                <p id="verdict-why">{move || reason.with(|text| text.as_deref().map(prose))}</p>
+                <p id="verdict-why">{move || reason.with(|text| text.as_deref().map(render_text))}</p>
                 {move || scenario.get().flatten().as_deref().map(scenario_link)}
-                {move || basis.get().map(|(rests_on, read_with)| view! {
-                    <p class="soft" id="verdict-basis">{rests_on}</p>
-                    {(!read_with.is_empty()).then(|| view! { <p class="note" id="verdict-assumes">{read_with}</p> })}
+                {move || basis.get().map(|(evidence_note, settings_note)| view! {
+                    <p class="soft" id="verdict-basis">{evidence_note}</p>
+                    {(!settings_note.is_empty()).then(|| view! { <p class="note" id="verdict-assumes">{settings_note}</p> })}
                 })}
             </CollapsibleSection>
         </Show>
@@ -167,30 +167,30 @@ pub(super) fn Reasons() -> impl IntoView {
 
 /// All findings except the headline's, without the steps and warnings that the summary already has.
 fn other_findings(result: &PageDiagnosis) -> Vec<Finding> {
-    let situation = &result.situation;
+    let cluster_diagnosis = &result.diagnosis;
     let without_repetition = |finding: &Finding| Finding {
-        why: situation.reason(finding),
-        first: if finding.first == situation.first || finding.verdict >= Verdict::Harmless {
+        why: cluster_diagnosis.reason(finding),
+        first: if finding.first == cluster_diagnosis.first || finding.verdict >= Verdict::Harmless {
             NextStep::default()
         } else {
             finding.first.clone()
         },
         ..finding.clone()
     };
-    situation.findings.iter().skip(1).map(without_repetition).collect()
+    cluster_diagnosis.findings.iter().skip(1).map(without_repetition).collect()
 }
 
 /// The title of the other findings' section: the most urgent one that the headline doesn't already state, and
 /// how many more there are.
 fn other_findings_title(result: &PageDiagnosis) -> String {
-    let situation = &result.situation;
-    let others = situation.findings.get(1..).unwrap_or_default();
+    let cluster_diagnosis = &result.diagnosis;
+    let others = cluster_diagnosis.findings.get(1..).unwrap_or_default();
     let brief_text = |finding: &Finding| finding.brief().trim_end_matches('.').to_owned();
-    let unmentioned = others.iter().map(brief_text).find(|text| !situation.headline.contains(text.as_str()));
+    let unmentioned = others.iter().map(brief_text).find(|text| !cluster_diagnosis.headline.contains(text.as_str()));
     match (unmentioned, others.len()) {
         (Some(text), 0 | 1) => format!("Also: {text}"),
         (Some(text), count) => format!("Also: {text}; and {} more", count - 1),
-        (None, _) => match others.first().map(|first| format_short_list(&first.about, 3)) {
+        (None, _) => match others.first().map(|finding| format_short_list(&finding.about, 3)) {
             Some(names) if !names.is_empty() => format!("More about {names}"),
             _ => "More about this".to_owned(),
         },
@@ -199,17 +199,17 @@ fn other_findings_title(result: &PageDiagnosis) -> String {
 
 /// Renders one of the other findings: its time, description, reason and steps.
 fn finding_row(finding: Finding) -> impl IntoView {
-    let then = finding.follow_up().and_then(|(label, fix)| labelled_text(label, fix));
-    let Finding { key, what, why, since, first, scenario, .. } = finding;
+    let follow_up = finding.follow_up().and_then(|(label, fix)| labelled_text(label, fix));
+    let Finding { key, what: summary, why: reason, since, first: next_step, scenario, .. } = finding;
     view! {
         <li data-testid="finding-row" data-finding=key>
             <span class="mono soft">{since.map(local_time)}</span>
             <div>
-                <p>{prose(&what)}</p>
-                <p class="note">{prose(&why)}</p>
-                {labelled_text("First", &first.what)}
-                {first.command.map(|command| view! { <CommandBlock command /> })}
-                {then}
+                <p>{render_text(&summary)}</p>
+                <p class="note">{render_text(&reason)}</p>
+                {labelled_text("First", &next_step.what)}
+                {next_step.command.map(|command| view! { <CommandBlock command /> })}
+                {follow_up}
                 {scenario.as_deref().map(scenario_link)}
             </div>
         </li>
@@ -218,7 +218,7 @@ fn finding_row(finding: Finding) -> impl IntoView {
 
 /// Renders a time of day in the browser's time zone.
 pub(super) fn local_time(at: WallTime) -> impl IntoView {
-    view! { <time datetime=at.to_rfc3339() title=at.to_rfc3339()>{browser::time_of_day(at)}</time> }
+    view! { <time datetime=at.to_rfc3339() title=at.to_rfc3339()>{browser::format_time_of_day(at)}</time> }
 }
 
 /// Buttons that copy or save the whole report as Markdown, for a ticket.
@@ -227,13 +227,13 @@ pub(super) fn ReportButtons() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let has_diagnosis = diagnosis.is_available();
     let report_text = move || {
-        let Some(PageDiagnosis { situation, contradictions: together, .. }) = diagnosis.get_untracked()
+        let Some(PageDiagnosis { diagnosis: cluster_diagnosis, contradictions: contradictions, .. }) = diagnosis.get_untracked()
         else {
             return String::new();
         };
-        let log = session.log.get_untracked().map(Arc::unwrap_or_clone);
+        let log_report = session.log_report.get_untracked().map(Arc::unwrap_or_clone);
         let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
-        render_markdown(&situation, &InputsReport { log, configs, together })
+        render_markdown(&cluster_diagnosis, &InputsReport { log: log_report, configs, together: contradictions })
     };
     let copy =
         move |_| session.page.copy(report_text(), "Save the report instead, or select the text and copy it.");
@@ -256,19 +256,19 @@ pub(super) fn NextSteps(
     then: Option<(&'static str, String)>,
     avoid: Option<String>,
 ) -> impl IntoView {
-    let NextStep { what, command } = first;
-    (!what.is_empty() || then.is_some() || avoid.is_some()).then(|| {
+    let NextStep { what: description, command } = first;
+    (!description.is_empty() || then.is_some() || avoid.is_some()).then(|| {
         view! {
                     <div class="do-first" id="verdict-first">
                         {if command.is_some() {
-        view! { <h2>{prose(&what)}</h2> }.into_any()
+        view! { <h2>{render_text(&description)}</h2> }.into_any()
         } else {
         // Any commands are embedded in the text.
-        labelled_text("First", &what).into_any()
+        labelled_text("First", &description).into_any()
         }}
                         {command.map(|command| view! { <CommandBlock command /> })}
                         {then.and_then(|(label, fix)| labelled_text(label, &fix))}
-                        {avoid.map(|avoid| view! { <p id="verdict-avoid">{prose(&avoid)}</p> })}
+                        {avoid.map(|avoid| view! { <p id="verdict-avoid">{render_text(&avoid)}</p> })}
                     </div>
                 }
     })

@@ -9,7 +9,7 @@ use crate::doctor::rings::fetch_all_rings_step;
 use crate::web::doctor::input::consent::ConsentButton;
 use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, LogReadState, TrackedSource};
 
-/// More names wouldn't fit in a headline.
+/// The maximum number of names that fit in a headline.
 const MAX_HEADLINE_NAMES: usize = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,17 +29,17 @@ impl NoVerdictReason {
         if session.opening_count.get() > 0 || matches!(session.log_state.get(), LogReadState::Running(_)) {
             return Self::Reading;
         }
-        let name = |watched: &TrackedSource| watched.source.name.to_string();
-        let groups = session.tracked.with(|sources| {
+        let name = |tracked: &TrackedSource| tracked.source.name.to_string();
+        let groups = session.tracked_sources.with(|sources| {
             let failing = sources
                 .iter()
-                .filter_map(|watched| Some((name(watched), watched.failure.as_ref()?.1.summary())));
+                .filter_map(|tracked| Some((name(tracked), tracked.failure.as_ref()?.1.summary())));
             let unanswered = sources
                 .iter()
-                .filter(|watched| watched.failure.is_none() && watched.source.history.recorded_count() == 0);
+                .filter(|tracked| tracked.failure.is_none() && tracked.source.history.recorded_count() == 0);
             let (paused, others) =
-                unanswered.partition::<Vec<_>, _>(|watched| watched.poller_is(Poller::is_paused));
-            let fetching = others.into_iter().filter(|watched| watched.poller_is(Poller::is_in_flight));
+                unanswered.partition::<Vec<_>, _>(|tracked| tracked.poller_is(Poller::is_paused));
+            let fetching = others.into_iter().filter(|tracked| tracked.poller_is(Poller::is_in_flight));
             (
                 fetching.map(name).collect::<Vec<_>>(),
                 paused.into_iter().map(name).collect::<Vec<_>>(),
@@ -47,11 +47,11 @@ impl NoVerdictReason {
             )
         });
         let (fetching, paused, mut failing) = groups;
-        let problem = |file: &InputFile| match &file.content {
+        let unreadable_reason = |file: &InputFile| match &file.content {
             FileContent::Unreadable(message) => Some((file.name.clone(), message.clone())),
             _ => None,
         };
-        failing.extend(session.files.with(|files| files.iter().filter_map(problem).collect::<Vec<_>>()));
+        failing.extend(session.files.with(|files| files.iter().filter_map(unreadable_reason).collect::<Vec<_>>()));
         let message = failing.first().map(|(_, message)| message.clone());
         match (fetching.is_empty(), paused.is_empty(), message) {
             (false, ..) => Self::Fetching(fetching),

@@ -1,5 +1,5 @@
-//! A diagram on a canvas, with a line about what is under the pointer. The canvas is painted at most once per
-//! frame, and only when its content, its size or the theme has changed.
+//! A diagram on a canvas, with a line of text that describes what is under the pointer. The canvas is painted
+//! at most once per animation frame, and only when its content, its size or the theme has changed.
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
@@ -33,23 +33,23 @@ impl<T: 'static> Clone for CanvasHandle<T> {
 impl<T: 'static> CanvasHandle<T> {
     pub(crate) fn new(content: T, paint: PaintFn<T>) -> Self {
         let page = expect_context::<PageContext>();
-        let drawing = Self {
+        let handle = Self {
             node: NodeRef::new(),
             content: StoredValue::new_local(content),
             surface: StoredValue::new_local(None),
             is_frame_scheduled: StoredValue::new(false),
             paint,
         };
-        drawing.node.on_load(move |canvas| {
-            drawing.surface.set_value(Surface::new(canvas.clone()));
-            watch_size(&canvas, move || drawing.repaint());
+        handle.node.on_load(move |canvas| {
+            handle.surface.set_value(Surface::new(canvas.clone()));
+            watch_size(&canvas, move || handle.repaint());
         });
         Effect::new(move || {
-            page.dark.track();
-            drawing.surface.update_value(|surface| surface.iter_mut().for_each(Surface::load_theme_colours));
-            drawing.repaint();
+            page.is_dark.track();
+            handle.surface.update_value(|surface| surface.iter_mut().for_each(Surface::load_theme_colours));
+            handle.repaint();
         });
-        drawing
+        handle
     }
 
     /// Reads or changes the content; `None` once the component is unmounted.
@@ -62,11 +62,11 @@ impl<T: 'static> CanvasHandle<T> {
         let was_scheduled =
             self.is_frame_scheduled.try_update_value(|is_scheduled| std::mem::replace(is_scheduled, true));
         if was_scheduled == Some(false) {
-            request_animation_frame(move || self.frame());
+            request_animation_frame(move || self.paint_frame());
         }
     }
 
-    fn frame(self) {
+    fn paint_frame(self) {
         self.is_frame_scheduled.set_value(false);
         let needs_frame = self.surface.try_update_value(|surface| {
             let surface = surface.as_mut()?;

@@ -58,7 +58,7 @@ pub(crate) fn finding_view<V: IntoView + 'static>(
     body: impl Fn() -> V + Send + Sync + 'static,
 ) -> impl IntoView {
     let was_opened = RwSignal::new(open);
-    let (class, mark) = match urgency {
+    let (class, icon) = match urgency {
         Urgency::Unknown => ("plain", "?"),
         Urgency::NothingFound => ("plain", "–"),
         // Notes are neutral, not good news.
@@ -78,7 +78,7 @@ pub(crate) fn finding_view<V: IntoView + 'static>(
         <li data-testid="finding" data-finding=key data-urgency=urgency.key()>
             <details open=open node_ref=node on:toggle=on_toggle>
                 <summary>
-                    <span class=format!("sign {class}") aria-hidden="true">{mark}</span>
+                    <span class=format!("sign {class}") aria-hidden="true">{icon}</span>
                     <span class="what">
                         <span class=format!("severity {class}")>{label}<span class="unseen">": "</span></span>
                         <span>{title}</span>

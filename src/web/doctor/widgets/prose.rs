@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 
 use crate::base::markdown::{TextSpan, parse_spans};
-use crate::doctor::finding::prose::{Passage, parse_sources, passages};
+use crate::doctor::finding::prose::{Passage, parse_sources, split_into_passages};
 use crate::web::page::PageContext;
 
 /// Renders a sentence, with text between backticks as code.
-pub(crate) fn prose(text: &str) -> impl IntoView + use<> {
+pub(crate) fn render_text(text: &str) -> impl IntoView + use<> {
     let render_piece = |render_piece: TextSpan<'_>| match render_piece {
         TextSpan::Words(plain) => view! { <span>{plain.to_owned()}</span> }.into_any(),
         TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
@@ -22,16 +22,16 @@ pub(crate) fn labelled_text(heading: &'static str, text: &str) -> Option<impl In
         let heading = (index == 0).then(|| view! { <strong>{heading}": "</strong> });
         let has_text = heading.is_some() || !sentence.is_empty();
         view! {
-            {has_text.then(|| view! { <p class="told">{heading}{prose(&sentence)}</p> })}
+            {has_text.then(|| view! { <p class="told">{heading}{render_text(&sentence)}</p> })}
             {command.map(|command| view! { <CommandBlock command=command.to_owned() /> })}
         }
     };
-    (!text.is_empty()).then(|| passages(text).into_iter().enumerate().map(render_passage).collect_view())
+    (!text.is_empty()).then(|| split_into_passages(text).into_iter().enumerate().map(render_passage).collect_view())
 }
 
 /// Renders a list of references: links, and locations in source code.
 pub(crate) fn source_list(source: &str) -> impl IntoView + use<> {
-    let render_piece = |render_piece: TextSpan<'_>| match render_piece {
+    let render_piece = |span: TextSpan<'_>| match span {
         TextSpan::Code(link) => view! { <li>{external_link(link)}</li> }.into_any(),
         TextSpan::Words(location) => view! { <li class="soft">{location.to_owned()}</li> }.into_any(),
     };
@@ -66,7 +66,7 @@ pub(crate) fn CopyButton(text: String) -> impl IntoView {
     view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
 }
 
-/// A list that starts with `initial_count` items, and shows ten times as many more with each click.
+/// A list that initially shows `initial_count` items. Each click on "Show more" adds ten times that number.
 pub(crate) fn expandable_list<T, V>(
     items: Vec<T>,
     initial_count: usize,
@@ -86,12 +86,12 @@ where
             rows.with_value(|rows| render_row.with_value(|render_row| render_row(&rows[index])))
         } />
         {move || (visible_count.get() < count).then(|| {
-            let rest = count - visible_count.get();
+            let remaining = count - visible_count.get();
             view! {
                 <li class="more"><button type="button" class="chip" data-testid="more"
                     on:click=move |_| visible_count.update(|visible| *visible += initial_count * 10)>
-                    {format!("Show {} more {noun}", rest.min(initial_count * 10))}
-                    {(rest > initial_count * 10).then(|| format!(" of {rest}"))}
+                    {format!("Show {} more {noun}", remaining.min(initial_count * 10))}
+                    {(remaining > initial_count * 10).then(|| format!(" of {remaining}"))}
                 </button></li>
             }
         })}

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use crate::draw::table::RowWindow;
 use crate::web::doctor::session::ClusterSession;
 
-/// In pixels. Must match the style sheet.
+/// The height of a row in pixels. Must match the stylesheet.
 const ROW_HEIGHT: f64 = 41.0;
 
 /// A table about the displayed ring, in a box that scrolls to the selected row. `render_row` gets each row's
@@ -17,7 +17,7 @@ const ROW_HEIGHT: f64 = 41.0;
 pub(crate) fn virtual_table<T, V>(
     id: &'static str,
     label: &'static str,
-    head: impl IntoView + 'static,
+    headers: impl IntoView + 'static,
     rows: Memo<Arc<Vec<T>>>,
     selected: impl Fn() -> Option<T> + Send + Sync + 'static,
     render_row: impl Fn(usize, T) -> V + Clone + Send + 'static,
@@ -55,23 +55,24 @@ where
         }
         sync_viewport();
     });
-    // A row's key is its ring, index and item, so that visible rows keep their elements.
+    // A row's key is the ring version, its index and its item, so that visible rows keep their DOM elements
+    // while scrolling.
     let visible_rows = move || {
-        let (window, ring) = (window.get(), session.ring_version.get());
+        let (window, ring_version) = (window.get(), session.ring_version.get());
         rows.with(|rows| {
             let rows = rows.iter().enumerate().take(window.end).skip(window.first);
-            rows.map(|(index, &item)| (ring, index, item)).collect::<Vec<_>>()
+            rows.map(|(index, &item)| (ring_version, index, item)).collect::<Vec<_>>()
         })
     };
-    let spacer = |rows: usize| {
-        let height = format!("{}px", rows as f64 * ROW_HEIGHT);
-        (rows > 0).then(|| view! { <tr aria-hidden="true" class="spacer"><td style:height=height></td></tr> })
+    let spacer = |row_count: usize| {
+        let height = format!("{}px", row_count as f64 * ROW_HEIGHT);
+        (row_count > 0).then(|| view! { <tr aria-hidden="true" class="spacer"><td style:height=height></td></tr> })
     };
     view! {
         <div class="scroller" id=format!("{id}-box") tabindex="0" role="region" aria-label=label
             node_ref=node on:scroll=move |_| sync_viewport()>
             <table id=id aria-rowcount=move || count.get() + 1>
-                <thead><tr>{head}</tr></thead>
+                <thead><tr>{headers}</tr></thead>
                 <tbody>
                     {move || spacer(window.get().first)}
                     <For each=visible_rows key=|row| *row children=move |(_, index, item)| render_row(index, item) />

@@ -7,19 +7,19 @@ use crate::simulator::view::inspect::endpoints;
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 
-/// Wall-clock time between updates during playback.
+/// The real time between updates during playback.
 const REFRESH_MILLIS: f64 = 500.0;
 const MAX_SHOWN_BYTES: usize = 100_000;
 
 /// The selected endpoint, which survives closing the panel.
 #[derive(Clone, Copy)]
-pub(crate) struct PagesState {
+pub(crate) struct EndpointsPanelState {
     /// The chosen pod. `None` falls back to the observer, the selected node, or the first pod.
     pod: RwSignal<Option<u32>>,
     path: RwSignal<String>,
 }
 
-impl PagesState {
+impl EndpointsPanelState {
     pub(crate) fn new() -> Self {
         Self { pod: RwSignal::new(None), path: RwSignal::new("/ring".into()) }
     }
@@ -29,23 +29,23 @@ impl PagesState {
 #[derive(Debug, Clone, PartialEq)]
 struct ResponseView {
     status: String,
-    ok: bool,
+    is_ok: bool,
     text: String,
     /// The full length in bytes, if `text` is truncated.
     full_len: Option<usize>,
 }
 
 #[component]
-pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
+pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let PagesState { pod, path } = state;
+    let EndpointsPanelState { pod, path } = state;
     let target_pod = Memo::new(move |_| {
-        let fallback = session.observer.get().or(session.selection.get().node());
+        let fallback = session.observer.get().or(session.selection.get().pod_index());
         pod.get().or(fallback).unwrap_or(0)
     });
     let paths = Memo::new(move |_| {
         let pod_index = target_pod.get();
-        session.read(|state| endpoints::paths(state.simulator.simulation(), pod_index)).unwrap_or_default()
+        session.read(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index)).unwrap_or_default()
     });
     // A path that this process does not serve can still be requested; it returns 404.
     let path_options = Memo::new(move |_| {
@@ -57,17 +57,17 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
         options
     });
     let result = throttled_response(session, target_pod, path);
-    let field = move |field: fn(&ResponseView) -> String| {
-        Memo::new(move |_| result.with(|(_, display)| display.as_ref().map_or_else(String::new, field)))
+    let field = move |read: fn(&ResponseView) -> String| {
+        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, read)))
     };
-    let status = field(|display| display.status.clone());
-    let text = field(|display| display.text.clone());
+    let status = field(|response_view| response_view.status.clone());
+    let text = field(|response_view| response_view.text.clone());
     let ok =
-        Memo::new(move |_| result.with(|(_, display)| display.as_ref().is_some_and(|display| display.ok)));
+        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().is_some_and(|response_view| response_view.is_ok)));
     let full_len =
-        Memo::new(move |_| result.with(|(_, display)| display.as_ref().and_then(|display| display.full_len)));
+        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().and_then(|response_view| response_view.full_len)));
     let full_text =
-        move || fetch_page(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text);
+        move || fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text);
     let copy = move |_| {
         if let Some(text) = full_text() {
             session.copy(text, "Select the text and copy it.");
@@ -114,12 +114,12 @@ fn PodSelect(pod: RwSignal<Option<u32>>) -> impl IntoView {
             <select data-testid="pages-pod" on:change=move |event| pod.set(event_target_value(&event).parse().ok())
                 prop:value=move || pod.get().map_or(String::new(), |pod| pod.to_string())>
                 <option value="">{move || names.with(|names| {
-                    let fallback = session.observer.get().or(session.selection.get().node()).unwrap_or(0);
+                    let fallback = session.observer.get().or(session.selection.get().pod_index()).unwrap_or(0);
                     let name = names.get(fallback as usize).cloned().unwrap_or_default();
                     format!("the selected node or observer ({name})")
                 })}</option>
-                {move || names.get().into_iter().zip(0_u32..).map(|(name, number)| view! {
-                    <option value=number.to_string() selected=move || pod.get() == Some(number)>{name}</option>
+                {move || names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
+                    <option value=index.to_string() selected=move || pod.get() == Some(index)>{name}</option>
                 }).collect_view()}
             </select>
         </label>
@@ -135,7 +135,7 @@ fn throttled_response(
     let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
     Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
         let request = (target_pod.get(), path.get());
-        let edits = session.edits.get();
+        let edits = session.edit_count.get();
         session.tick.track();
         let now = browser::performance_now();
         let (last_at, last_edits) = last_refresh.get_value();
@@ -148,17 +148,17 @@ fn throttled_response(
             return previous.clone();
         }
         last_refresh.set_value((now, edits));
-        let display = fetch_page(session, request.0, &request.1)
+        let response_view = fetch_endpoint(session, request.0, &request.1)
             .map(|(response, text)| to_response_view(&response, text));
-        (request, display)
+        (request, response_view)
     })
 }
 
 /// Requests `path` from a pod. Returns the response and its formatted body.
-fn fetch_page(session: SimulatorSession, pod: u32, path: &str) -> Option<(Response, String)> {
+fn fetch_endpoint(session: SimulatorSession, pod: u32, path: &str) -> Option<(Response, String)> {
     session.with(|state| {
-        let response = endpoints::peek(state.simulator.current_mut().simulation_mut(), pod, path);
-        // Some JSON pages are sent as text.
+        let response = endpoints::peek_endpoint(state.simulator.current_mut().simulation_mut(), pod, path);
+        // Some endpoints send JSON with a plain-text content type.
         let text = if response.body.starts_with(['{', '[']) {
             endpoints::pretty_json(&response.body)
         } else {
@@ -178,7 +178,7 @@ fn to_response_view(response: &Response, mut text: String) -> ResponseView {
     text.truncate(end);
     ResponseView {
         status,
-        ok: response.status == 200,
+        is_ok: response.status == 200,
         text,
         full_len: (total > MAX_SHOWN_BYTES).then_some(total),
     }

@@ -6,7 +6,7 @@ mod endpoints;
 pub(super) mod log;
 
 use charts::Charts;
-use endpoints::{PagesPanel, PagesState};
+use endpoints::{EndpointsPanel, EndpointsPanelState};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Section;
 use leptos::prelude::*;
@@ -30,14 +30,14 @@ pub(super) fn DrawerButtons() -> impl IntoView {
     view! {
         <div class="lab-openers" role="group" aria-label="More about this moment">
             <FollowButton />
-            <button type="button" data-testid="beliefs" aria-pressed=move || session.beliefs.get().to_string()
+            <button type="button" data-testid="beliefs" aria-pressed=move || session.show_beliefs.get().to_string()
                 title="What every node believes of every other (2)"
-                on:click=move |_| session.run(super::shortcuts::UiAction::ToggleBeliefs)>"Who believes what"</button>
-            {DrawerTab::PRIMARY.map(|drawer| view! {
-                <button type="button" data-testid=format!("open-{}", drawer.key()) aria-controls="lab-drawer"
-                    aria-expanded=move || (session.drawer.get() == Some(drawer)).to_string()
-                    on:click=move |_| session.drawer.update(|open| *open = (*open != Some(drawer)).then_some(drawer))>
-                    {drawer.name()}
+                on:click=move |_| session.run_action(super::shortcuts::UiAction::ToggleBeliefs)>"Who believes what"</button>
+            {DrawerTab::PRIMARY.map(|tab| view! {
+                <button type="button" data-testid=format!("open-{}", tab.key()) aria-controls="lab-drawer"
+                    aria-expanded=move || (session.drawer_tab.get() == Some(tab)).to_string()
+                    on:click=move |_| session.drawer_tab.update(|open| *open = (*open != Some(tab)).then_some(tab))>
+                    {tab.name()}
                 </button>
             })}
         </div>
@@ -48,7 +48,7 @@ pub(super) fn DrawerButtons() -> impl IntoView {
 #[component]
 pub(super) fn DrawerPanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let (log, pages) = (expect_context(), PagesState::new());
+    let (log_state, endpoints_state) = (expect_context(), EndpointsPanelState::new());
     let drawer_ref = NodeRef::<Section>::new();
     let height = session.drawer_height;
     let resize = move |new_height: f64| height.set(new_height.clamp(MIN_HEIGHT, MAX_HEIGHT).round());
@@ -70,24 +70,24 @@ pub(super) fn DrawerPanel() -> impl IntoView {
     };
     view! {
         <section class="lab-drawer" id="lab-drawer" aria-label="More about this moment" node_ref=drawer_ref
-            class:gone=move || session.drawer.get().is_none() style:height=move || format!("{}px", height.get())>
+            class:gone=move || session.drawer_tab.get().is_none() style:height=move || format!("{}px", height.get())>
             <div class="lab-grip" role="separator" aria-orientation="horizontal" aria-label="Height" tabindex="0"
                 aria-valuemin=MIN_HEIGHT aria-valuemax=MAX_HEIGHT aria-valuenow=move || height.get()
                 on:pointerdown=move |event| capture_pointer(&event) on:pointermove=drag on:keydown=on_key_down></div>
             <div class="lab-tabs" role="group" aria-label="What is shown here">
-                {DrawerTab::ALL.map(|drawer| view! {
-                    <button type="button" class="quiet" data-testid=format!("show-{}", drawer.key())
-                        aria-pressed=move || (session.drawer.get() == Some(drawer)).to_string()
-                        on:click=move |_| session.drawer.set(Some(drawer))>{drawer.name()}</button>
+                {DrawerTab::ALL.map(|tab| view! {
+                    <button type="button" class="quiet" data-testid=format!("show-{}", tab.key())
+                        aria-pressed=move || (session.drawer_tab.get() == Some(tab)).to_string()
+                        on:click=move |_| session.drawer_tab.set(Some(tab))>{tab.name()}</button>
                 })}
             </div>
             <button type="button" class="quiet icon lab-shut" aria-label="Close" data-testid="drawer-close"
-                on:click=move |_| session.drawer.set(None)>"×"</button>
-            {move || session.drawer.get().map(|drawer| match drawer {
+                on:click=move |_| session.drawer_tab.set(None)>"×"</button>
+            {move || session.drawer_tab.get().map(|tab| match tab {
                 DrawerTab::Nodes => view! { <NodeTable /> }.into_any(),
-                DrawerTab::Log => view! { <LogPanel state=log /> }.into_any(),
+                DrawerTab::Log => view! { <LogPanel state=log_state /> }.into_any(),
                 DrawerTab::Charts => view! { <Charts /> }.into_any(),
-                DrawerTab::Pages => view! { <PagesPanel state=pages /> }.into_any(),
+                DrawerTab::Endpoints => view! { <EndpointsPanel state=endpoints_state /> }.into_any(),
             })}
         </section>
     }

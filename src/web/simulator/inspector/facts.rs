@@ -27,8 +27,8 @@ pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> 
 
 #[component]
 pub(crate) fn FactRow(fact: Memo<Option<InspectorRow>>) -> impl IntoView {
-    let field = move |field: fn(&InspectorRow) -> String| {
-        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, field))
+    let field = move |read: fn(&InspectorRow) -> String| {
+        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, read))
     };
     let help = Memo::new(move |_| fact.with(|fact| fact.as_ref().and_then(|fact| fact.help)));
     let class = field(|fact| {

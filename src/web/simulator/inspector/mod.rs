@@ -22,11 +22,11 @@ use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::narration::ending::description;
 use crate::simulator::view::inspect;
 use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
-use crate::simulator::view::snapshot::{SnapshotObserver, SnapshotRequest};
+use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use crate::web::browser;
 use crate::web::text::prose_nowrap;
 
-/// Wall-clock time between updates during playback. Large clusters are updated less often.
+/// The real time between updates during playback. Large clusters are updated less often.
 const REFRESH_MILLIS: f64 = 200.0;
 const LARGE_REFRESH_MILLIS: f64 = 600.0;
 const LARGE_CLUSTER_NODES: usize = 150;
@@ -48,10 +48,10 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
 pub(super) fn Inspector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let opened = RwSignal::new(BTreeSet::new());
-    let belief_observer = StoredValue::new_local((SnapshotObserver::default(), Snapshot::default()));
+    let belief_snapshots = StoredValue::new_local((SnapshotBuilder::default(), Snapshot::default()));
     let last_refresh = StoredValue::new_local((f64::MIN, 0_u64, MenuTarget::default()));
     let sections = Memo::new(move |previous: Option<&Vec<InspectorSection>>| {
-        let (target, edits) = (session.selection.get(), session.edits.get());
+        let (target, edits) = (session.selection.get(), session.edit_count.get());
         session.tick.track();
         let now = browser::performance_now();
         let is_large = session.with(|state| state.snapshot.nodes.len() > LARGE_CLUSTER_NODES) == Some(true);
@@ -68,8 +68,8 @@ pub(super) fn Inspector() -> impl IntoView {
         let refreshed = session.with(|state| {
             let mut sections = sections_of(state, target);
             if target == MenuTarget::default() {
-                let wrong_section = belief_observer
-                    .try_update_value(|(observer, snapshot)| wrong_beliefs(state, observer, snapshot));
+                let wrong_section = belief_snapshots
+                    .try_update_value(|(builder, snapshot)| wrong_beliefs_section(state, builder, snapshot));
                 sections.extend(wrong_section);
             }
             sections
@@ -84,9 +84,9 @@ pub(super) fn Inspector() -> impl IntoView {
         session.read(|state| target_title(state, target)).unwrap_or_default()
     });
     let is_unselected = Memo::new(move |_| session.selection.get() == MenuTarget::default());
-    let node = Memo::new(move |_| session.selection.get().node());
+    let node = Memo::new(move |_| session.selection.get().pod_index());
     let description = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session.with(|state| description(state.simulator.current())).unwrap_or_default()
     });
     view! {
@@ -116,18 +116,18 @@ pub(super) fn Inspector() -> impl IntoView {
 fn sections_of(state: &mut SimulatorState, target: MenuTarget) -> Vec<InspectorSection> {
     let simulation = state.simulator.simulation();
     match target {
-        MenuTarget::Node(node) => inspect::node(simulation, node, state.ring.as_ref()),
-        MenuTarget::Message(message) => inspect::message(simulation, message),
-        MenuTarget::Link { from, to } => inspect::link(simulation, from, to),
+        MenuTarget::Node(node) => inspect::inspect_node(simulation, node, state.ring.as_ref()),
+        MenuTarget::Message(message) => inspect::inspect_message(simulation, message),
+        MenuTarget::Link { from, to } => inspect::inspect_link(simulation, from, to),
         MenuTarget::Zone(zone) => inspect::zone(simulation, zone),
-        _ => inspect::cluster(simulation, state.simulator.current().record().series.samples()),
+        _ => inspect::inspect_cluster(simulation, state.simulator.current().record().series.samples()),
     }
 }
 
-/// The section that lists which nodes have wrong beliefs.
-fn wrong_beliefs(
+/// The section that lists the nodes whose view of the ring or of the members differs from the true state.
+fn wrong_beliefs_section(
     state: &SimulatorState,
-    observer: &mut SnapshotObserver,
+    builder: &mut SnapshotBuilder,
     snapshot: &mut Snapshot,
 ) -> InspectorSection {
     let has_beliefs_pane = state.panes.iter().any(|pane| pane.kind == PaneKind::Beliefs);
@@ -135,17 +135,17 @@ fn wrong_beliefs(
         Some(&state.snapshot)
     } else if state.snapshot.nodes.len() <= LARGE_CLUSTER_NODES {
         let request = SnapshotRequest { observer: None, messages: std::time::Duration::ZERO, beliefs: true };
-        observer.observe(state.simulator.simulation(), request, snapshot);
+        builder.update(state.simulator.simulation(), request, snapshot);
         Some(&*snapshot)
     } else {
         None
     };
-    let fact = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
+    let text_row = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
     let rows = match beliefs {
-        None => vec![fact("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)],
-        Some(snapshot) => match beliefs::disagreements(snapshot, MAX_WRONG_BELIEFS) {
-            lines if lines.is_empty() => vec![fact("None.".into(), RowTone::Good)],
-            lines => lines.into_iter().map(|line| fact(line, RowTone::Warn)).collect(),
+        None => vec![text_row("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)],
+        Some(snapshot) => match beliefs::describe_wrong_beliefs(snapshot, MAX_WRONG_BELIEFS) {
+            lines if lines.is_empty() => vec![text_row("None.".into(), RowTone::Good)],
+            lines => lines.into_iter().map(|line| text_row(line, RowTone::Warn)).collect(),
         },
     };
     InspectorSection { title: "Who is wrong".into(), rows }

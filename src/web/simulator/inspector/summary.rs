@@ -7,7 +7,7 @@ use crate::draw::snapshot::Phase;
 use crate::simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
 use crate::simulator::view::inspect;
 use crate::simulator::view::inspect::InspectorRow;
-use crate::web::simulator::drawer::log::LogState;
+use crate::web::simulator::drawer::log::LogPanelState;
 use crate::web::simulator::menu::items::MenuItems;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::open_panels::DrawerTab;
@@ -16,7 +16,7 @@ use crate::web::simulator::session::open_panels::DrawerTab;
 pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let status = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session
             .read(|state| {
                 let (now, history) = (state.now(), &state.simulator.current().record().history);
@@ -27,13 +27,13 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
             .flatten()
             .unwrap_or_default()
     });
-    let facts = Memo::new(move |_| {
-        session.edits.track();
-        let facts = session.read(|state| {
+    let rows = Memo::new(move |_| {
+        session.edit_count.track();
+        let rows = session.read(|state| {
             let observed_ring = state.ring.as_ref().map(|ring| (ring, state.observer_clock));
-            inspect::summary(state.simulator.simulation(), node, observed_ring).rows
+            inspect::summary_section(state.simulator.simulation(), node, observed_ring).rows
         });
-        facts.unwrap_or_default()
+        rows.unwrap_or_default()
     });
     let tone = move || match status.get().0 {
         Phase::Active => "good",
@@ -48,8 +48,8 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     view! {
         <p class=move || format!("verdict-chip {}", tone()) data-testid="standing">{status_text}</p>
         <ul class="lab-facts" data-testid="brief">
-            <For each=move || 0..facts.with(Vec::len) key=|index| *index children=move |index| {
-                let fact = Memo::new(move |_| facts.with(|facts: &Vec<InspectorRow>| facts.get(index).cloned()));
+            <For each=move || 0..rows.with(Vec::len) key=|index| *index children=move |index| {
+                let fact = Memo::new(move |_| rows.with(|rows: &Vec<InspectorRow>| rows.get(index).cloned()));
                 view! { <FactRow fact /> }
             } />
         </ul>
@@ -62,11 +62,11 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
 #[component]
 pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let log = expect_context::<LogState>();
+    let log_state = expect_context::<LogPanelState>();
     let is_open = RwSignal::new(false);
     let common_items = Memo::new(move |_| {
         let observer = session.observer.get();
-        session.edits.track();
+        session.edit_count.track();
         let items = session.read(|state| {
             let mut items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
             let indices = primary_actions(&items);
@@ -76,12 +76,12 @@ pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
         items.unwrap_or_default()
     });
     let show_log = move |_| {
-        log.show_selected();
-        session.drawer.set(Some(DrawerTab::Log));
+        log_state.show_selected();
+        session.drawer_tab.set(Some(DrawerTab::Log));
         done.run(());
     };
     let is_observer = move || session.observer.get() == Some(node);
-    let observe = move |_| session.set_observer((!is_observer()).then_some(node));
+    let toggle_observer = move |_| session.set_observer((!is_observer()).then_some(node));
     view! {
         <div class="lab-usual">
             <For each=move || common_items.get() key=|item| item.label.clone() children=move |item| {
@@ -97,7 +97,7 @@ pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
         </div>
         <Show when=move || is_open.get()>
             <button type="button" class="chip" data-testid="inspector-observe"
-                aria-pressed=move || is_observer().to_string() on:click=observe>"See the cluster as it does"</button>
+                aria-pressed=move || is_observer().to_string() on:click=toggle_observer>"See the cluster as it does"</button>
             <MenuItems target=MenuTarget::Node(node) done=Callback::new(move |()| { is_open.set(false); done.run(()) }) />
         </Show>
     }

@@ -19,12 +19,12 @@ use crate::web::simulator::widgets::panel::DetailsSection;
 pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let list = NodeRef::<Div>::new();
-    let open_question = RwSignal::new(None::<(usize, MenuPrompt)>);
+    let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
     let items = Memo::new(move |_| {
         let observer = session.observer.get();
         session.read(|state| menu_for(target, observer, state.simulator.simulation())).unwrap_or_default()
     });
-    let groups = Memo::new(move |_| items.with(|items| grouped(items)));
+    let groups = Memo::new(move |_| items.with(|items| group_items(items)));
     let hovered = RwSignal::new(None::<usize>);
     let run_item = move |index: usize| {
         // While the clock runs, the list may be slightly out of date.
@@ -37,7 +37,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
         };
         match (item.disabled_reason, item.act) {
             (Some(disabled_reason), _) => session.announce(format!("Not possible: {disabled_reason}.")),
-            (None, MenuAction::Ask(question)) => open_question.set(Some((index, question))),
+            (None, MenuAction::Ask(prompt)) => open_prompt.set(Some((index, prompt))),
             (None, MenuAction::Follow(name)) => {
                 if !session.unfollow() || name.is_some() {
                     session.follow(name.as_deref());
@@ -45,7 +45,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
                 done.run(());
             }
             (None, MenuAction::Do(commands)) => {
-                open_question.set(None);
+                open_prompt.set(None);
                 session.send_commands(commands);
                 done.run(());
             }
@@ -53,10 +53,10 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
     };
     let on_key_down = move |event: KeyboardEvent| handle_key(&event, list, items, run_item);
     let on_close = Callback::new(move |is_done: bool| {
-        if let (Some(list), Some((index, _))) = (list.get_untracked(), open_question.get_untracked()) {
+        if let (Some(list), Some((index, _))) = (list.get_untracked(), open_prompt.get_untracked()) {
             focus_first(&list, &format!("[data-place='{index}']"));
         }
-        open_question.set(None);
+        open_prompt.set(None);
         if is_done {
             done.run(());
         }
@@ -70,7 +70,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
                         {indices.into_iter().map(|index| view! {
                             <li>
                                 <MenuButton items index hovered on_act=Callback::new(run_item) />
-                                {move || open_question.get().filter(|(asked, _)| *asked == index).map(|(_, question)| view! {
+                                {move || open_prompt.get().filter(|(asked, _)| *asked == index).map(|(_, question)| view! {
                                     <QuestionForm question on_close />
                                 })}
                             </li>
@@ -112,7 +112,7 @@ fn handle_key(
 }
 
 /// The groups of a menu, each with the indices of its items.
-fn grouped(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
+fn group_items(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
     let indices: Vec<_> = (0..items.len()).collect();
     let groups = indices.chunk_by(|a, b| items[*a].group == items[*b].group);
     groups.map(|indices| (items[indices[0]].group, indices.to_vec())).collect()
@@ -121,11 +121,11 @@ fn grouped(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
 /// The hint below the menu: what the hovered item does, or why it is disabled. Without a hovered item, the
 /// most common reason among the disabled items.
 fn hint_text(items: &[MenuItem], hovered: Option<usize>) -> String {
-    let not_now = |reason: &str| format!("Not now: {reason}.");
+    let disabled_hint = |reason: &str| format!("Not now: {reason}.");
     match hovered.and_then(|index| items.get(index)) {
-        Some(MenuItem { disabled_reason: Some(reason), .. }) => not_now(reason),
+        Some(MenuItem { disabled_reason: Some(reason), .. }) => disabled_hint(reason),
         Some(item) => item.about.clone(),
-        None => common_disabled_reason(items).map(not_now).unwrap_or_default(),
+        None => common_disabled_reason(items).map(disabled_hint).unwrap_or_default(),
     }
 }
 
@@ -137,8 +137,8 @@ fn MenuButton(
     hovered: RwSignal<Option<usize>>,
     on_act: Callback<usize>,
 ) -> impl IntoView {
-    let text_memo = move |text_memo: fn(&MenuItem) -> String| {
-        Memo::new(move |_| items.with(|items| items.get(index).map(text_memo).unwrap_or_default()))
+    let text_memo = move |read: fn(&MenuItem) -> String| {
+        Memo::new(move |_| items.with(|items| items.get(index).map(read).unwrap_or_default()))
     };
     let label = text_memo(|item| item.label.clone());
     let key = text_memo(|item| item.key.to_string());
@@ -222,7 +222,7 @@ pub(crate) fn FaultPanel() -> impl IntoView {
             let numbered = state.snapshot.zones.iter().zip(0_u16..);
             numbered
                 .filter(|(zone, _)| !zone.is_empty())
-                .map(|(zone, number)| (number, zone.to_string()))
+                .map(|(zone, index)| (index, zone.to_string()))
                 .collect::<Vec<_>>()
         });
         zones.unwrap_or_default()
@@ -238,19 +238,19 @@ pub(crate) fn FaultPanel() -> impl IntoView {
             {group("Network".into(), MenuTarget::Network)}
             {group("DNS server".into(), MenuTarget::Dns)}
             {group("Ring store".into(), MenuTarget::Store)}
-            <For each=move || zones.get() key=Clone::clone children=move |(number, name)| {
-                group(format!("Zone {name}"), MenuTarget::Zone(number))
+            <For each=move || zones.get() key=Clone::clone children=move |(index, name)| {
+                group(format!("Zone {name}"), MenuTarget::Zone(index))
             } />
         </details>
     }
 }
 
-/// Focuses the first element in `within` that matches `selector`.
-pub(crate) fn focus_first(within: &web_sys::Element, selector: &str) {
-    if let Ok(Some(found)) = within.query_selector(selector)
-        && let Ok(found) = found.dyn_into::<web_sys::HtmlElement>()
+/// Focuses the first element in `container` that matches `selector`.
+pub(crate) fn focus_first(container: &web_sys::Element, selector: &str) {
+    if let Ok(Some(element)) = container.query_selector(selector)
+        && let Ok(element) = element.dyn_into::<web_sys::HtmlElement>()
     {
-        let _ = found.focus();
+        let _ = element.focus();
     }
 }
 

@@ -44,7 +44,7 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
     let close = move || {
         let pane = menu_ref.get_untracked().and_then(|element| element.parent_element());
         menu.set(None);
-        session.invalidate();
+        session.request_frame();
         if let Some(pane) = pane {
             focus_first(&pane, "canvas");
         }
@@ -72,7 +72,7 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
                 {move || menu.get().map(|OpenMenu { target, .. }| {
                     let done = Callback::new(move |()| close());
                     // On a small or touch screen, the full menu would cover the diagram.
-                    match target.node().filter(|_| browser::matches_media("(max-width: 760px), (pointer: coarse)")) {
+                    match target.pod_index().filter(|_| browser::matches_media("(max-width: 760px), (pointer: coarse)")) {
                         Some(node) => view! { <QuickActions node done /> }.into_any(),
                         None => view! { <MenuItems target done /> }.into_any(),
                     }

@@ -32,11 +32,11 @@ pub(crate) fn CommandList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let editing = RwSignal::new(EditTarget::Nothing);
     let rows = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session.with(|state| command_rows(state.simulator.current().steps())).unwrap_or_default()
     });
     let done = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session
             .read(|state| script::executed_count(state.simulator.current().steps(), state.now()))
             .unwrap_or(0)
@@ -44,8 +44,8 @@ pub(crate) fn CommandList() -> impl IntoView {
     let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
     let summary = move || match (rows.with(Vec::len), done.get()) {
         (0, _) => "No commands yet. Everything you do to this cluster is listed here.".to_owned(),
-        (total, done) if total == done => format!("{total} done"),
-        (total, done) => format!("{done} done, {} to come", total - done),
+        (total, executed) if total == executed => format!("{total} done"),
+        (total, executed) => format!("{executed} done, {} to come", total - executed),
     };
     let save = move |_| {
         let file = session.with(|state| {
@@ -109,7 +109,7 @@ fn CommandRowView(
     /// The row's index in execution order.
     number: usize,
     row: CommandRow,
-    /// Number of commands that have run.
+    /// The number of commands that have run.
     done: Memo<usize>,
     editing: RwSignal<EditTarget>,
 ) -> impl IntoView {
@@ -169,7 +169,7 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let json = RwSignal::new(row.map_or_else(first_template, |row| row.json));
     let error_message = RwSignal::new(None::<String>);
     let field_names = Memo::new(move |_| {
-        json.with(|json| script::fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
+        json.with(|json| script::scalar_fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
     });
     let apply_steps = move |steps: Vec<TimedCommand>| {
         let result = session.with(|state| state.simulator.replace_steps(steps)).unwrap_or(Ok(()));
@@ -182,14 +182,14 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let steps = move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let timed = script::parse(at.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
-        match timed {
+        let parsed = script::parse(at.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
+        match parsed {
             Err(error) => error_message.set(Some(error.to_string())),
-            Ok(timed) => {
+            Ok(new_step) => {
                 let mut steps = steps();
                 match step_index.and_then(|step_index| steps.get_mut(step_index)) {
-                    Some(step) => *step = timed,
-                    None => steps.push(timed),
+                    Some(step) => *step = new_step,
+                    None => steps.push(new_step),
                 }
                 apply_steps(steps);
             }
@@ -261,7 +261,7 @@ fn TemplateSelect(templates: Vec<(&'static str, Command)>, json: RwSignal<String
 fn CommandField(name: String, json: RwSignal<String>) -> impl IntoView {
     let field_name = name.clone();
     let value = Memo::new(move |_| {
-        json.with(|json| script::fields(json))
+        json.with(|json| script::scalar_fields(json))
             .into_iter()
             .find(|(name, _)| *name == field_name)
             .map(|(_, text)| text)

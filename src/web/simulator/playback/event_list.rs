@@ -8,7 +8,7 @@ use crate::simulator::narration::event_list::{TimelineEvent, TimelineEventKind, 
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::text::prose_nowrap;
 
-/// Longer texts are truncated.
+/// The maximum length of an event's text, in characters.
 const MAX_TEXT_CHARS: usize = 110;
 
 /// The events of the selected node, or of the whole cluster.
@@ -17,8 +17,8 @@ pub(crate) fn EventList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let events = Memo::new(move |_| {
         let selection = session.selection.get();
-        session.edits.track();
-        session.read(|state| timeline_events(state.simulator.current(), selection.node())).unwrap_or_default()
+        session.edit_count.track();
+        session.read(|state| timeline_events(state.simulator.current(), selection.pod_index())).unwrap_or_default()
     });
     view! {
         <ol class="lab-story" data-testid="story">
@@ -30,7 +30,7 @@ pub(crate) fn EventList() -> impl IntoView {
                     <span>
                         {(kind == TimelineEventKind::Coming).then_some("next: ")}
                         {prose_nowrap(&ellipsize(&words, MAX_TEXT_CHARS))}
-                        {why.map(|why| match why {
+                        {cause.map(|cause| match cause {
                             MilestoneCause::Reason(text) => view! {
                                 <small>{prose_nowrap(&ellipsize(&text, MAX_TEXT_CHARS))}</small>
                             }.into_any(),

@@ -1,4 +1,4 @@
-//! Controls of time: play and pause, run until, the events and the commands of a run.
+//! The playback controls: play and pause, run until, and the lists of a run's events and commands.
 
 pub(super) mod commands;
 pub(super) mod event_list;

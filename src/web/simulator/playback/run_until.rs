@@ -13,13 +13,13 @@ use crate::web::simulator::widgets::panel::is_focus_leaving;
 #[component]
 pub(crate) fn UntilMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let open = RwSignal::new(false);
+    let is_open = RwSignal::new(false);
     let text = RwSignal::new(String::new());
     let time = RwSignal::new(String::new());
     let error_message = RwSignal::new(None::<String>);
-    let run_until = move |run_until: StopCondition| {
-        open.set(false);
-        session.change(|simulator| simulator.run_until(run_until));
+    let run_until = move |condition: StopCondition| {
+        is_open.set(false);
+        session.change(|simulator| simulator.run_until(condition));
     };
     let submit_log_text = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
@@ -31,10 +31,10 @@ pub(crate) fn UntilMenu() -> impl IntoView {
     let submit_time = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         match duration::parse(time.get_untracked().trim()) {
-            Ok(span) => {
+            Ok(offset) => {
                 error_message.set(None);
-                open.set(false);
-                session.go_to(Instant::START + span);
+                is_open.set(false);
+                session.go_to(Instant::START + offset);
             }
             Err(error) => error_message.set(Some(error.to_string())),
         }
@@ -43,9 +43,9 @@ pub(crate) fn UntilMenu() -> impl IntoView {
     let is_running = move || session.read(|state| state.simulator.is_busy()).unwrap_or(false);
     view! {
         <div class="lab-until" node_ref=container
-            on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }
-            on:keydown=move |event| if event.key() == "Escape" && open.get_untracked() {
-                open.set(false); event.stop_propagation();
+            on:focusout=move |event| if is_focus_leaving(container, &event) { is_open.set(false) }
+            on:keydown=move |event| if event.key() == "Escape" && is_open.get_untracked() {
+                is_open.set(false); event.stop_propagation();
             }>
             <Show when=move || !is_running() fallback=move || view! {
                 <button type="button" data-testid="until-stop"
@@ -53,10 +53,10 @@ pub(crate) fn UntilMenu() -> impl IntoView {
                     "stop"
                 </button>
             }>
-                <button type="button" data-testid="until" aria-expanded=move || open.get().to_string()
-                    on:click=move |_| open.update(|open| *open = !*open)>"run until…"</button>
+                <button type="button" data-testid="until" aria-expanded=move || is_open.get().to_string()
+                    on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"run until…"</button>
             </Show>
-            <Show when=move || open.get()>
+            <Show when=move || is_open.get()>
                 <div class="lab-popover" role="group" aria-label="Run until" tabindex="-1">
                     <h2>"Run until"</h2>
                     <ConditionList run_until />
@@ -85,7 +85,7 @@ pub(crate) fn UntilMenu() -> impl IntoView {
 #[component]
 fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'static) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let entry = move |condition: StopCondition, id: &'static str| {
+    let condition_button = move |condition: StopCondition, id: &'static str| {
         let label = condition.to_string();
         view! {
             <li>
@@ -96,19 +96,19 @@ fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'stati
         }
     };
     let selected_name = move || {
-        let node = session.selection.get().node()?;
+        let node = session.selection.get().pod_index()?;
         session.read(|state| state.pod_name(node))?
     };
     view! {
         <ul>
-            {entry(StopCondition::FirstFailedPush, "until-push")}
-            {entry(StopCondition::FirstFailedQuery, "until-query")}
-            {entry(StopCondition::Served, "until-served")}
-            {entry(StopCondition::ViewsAgree, "until-agree")}
-            {entry(StopCondition::NextMilestone, "until-next")}
+            {condition_button(StopCondition::FirstFailedPush, "until-push")}
+            {condition_button(StopCondition::FirstFailedQuery, "until-query")}
+            {condition_button(StopCondition::Served, "until-served")}
+            {condition_button(StopCondition::ViewsAgree, "until-agree")}
+            {condition_button(StopCondition::NextMilestone, "until-next")}
             {move || selected_name().map(|name| view! {
-                {entry(StopCondition::Unhealthy { id: name.clone() }, "until-unhealthy")}
-                {entry(StopCondition::Suspected { pod: name }, "until-suspected")}
+                {condition_button(StopCondition::Unhealthy { id: name.clone() }, "until-unhealthy")}
+                {condition_button(StopCondition::Suspected { pod: name }, "until-suspected")}
             })}
         </ul>
     }

@@ -14,8 +14,8 @@ use crate::web::simulator::widgets::icon::Icon;
 struct PlaybackState {
     now_nanos: u64,
     end_nanos: u64,
-    lag: Option<String>,
-    busy: Option<String>,
+    lag_text: Option<String>,
+    progress_text: Option<String>,
     speed_index: i8,
     skips_idle: bool,
 }
@@ -28,7 +28,7 @@ pub(crate) fn Transport() -> impl IntoView {
     let button = move |action: UiAction, icon: Icon, name: &'static str, key: &'static str| {
         view! {
             <button type="button" class="icon" aria-label=name title=format!("{name} ({key})")
-                data-testid=format!("do-{key}") on:click=move |_| session.run(action)>{icon.draw()}</button>
+                data-testid=format!("do-{key}") on:click=move |_| session.run_action(action)>{icon.draw()}</button>
         }
     };
     let scrub = move |event: leptos::ev::Event| {
@@ -36,7 +36,7 @@ pub(crate) fn Transport() -> impl IntoView {
             session.go_to(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
         }
     };
-    let progress = move || playback.with(|playback| playback.busy.clone().or_else(|| playback.lag.clone()));
+    let progress = move || playback.with(|playback| playback.progress_text.clone().or_else(|| playback.lag_text.clone()));
     let now_text =
         move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(3);
     view! {
@@ -46,16 +46,16 @@ pub(crate) fn Transport() -> impl IntoView {
                     {now_text}
                 </output>
                 <div class="lab-buttons">
-                    {button(UiAction::ToStart, Icon::Start, "To the start", "Home")}
-                    {button(UiAction::StepBack, Icon::Back, "One event back", ",")}
+                    {button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
+                    {button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
                     <button type="button" class="icon play primary" data-testid="play" aria-keyshortcuts="Space"
                         aria-label=move || if session.playing.get() { "Pause" } else { "Play" }
                         title="Play or pause (Space)"
-                        on:click=move |_| session.run(UiAction::TogglePlay)>
+                        on:click=move |_| session.run_action(UiAction::TogglePlay)>
                         {move || if session.playing.get() { Icon::Pause.draw() } else { Icon::Play.draw() }}
                     </button>
-                    {button(UiAction::Step, Icon::Forward, "One event forward", ".")}
-                    {button(UiAction::NextMilestone, Icon::Next, "Next moment", "n")}
+                    {button(UiAction::Step, Icon::StepForward, "One event forward", ".")}
+                    {button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
                 </div>
                 <PaceControls playback />
             </div>
@@ -95,7 +95,7 @@ fn PaceControls(playback: Memo<PlaybackState>) -> impl IntoView {
             </label>
             <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
                 <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
-                    on:change=move |_| session.run(UiAction::SkipIdle) />
+                    on:change=move |_| session.run_action(UiAction::SkipIdle) />
                 "skip idle"
             </label>
             <UntilMenu />
@@ -105,14 +105,14 @@ fn PaceControls(playback: Memo<PlaybackState>) -> impl IntoView {
 
 fn playback_state(simulator: &Simulator) -> PlaybackState {
     let explored = simulator.current().record().history.explored;
-    let scenario_end = Instant::START + simulator.current().until().0;
+    let scenario_end = Instant::START + simulator.current().duration().0;
     PlaybackState {
         now_nanos: simulator.now().nanos(),
         end_nanos: scenario_end.max(explored).nanos(),
-        lag: simulator.clock.lagging_speed().map(|factor| {
+        lag_text: simulator.clock.lagging_speed().map(|factor| {
             format!("running at {}× instead of {}", format_speed_factor(factor), simulator.clock.speed)
         }),
-        busy: simulator
+        progress_text: simulator
             .search_target()
             .map(|condition| format!("running until {condition}…"))
             .or_else(|| simulator.seek_progress().map(format_seek_progress)),

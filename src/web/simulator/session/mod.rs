@@ -1,5 +1,5 @@
-//! The state of a simulator page. Large data is in [`SimulatorState`], outside Leptos' signals. Panels track
-//! `tick`, which is incremented at most ten times per second when there is something new.
+//! The state of the Simulate page. Large data is in [`SimulatorState`], outside Leptos' signals. Panels track
+//! `tick`, which is incremented at most ten times per second, and only when something has changed.
 
 pub(super) mod open_panels;
 pub(super) mod pane;
@@ -19,9 +19,9 @@ use crate::loki::Labels;
 use crate::sim::{Command, MAX_MEGABYTES, Scenario};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::Remedy;
-use crate::simulator::story::{DEFAULT_STREAM, opens_at, stream_of};
+use crate::simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
 use crate::simulator::view::snapshot::{
-    SnapshotObserver, SnapshotRequest, collect_messages, observe_ring_from,
+    SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
 };
 use crate::simulator::{FrameResult, PushOutcomeCache, Simulator, SimulatorError, Speed, StopCondition};
 use crate::web::browser;
@@ -33,8 +33,8 @@ pub(super) struct SimulatorState {
     pub(super) snapshot: Snapshot,
     /// The snapshot of the compared branch, if there is one.
     pub(super) compared_snapshot: Snapshot,
-    main_observer: SnapshotObserver,
-    compared_observer: SnapshotObserver,
+    snapshot_builder: SnapshotBuilder,
+    compared_builder: SnapshotBuilder,
     pub(super) panes: Vec<Pane>,
     /// When the two compared runs start to differ.
     diverges_at: Option<Instant>,
@@ -44,15 +44,16 @@ pub(super) struct SimulatorState {
     pub(super) ring: Option<Ring>,
     pub(super) observer_clock: WallTime,
     pub(super) compared_ring: Option<Ring>,
-    /// The ring and the cached push outcome of each part of a split cluster.
-    pub(super) part_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
+    /// The ring and the cached push outcome of each partition of a split cluster.
+    pub(super) partition_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
     ring_built_at: f64,
-    last_frame: Option<f64>,
-    /// When the panes were last painted, or when the user began to wait for that.
-    last_painted: f64,
+    last_frame_at: Option<f64>,
+    /// When the panes were last painted, or when the frame loop last started, in `performance.now()`
+    /// milliseconds.
+    last_painted_at: f64,
     /// Whether a run was just opened. It isn't painted until it reaches its opening time.
     is_opening: bool,
-    last_tick: f64,
+    last_tick_at: f64,
     /// A moving average of the milliseconds that a snapshot and painting take.
     paint_millis: f64,
     is_frame_scheduled: bool,
@@ -60,7 +61,7 @@ pub(super) struct SimulatorState {
     needs_tick: bool,
     /// The duration of each frame, if it is being measured.
     frame_times: Option<js_sys::Array>,
-    last_seen: Option<RecoveryPoint>,
+    recovery_point: Option<RecoveryPoint>,
 }
 
 /// A `Copy` handle to the state, with the page's signals.
@@ -70,45 +71,47 @@ pub(crate) struct SimulatorSession {
     /// Incremented when panels should update.
     pub(super) tick: RwSignal<u64>,
     /// Incremented with every user action.
-    pub(super) edits: RwSignal<u64>,
+    pub(super) edit_count: RwSignal<u64>,
     pub(super) playing: RwSignal<bool>,
-    /// The observer; `None` is the true state.
+    /// The index of the pod whose view is shown; `None` for the true state.
     pub(super) observer: RwSignal<Option<u32>>,
     pub(super) selection: RwSignal<MenuTarget>,
     /// Whether the beliefs diagram is shown beside the cluster.
-    pub(super) beliefs: RwSignal<bool>,
+    pub(super) show_beliefs: RwSignal<bool>,
     /// The open tab of the side panel.
-    pub(super) side: RwSignal<Option<SideTab>>,
-    pub(super) drawer: RwSignal<Option<DrawerTab>>,
+    pub(super) side_tab: RwSignal<Option<SideTab>>,
+    pub(super) drawer_tab: RwSignal<Option<DrawerTab>>,
     pub(super) drawer_height: RwSignal<f64>,
     pub(super) tenant: RwSignal<String>,
     pub(super) labels: RwSignal<String>,
-    pub(super) problem: RwSignal<Option<String>>,
-    /// A remedy for `problem`.
+    pub(super) error_message: RwSignal<Option<String>>,
+    /// A remedy that is offered together with `error_message`.
     pub(super) offered_remedy: RwSignal<Option<Remedy>>,
     pub(super) announcement: RwSignal<String>,
     /// Incremented when the hovered element changes.
     pub(super) hover_version: RwSignal<u32>,
     /// Describes what the current drag would do.
-    pub(super) hint: RwSignal<Option<String>>,
+    pub(super) drag_hint: RwSignal<Option<String>>,
     pub(super) is_palette_open: RwSignal<bool>,
     pub(super) is_help_open: RwSignal<bool>,
     pub(super) is_share_open: RwSignal<bool>,
-    pub(super) dark: RwSignal<bool>,
+    pub(super) is_dark: RwSignal<bool>,
     /// The initial speed, and whether idle time is skipped.
     pub(super) initial_playback: StoredValue<(Speed, bool)>,
 }
 
-/// The time budget of a frame. During playback, the simulation gets what snapshots and painting leave of it,
-/// but at least `MIN_SIMULATION_MILLIS`. While the user waits for a seek or search, it gets [`BUSY_MILLIS`].
+/// The time budget of a frame. During playback, the simulation gets the time that is left after snapshots and
+/// painting, but at least `MIN_SIMULATION_MILLIS`. While the user waits for a seek or search, it gets
+/// [`BUSY_MILLIS`].
 const FRAME_MILLIS: f64 = 11.0;
 const MIN_SIMULATION_MILLIS: f64 = 2.0;
 /// If painting takes longer than this, as with a thousand ingesters, the simulation gets half as long as the
 /// painting. Otherwise it would hardly progress.
 const SLOW_PAINT_MILLIS: f64 = 16.0;
-/// The budget while the user waits. Input is delayed by at most this plus one slice.
+/// The time budget of a frame during a seek or search. Input is delayed by at most this plus one slice of
+/// work.
 const BUSY_MILLIS: f64 = 42.0;
-/// While the user waits, at most a tenth of the time goes to painting intermediate states.
+/// During a seek or search, at most a tenth of the time goes to painting intermediate states.
 const BUSY_PAINT_DIVISOR: f64 = 10.0;
 /// Above this many pods, playback refreshes everything but the messages only every `LARGE_REFRESH_MILLIS`.
 const LARGE_CLUSTER_PODS: usize = 300;
@@ -120,30 +123,30 @@ const OPENING_MILLIS: f64 = 300.0;
 const MAX_OPENING_WAIT_MILLIS: f64 = 1_500.0;
 
 impl SimulatorSession {
-    pub(super) fn new(dark: RwSignal<bool>) -> Self {
+    pub(super) fn new(is_dark: RwSignal<bool>) -> Self {
         Self {
             state: StoredValue::new_local(None),
             tick: RwSignal::new(0),
-            edits: RwSignal::new(0),
+            edit_count: RwSignal::new(0),
             playing: RwSignal::new(false),
             observer: RwSignal::new(None),
             selection: RwSignal::default(),
-            beliefs: RwSignal::new(false),
-            side: RwSignal::new(None),
-            drawer: RwSignal::new(None),
+            show_beliefs: RwSignal::new(false),
+            side_tab: RwSignal::new(None),
+            drawer_tab: RwSignal::new(None),
             drawer_height: RwSignal::new(DEFAULT_DRAWER_HEIGHT),
             tenant: RwSignal::new("fake".into()),
             labels: RwSignal::new(DEFAULT_STREAM.into()),
-            problem: RwSignal::default(),
+            error_message: RwSignal::default(),
             offered_remedy: RwSignal::default(),
             announcement: RwSignal::default(),
             hover_version: RwSignal::new(0),
-            hint: RwSignal::default(),
+            drag_hint: RwSignal::default(),
             is_palette_open: RwSignal::new(false),
             is_help_open: RwSignal::new(false),
             is_share_open: RwSignal::new(false),
-            dark,
-            initial_playback: StoredValue::new((Speed::REAL, true)),
+            is_dark,
+            initial_playback: StoredValue::new((Speed::REAL_TIME, true)),
         }
     }
 
@@ -151,13 +154,13 @@ impl SimulatorSession {
     pub(super) fn open(self, scenario: Scenario) -> bool {
         // Switch to the new scenario's stream, unless the user has chosen one.
         let previous_stream = self
-            .with(|state| stream_of(&state.simulator.current().scenario().name))
+            .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
             .unwrap_or(DEFAULT_STREAM);
-        let stream = stream_of(&scenario.name);
+        let stream = stream_to_trace(&scenario.name);
         if self.labels.with_untracked(|labels| labels == previous_stream) {
             self.labels.set(stream.into());
         }
-        let opened = if self.state.with_value(Option::is_some) {
+        let result = if self.state.with_value(Option::is_some) {
             self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
         } else {
             Simulator::new(scenario).map(|mut simulator| {
@@ -165,7 +168,7 @@ impl SimulatorSession {
                 self.state.set_value(Some(SimulatorState::new(simulator)));
             })
         };
-        match opened {
+        match result {
             Ok(()) => {
                 self.selection.set(MenuTarget::default());
                 self.observer.set(None);
@@ -173,7 +176,7 @@ impl SimulatorSession {
                 true
             }
             Err(error) => {
-                self.problem.set(Some(error.to_string()));
+                self.error_message.set(Some(error.to_string()));
                 false
             }
         }
@@ -181,7 +184,7 @@ impl SimulatorSession {
 
     /// Opens a scenario at its default opening time, and plays it.
     pub(super) fn open_and_play(self, scenario: Scenario) -> bool {
-        let at = opens_at(&scenario);
+        let at = opening_time(&scenario);
         let is_open = self.open(scenario);
         if is_open {
             self.begin_at(at, true);
@@ -195,7 +198,7 @@ impl SimulatorSession {
         let start = browser::performance_now();
         self.with(|state| {
             state.simulator.seek(at);
-            state.simulator.frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
+            state.simulator.advance_frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
             state.simulator.clock.playing = autoplay && !browser::prefers_reduced_motion();
             state.is_opening = true;
             // Take a snapshot right away, so that panels created next don't report a missing ring.
@@ -218,10 +221,10 @@ impl SimulatorSession {
     /// Runs an action and shows its effect or its error. Returns whether it succeeded.
     pub(super) fn try_change(
         self,
-        try_change: impl FnOnce(&mut Simulator) -> Result<(), SimulatorError>,
+        action: impl FnOnce(&mut Simulator) -> Result<(), SimulatorError>,
     ) -> bool {
-        let result = self.with(|state| try_change(&mut state.simulator)).unwrap_or(Ok(()));
-        self.problem.set(result.as_ref().err().map(ToString::to_string));
+        let result = self.with(|state| action(&mut state.simulator)).unwrap_or(Ok(()));
+        self.error_message.set(result.as_ref().err().map(ToString::to_string));
         self.offered_remedy.set(None);
         self.mark_changed();
         result.is_ok()
@@ -251,7 +254,7 @@ impl SimulatorSession {
     /// The names of all nodes, by index.
     pub(super) fn node_names(self) -> Memo<Vec<String>> {
         Memo::new(move |_| {
-            self.edits.track();
+            self.edit_count.track();
             let names = self.read(|state| {
                 state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>()
             });
@@ -262,7 +265,7 @@ impl SimulatorSession {
     /// Copies text to the clipboard. If the browser blocks that, announces `fallback_hint`.
     pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
-            if browser::copy(text).await {
+            if browser::copy_to_clipboard(text).await {
                 self.announce("Copied.")
             } else {
                 self.announce(format!("The browser blocked copying. {fallback_hint}"))
@@ -298,12 +301,12 @@ impl SimulatorSession {
             state.snapshot_version = None;
             state.diverges_at = state.simulator.diverges_at();
             state.needs_tick = true;
-            state.last_tick = 0.0;
+            state.last_tick_at = 0.0;
             state.simulator.clock.playing
         });
         self.playing.set(playing.unwrap_or(false));
-        self.edits.update(|edits| *edits += 1);
-        self.invalidate();
+        self.edit_count.update(|edits| *edits += 1);
+        self.request_frame();
     }
 
     /// Clears a selection or an observer that doesn't exist: at another time or in another run, there may be
@@ -323,106 +326,106 @@ impl SimulatorSession {
         }
     }
 
-    /// Requests a frame.
-    pub(super) fn invalidate(self) {
+    /// Requests an animation frame, unless one is already scheduled.
+    pub(super) fn request_frame(self) {
         let needs_request = self.with(|state| !std::mem::replace(&mut state.is_frame_scheduled, true));
         if needs_request == Some(true) {
-            request_animation_frame(move || self.frame());
+            request_animation_frame(move || self.run_frame());
         }
     }
 
-    fn frame(self) {
+    fn run_frame(self) {
         // The page may have been unmounted since the frame was requested.
         let Some(observer) = self.observer.try_get_untracked() else { return };
         let selection = self.selection.get_untracked();
         let labels = Labels::parse(&self.labels.get_untracked()).ok();
         let tenant = self.tenant.get_untracked();
-        let edits = self.edits.get_untracked();
+        let edit_count = self.edit_count.get_untracked();
         let start = browser::performance_now();
         let outcome = self.with(|state| {
             state.is_frame_scheduled = false;
-            let elapsed_millis = state.last_frame.map_or(16.0, |last| start - last).clamp(0.0, 1_000.0);
-            if state.last_frame.is_none() {
-                state.last_painted = start;
+            let elapsed_millis = state.last_frame_at.map_or(16.0, |last| start - last).clamp(0.0, 1_000.0);
+            if state.last_frame_at.is_none() {
+                state.last_painted_at = start;
             }
             let is_overdue = state.is_paint_overdue(start);
             let budget = state.simulation_budget(is_overdue);
             let has_time_left = || browser::performance_now() - start < budget;
             let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
             let frame =
-                state.simulator.frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
+                state.simulator.advance_frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
             let search_failed = matches!(frame.found, Some(Err(_)));
             let run = state.simulator.current();
-            let offer = (awaits_recovery && search_failed)
-                .then(|| Remedy::first(run.simulation(), run.steps()))
+            let remedy = (awaits_recovery && search_failed)
+                .then(|| Remedy::first_actionable(run.simulation(), run.steps()))
                 .flatten();
             let simulated_at = browser::performance_now();
-            let active = state.simulator.clock.playing || state.simulator.is_busy();
-            state.last_frame = active.then_some(start);
+            let is_active = state.simulator.clock.playing || state.simulator.is_busy();
+            state.last_frame_at = is_active.then_some(start);
             let is_playing = state.simulator.clock.playing && !state.simulator.is_busy();
-            let is_due = !state.simulator.is_busy() || is_overdue;
-            state.is_opening &= !is_due;
-            if is_due {
+            let is_paint_due = !state.simulator.is_busy() || is_overdue;
+            state.is_opening &= !is_paint_due;
+            if is_paint_due {
                 if state.snapshot_version != Some(state.simulator.version())
                     && !(is_playing && state.try_update_messages(start))
                 {
-                    state.take_snapshots(observer, start, !active);
-                    state.for_each_pane(|pane, content| pane.observe(content, &tenant, labels.as_ref()));
+                    state.take_snapshots(observer, start, !is_active);
+                    state.for_each_pane(|pane, content| pane.update(content, &tenant, labels.as_ref()));
                     state.needs_tick = true;
                 }
                 let was_advising = state.panes.iter().any(Pane::is_advising);
                 state.for_each_pane(|pane, content| pane.paint(content, selection));
                 state.needs_tick |= was_advising && !state.panes.iter().any(Pane::is_advising);
-                if let Some(last_seen) = &state.last_seen {
-                    last_seen.update(edits, state.simulator.current());
+                if let Some(recovery_point) = &state.recovery_point {
+                    recovery_point.update(edit_count, state.simulator.current());
                 }
-                state.last_painted = start;
+                state.last_painted_at = start;
                 state.paint_millis += (browser::performance_now() - simulated_at - state.paint_millis) / 4.0;
             }
             let should_tick =
-                state.needs_tick && !state.is_opening && (start - state.last_tick >= TICK_MILLIS || !active);
+                state.needs_tick && !state.is_opening && (start - state.last_tick_at >= TICK_MILLIS || !is_active);
             if should_tick {
-                state.last_tick = start;
+                state.last_tick_at = start;
                 state.needs_tick = false;
             }
             if let Some(frame_times) = &state.frame_times {
                 frame_times.push(&(browser::performance_now() - start).into());
             }
-            let needs_frame = active || state.panes.iter().any(Pane::is_advising);
+            let needs_frame = is_active || state.panes.iter().any(Pane::is_advising);
             let pod_count =
                 (!state.simulator.is_busy()).then(|| state.simulator.simulation().pods.len() as u32);
-            (frame, offer, needs_frame, should_tick, state.simulator.clock.playing, pod_count)
+            (frame, remedy, needs_frame, should_tick, state.simulator.clock.playing, pod_count)
         });
-        let Some((frame, offer, needs_frame, should_tick, playing, pod_count)) = outcome else { return };
+        let Some((frame, remedy, needs_frame, should_tick, playing, pod_count)) = outcome else { return };
         if let Some(count) = pod_count {
             self.clear_missing_nodes(count);
         }
         if self.playing.get_untracked() != playing {
             self.playing.set(playing);
         }
-        self.report_outcome(frame, offer);
+        self.report_outcome(frame, remedy);
         if should_tick {
             self.tick.update(|tick| *tick += 1);
         }
         if needs_frame {
-            self.invalidate();
+            self.request_frame();
         }
     }
 
     /// Tells the user if a search has ended, or if the run has reached its memory limit.
     fn report_outcome(self, frame: FrameResult, offer: Option<Remedy>) {
-        if let Some(found) = frame.found {
-            match found {
-                Ok(found) => self.announce(format!("Found: {}", found.why)),
+        if let Some(search_result) = frame.found {
+            match search_result {
+                Ok(hit) => self.announce(format!("Found: {}", hit.why)),
                 Err(text) => {
-                    self.problem.set(Some(text.clone()));
+                    self.error_message.set(Some(text.clone()));
                     self.offered_remedy.set(offer);
                     self.announce(text);
                 }
             }
         }
         if frame.is_full {
-            self.problem.set(Some(format!(
+            self.error_message.set(Some(format!(
                 "The run stops here: it has reached {MAX_MEGABYTES} MB, the most this page keeps. Go back, \
                  restart with fewer pods or lower rates, or use the command line."
             )));
@@ -436,25 +439,25 @@ impl SimulatorState {
             simulator,
             snapshot: Snapshot::default(),
             compared_snapshot: Snapshot::default(),
-            main_observer: SnapshotObserver::default(),
-            compared_observer: SnapshotObserver::default(),
+            snapshot_builder: SnapshotBuilder::default(),
+            compared_builder: SnapshotBuilder::default(),
             panes: Vec::new(),
             diverges_at: None,
             snapshot_version: None,
             ring: None,
             observer_clock: WallTime::from_unix_secs(0),
             compared_ring: None,
-            part_rings: Vec::new(),
+            partition_rings: Vec::new(),
             ring_built_at: f64::MIN,
-            last_frame: None,
-            last_painted: 0.0,
+            last_frame_at: None,
+            last_painted_at: 0.0,
             is_opening: false,
-            last_tick: 0.0,
+            last_tick_at: 0.0,
             paint_millis: 0.0,
             is_frame_scheduled: false,
             needs_tick: true,
             frame_times: browser::frame_time_recorder("__ringside_lab_frames"),
-            last_seen: browser::window().map(|window| RecoveryPoint::register(window.into())),
+            recovery_point: browser::window().map(|window| RecoveryPoint::register(window.into())),
         }
     }
 
@@ -462,15 +465,15 @@ impl SimulatorState {
     /// snapshot is needed.
     fn try_update_messages(&mut self, now: f64) -> bool {
         let is_recent = self.snapshot_version.is_some() && now - self.ring_built_at < LARGE_REFRESH_MILLIS;
-        let mut is_enough = is_recent
+        let mut is_sufficient = is_recent
             && self.snapshot.nodes.len() > LARGE_CLUSTER_PODS
             && self.simulator.compared().is_none();
-        self.for_each_pane(|pane, content| is_enough = is_enough && pane.observe_traffic(content));
-        if is_enough {
+        self.for_each_pane(|pane, content| is_sufficient = is_sufficient && pane.update_traffic(content));
+        if is_sufficient {
             self.snapshot.now = self.simulator.now();
             collect_messages(self.simulator.simulation(), self.message_window(), &mut self.snapshot.messages);
         }
-        is_enough
+        is_sufficient
     }
 
     /// Takes the snapshots for the panes. `is_idle` means that no further frame is scheduled.
@@ -484,21 +487,21 @@ impl SimulatorState {
             messages: if has_messages { self.message_window() } else { Duration::ZERO },
             beliefs: shows(PaneKind::Beliefs),
         };
-        self.main_observer.observe(self.simulator.simulation(), request, &mut self.snapshot);
+        self.snapshot_builder.update(self.simulator.simulation(), request, &mut self.snapshot);
         // Building a ring costs more than reading it.
         let is_large = self.snapshot.nodes.len() > 100;
         let is_ring_due = force_rebuild || now - self.ring_built_at >= if is_large { 400.0 } else { 90.0 };
         if is_ring_due {
-            let newest = self.main_observer.newest();
+            let merged_ring = self.snapshot_builder.merged_ring();
             self.observer_clock =
-                observe_ring_from(newest, self.simulator.simulation(), observer, &mut self.ring);
+                observe_ring_from(merged_ring, self.simulator.simulation(), observer, &mut self.ring);
             self.ring_built_at = now;
         }
         if let Some(compared) = self.simulator.compared() {
-            self.compared_observer.observe(compared.simulation(), request, &mut self.compared_snapshot);
+            self.compared_builder.update(compared.simulation(), request, &mut self.compared_snapshot);
             if is_ring_due {
-                let newest = self.compared_observer.newest();
-                observe_ring_from(newest, compared.simulation(), observer, &mut self.compared_ring);
+                let merged_ring = self.compared_builder.merged_ring();
+                observe_ring_from(merged_ring, compared.simulation(), observer, &mut self.compared_ring);
             }
         }
     }
@@ -511,11 +514,11 @@ impl SimulatorState {
 
     /// The data of the current branch, or of the compared one.
     pub(super) fn content(&self, is_compared: bool) -> PaneContent<'_> {
-        let (snapshot, ring, branch, observer) = match self.simulator.compared() {
+        let (snapshot, ring, branch, builder) = match self.simulator.compared() {
             Some(branch) if is_compared => {
-                (&self.compared_snapshot, self.compared_ring.as_ref(), branch, &self.compared_observer)
+                (&self.compared_snapshot, self.compared_ring.as_ref(), branch, &self.compared_builder)
             }
-            _ => (&self.snapshot, self.ring.as_ref(), self.simulator.current(), &self.main_observer),
+            _ => (&self.snapshot, self.ring.as_ref(), self.simulator.current(), &self.snapshot_builder),
         };
         PaneContent {
             snapshot,
@@ -523,7 +526,7 @@ impl SimulatorState {
             ring,
             message_window: self.message_window(),
             simulation: branch.simulation(),
-            newest: observer.newest(),
+            merged_ring: builder.merged_ring(),
             steps: branch.steps(),
             diverges_at: self.diverges_at,
         }
@@ -553,7 +556,7 @@ impl SimulatorState {
         } else {
             TICK_MILLIS.max(BUSY_PAINT_DIVISOR * self.paint_millis)
         };
-        now - self.last_painted >= max_delay
+        now - self.last_painted_at >= max_delay
     }
 
     /// How many milliseconds of this frame the simulation may take.

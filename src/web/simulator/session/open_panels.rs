@@ -12,14 +12,14 @@ pub(crate) enum DrawerTab {
     Nodes,
     Log,
     Charts,
-    Pages,
+    Endpoints,
 }
 
-/// In pixels.
+/// The drawer's initial height, in pixels.
 pub(crate) const DEFAULT_DRAWER_HEIGHT: f64 = 304.0;
 
 impl DrawerTab {
-    pub(crate) const ALL: [Self; 4] = [Self::Log, Self::Charts, Self::Nodes, Self::Pages];
+    pub(crate) const ALL: [Self; 4] = [Self::Log, Self::Charts, Self::Nodes, Self::Endpoints];
     /// The tabs with a button on the diagram. The others are reached from the open drawer.
     pub(crate) const PRIMARY: [Self; 2] = [Self::Log, Self::Charts];
 
@@ -28,7 +28,7 @@ impl DrawerTab {
             Self::Nodes => "Nodes",
             Self::Log => "Logs",
             Self::Charts => "Charts",
-            Self::Pages => "Pages",
+            Self::Endpoints => "Pages",
         }
     }
 
@@ -38,11 +38,11 @@ impl DrawerTab {
             Self::Nodes => "nodes",
             Self::Log => "log",
             Self::Charts => "charts",
-            Self::Pages => "pages",
+            Self::Endpoints => "pages",
         }
     }
 
     pub(crate) fn from_key(key: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|drawer| drawer.key() == key)
+        Self::ALL.into_iter().find(|tab| tab.key() == key)
     }
 }

@@ -55,8 +55,8 @@ pub(crate) struct Pane {
     /// Whether the pane shows the compared branch instead of the current one.
     pub(crate) is_compared: bool,
     surface: Surface,
-    cluster: ClusterDiagram,
-    beliefs: BeliefMatrix,
+    cluster_diagram: ClusterDiagram,
+    belief_matrix: BeliefMatrix,
     timeline: TimelineDiagram,
     /// The time range of the timeline, if the user has zoomed or panned.
     pub(crate) window: Option<TimeWindow>,
@@ -65,7 +65,7 @@ pub(crate) struct Pane {
     /// A line being dragged from a node.
     pub(crate) drag: Option<(u32, Point)>,
     /// A line being dragged across the diagram to cut the network.
-    pub(crate) cut: Option<(Point, Point)>,
+    pub(crate) cut_line: Option<(Point, Point)>,
     /// The suggested remedy, and a free position for its button.
     pub(crate) remedy: Option<(Remedy, Point)>,
     adviser: Adviser,
@@ -86,7 +86,8 @@ pub(crate) struct PaneContent<'a> {
     /// The minimum virtual time for which a message is drawn.
     pub(crate) message_window: Duration,
     pub(crate) simulation: &'a Simulation,
-    pub(crate) newest: &'a Desc,
+    /// The newest entry of every instance in any process.
+    pub(crate) merged_ring: &'a Desc,
     /// The run's commands, both executed and scheduled.
     pub(crate) steps: &'a [TimedCommand],
     /// When this run and the compared one start to differ.
@@ -100,16 +101,16 @@ impl Pane {
             kind,
             is_compared,
             surface,
-            cluster: ClusterDiagram::new(StreamSelection {
+            cluster_diagram: ClusterDiagram::new(StreamSelection {
                 tenant: String::new(),
                 labels: Labels::default(),
             }),
-            beliefs: BeliefMatrix::new(),
+            belief_matrix: BeliefMatrix::new(),
             timeline: TimelineDiagram::new(),
             window: None,
             hover: None,
             drag: None,
-            cut: None,
+            cut_line: None,
             remedy: None,
             adviser: Adviser::default(),
             reduced_motion: browser::prefers_reduced_motion(),
@@ -117,72 +118,72 @@ impl Pane {
     }
 
     /// Reloads the theme's colours.
-    pub(crate) fn restyle(&mut self) {
+    pub(crate) fn reload_theme(&mut self) {
         self.surface.load_theme_colours();
     }
 
-    /// The cluster diagram, as last observed.
-    pub(crate) fn picture(&self) -> &ClusterDiagram {
-        &self.cluster
+    /// The cluster diagram, as of the last update.
+    pub(crate) fn diagram(&self) -> &ClusterDiagram {
+        &self.cluster_diagram
     }
 
     /// Updates the cluster diagram to the current instant.
-    pub(crate) fn observe(&mut self, content: PaneContent<'_>, tenant: &str, labels: Option<&Labels>) {
+    pub(crate) fn update(&mut self, content: PaneContent<'_>, tenant: &str, labels: Option<&Labels>) {
         if self.kind != PaneKind::Cluster {
             return;
         }
-        if let Some(labels) = labels.filter(|labels| **labels != self.cluster.traced.labels) {
-            self.cluster.traced.labels = labels.clone();
+        if let Some(labels) = labels.filter(|labels| **labels != self.cluster_diagram.traced.labels) {
+            self.cluster_diagram.traced.labels = labels.clone();
         }
-        tenant.clone_into(&mut self.cluster.traced.tenant);
-        let PaneContent { newest, simulation, snapshot, message_window, .. } = content;
-        self.cluster.observe_from(newest, simulation, snapshot.observer, message_window);
+        tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
+        let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
+        self.cluster_diagram.update_from(merged_ring, simulation, snapshot.observer, message_window);
     }
 
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
-    pub(crate) fn observe_traffic(&mut self, content: PaneContent<'_>) -> bool {
+    pub(crate) fn update_traffic(&mut self, content: PaneContent<'_>) -> bool {
         match self.kind {
-            PaneKind::Cluster => self.cluster.observe_traffic(content.simulation, content.message_window),
+            PaneKind::Cluster => self.cluster_diagram.update_traffic(content.simulation, content.message_window),
             PaneKind::Beliefs => false,
             PaneKind::Timeline => true,
         }
     }
 
-    /// Paints the last observed state.
+    /// Paints the state from the last update.
     pub(crate) fn paint(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
         let Some(size) = self.surface.fit_to_element() else { return };
         let PaneContent { snapshot, history, simulation, steps, diverges_at, .. } = content;
         let interaction = Interaction {
-            node: selection.node(),
+            node: selection.pod_index(),
             hover: self.hover,
             message: match selection {
                 MenuTarget::Message(message) => Some(message),
                 _ => None,
             },
             drag: self.drag,
-            cut: self.cut,
+            cut: self.cut_line,
             reduced_motion: self.reduced_motion,
         };
         match self.kind {
             PaneKind::Cluster => {
-                let cluster = &mut self.cluster;
+                let diagram = &mut self.cluster_diagram;
                 let remedy = if self.is_compared {
                     None
                 } else {
-                    self.adviser.advise(cluster, simulation, steps, interaction.node).cloned()
+                    self.adviser.advise(diagram, simulation, steps, interaction.node).cloned()
                 };
                 let mut button_position = None;
                 self.surface.paint(|scene| {
-                    cluster.paint(&interaction, size, scene);
+                    diagram.paint(&interaction, size, scene);
                     button_position = remedy
                         .as_ref()
-                        .and_then(|remedy| cluster.button_position(&remedy.words, remedy.pod, size, scene));
+                        .and_then(|remedy| diagram.button_position(&remedy.words, remedy.pod, size, scene));
                 });
                 self.remedy = remedy.zip(button_position);
             }
             PaneKind::Beliefs => {
-                let beliefs = &mut self.beliefs;
-                self.surface.paint(|scene| beliefs.paint(snapshot, &interaction, size, scene));
+                let matrix = &mut self.belief_matrix;
+                self.surface.paint(|scene| matrix.paint(snapshot, &interaction, size, scene));
             }
             PaneKind::Timeline => {
                 let window = self.window.unwrap_or_else(|| default_window(content));
@@ -199,11 +200,11 @@ impl Pane {
     }
 
     /// What is under a point, within `tolerance` pixels.
-    pub(crate) fn hit(&self, at: Point, tolerance: f64) -> Option<Hover> {
+    pub(crate) fn hit_test(&self, point: Point, tolerance: f64) -> Option<Hover> {
         match self.kind {
-            PaneKind::Cluster => self.cluster.hit(at, tolerance),
-            PaneKind::Beliefs => self.beliefs.hit_test(at).map(Hover::from),
-            PaneKind::Timeline => self.timeline.hit_test(at, tolerance),
+            PaneKind::Cluster => self.cluster_diagram.hit_test(point, tolerance),
+            PaneKind::Beliefs => self.belief_matrix.hit_test(point).map(Hover::from),
+            PaneKind::Timeline => self.timeline.hit_test(point, tolerance),
         }
     }
 
@@ -214,19 +215,20 @@ impl Pane {
 
     /// Whether the pane shows a cluster that has split into several rings.
     pub(crate) fn is_split(&self) -> bool {
-        self.kind == PaneKind::Cluster && self.cluster.ring_count() > 1
+        self.kind == PaneKind::Cluster && self.cluster_diagram.ring_count() > 1
     }
 
-    /// The status and a short label for pushes and for queries. A split cluster reports its worst side.
-    pub(crate) fn outlook(&self) -> Option<[(Availability, String); 2]> {
-        let (push, query) = self.cluster.worst_outlooks()?;
+    /// The availability and a short label for pushes and for queries. A split cluster reports its worst
+    /// partition.
+    pub(crate) fn request_labels(&self) -> Option<[(Availability, String); 2]> {
+        let (push, query) = self.cluster_diagram.worst_outcomes()?;
         Some([(push.service, push_label(push)), (query.service, query_label(query).to_owned())])
     }
 
     /// The pods that the line being dragged would separate from the others.
     pub(crate) fn pending_partition(&self) -> Option<PartitionGesture> {
-        let (from, to) = self.cut?;
-        self.cluster.cut(from, to)
+        let (from, to) = self.cut_line?;
+        self.cluster_diagram.partition_gesture(from, to)
     }
 
     /// The instant at position `x` of the timeline.
@@ -235,9 +237,9 @@ impl Pane {
     }
 
     /// Zooms the timeline around a point. Other diagrams don't zoom.
-    pub(crate) fn zoom(&mut self, content: PaneContent<'_>, at: Point, factor: f64) {
+    pub(crate) fn zoom(&mut self, content: PaneContent<'_>, point: Point, factor: f64) {
         if self.kind == PaneKind::Timeline {
-            let instant = self.timeline.instant_at(at.x);
+            let instant = self.timeline.instant_at(point.x);
             let mut window = self.window.unwrap_or_else(|| default_window(content));
             window.zoom_at(instant, factor);
             self.window = Some(window);
@@ -258,20 +260,20 @@ impl Pane {
     }
 }
 
-/// Covers the recorded history and the scheduled commands, rounded up to whole minutes so that the scale
-/// rarely changes.
+/// The timeline's default range. It covers the recorded history and the scheduled commands, rounded up to
+/// whole minutes so that the scale rarely changes.
 fn default_window(PaneContent { history, snapshot, steps, .. }: PaneContent<'_>) -> TimeWindow {
     const MINUTES: [u64; 12] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 240, 600];
-    /// Commands further ahead are left out, so that they don't compress the present.
+    /// Commands further ahead than this are left out, so that they don't compress the recorded history.
     const MAX_LOOKAHEAD: Duration = Duration::from_secs(600);
 
     let explored = history.explored.max(snapshot.now);
-    let planned = steps
+    let last_command_at = steps
         .iter()
         .map(|step| Instant::START + step.at.0)
         .filter(|at| *at <= explored + MAX_LOOKAHEAD)
         .max();
-    let end = planned.map_or(explored, |planned| planned.max(explored));
+    let end = last_command_at.map_or(explored, |last_command_at| last_command_at.max(explored));
     let end = end + end.since(Instant::START) / 20;
     let round_ends = MINUTES.map(|minutes| Instant::START + Duration::from_secs(minutes * 60));
     TimeWindow {

@@ -14,12 +14,12 @@ use crate::simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
 
-/// The running cluster, and the cluster with the draft applied.
+/// The settings of the running cluster, and the settings with the draft applied.
 pub(crate) struct ClusterSettings {
     pub(crate) running: Scenario,
     pub(crate) edited: Scenario,
     pub(crate) running_values: SettingValues,
-    pub(crate) values: SettingValues,
+    pub(crate) edited_values: SettingValues,
     /// Why the draft can't be applied to the running cluster.
     pub(crate) draft_error: Option<String>,
 }
@@ -34,13 +34,13 @@ impl PartialEq for ClusterSettings {
 impl ClusterSettings {
     /// Whether a setting differs from its default. The seed and the run's length never count as changed.
     pub(crate) fn is_changed(&self, path: &str, setting: &Setting) -> bool {
-        setting.section != SettingSection::Run && !self.values.is_default(path)
+        setting.section != SettingSection::Run && !self.edited_values.is_default(path)
     }
 }
 
 /// The context that the panel provides to its components.
 #[derive(Clone, Copy)]
-pub(crate) struct PanelContext {
+pub(crate) struct SettingsPanelContext {
     pub(crate) session: SimulatorSession,
     pub(crate) draft: RwSignal<SettingsDraft>,
     state: Memo<Option<Arc<ClusterSettings>>>,
@@ -48,12 +48,12 @@ pub(crate) struct PanelContext {
     pub(crate) only_changed: RwSignal<bool>,
 }
 
-impl PanelContext {
+impl SettingsPanelContext {
     pub(crate) fn new(session: SimulatorSession) -> Self {
         let draft = RwSignal::new(SettingsDraft::default());
         // Commands change settings as time passes, so track how many have run.
-        let progress = Memo::new(move |_| {
-            let edits = session.edits.get();
+        let command_progress = Memo::new(move |_| {
+            let edits = session.edit_count.get();
             let executed = session.read(|state| {
                 script::executed_count(state.simulator.current().steps(), just_after(state.now()))
             });
@@ -61,7 +61,7 @@ impl PanelContext {
         });
         let running = Memo::new(move |_| {
             // Leptos only re-evaluates a memo that is read.
-            progress.with(|_| ());
+            command_progress.with(|_| ());
             session
                 .with(|state| {
                     settings::effective_scenario(
@@ -77,20 +77,20 @@ impl PanelContext {
                 Ok(edited) => (edited, None),
                 Err(error) => (running.clone(), Some(error.to_string())),
             };
-            let (running_values, values) =
+            let (running_values, edited_values) =
                 (SettingValues::from_scenario(&running), SettingValues::from_scenario(&edited));
-            Some(Arc::new(ClusterSettings { running, edited, running_values, values, draft_error }))
+            Some(Arc::new(ClusterSettings { running, edited, running_values, edited_values, draft_error }))
         });
         // The draft is discarded when the scenario changes.
-        let cluster = Memo::new(move |_| {
-            session.edits.track();
+        let scenario_identity = Memo::new(move |_| {
+            session.edit_count.track();
             session.with(|state| {
                 let scenario = state.simulator.current().scenario();
                 (scenario.name, scenario.options)
             })
         });
         Effect::new(move |previous_run: Option<()>| {
-            cluster.with(|_| ());
+            scenario_identity.with(|_| ());
             if previous_run.is_some() {
                 draft.set(SettingsDraft::default());
             }
@@ -124,7 +124,7 @@ impl PanelContext {
         if self.session.send_commands(vec![command]) {
             Ok(())
         } else {
-            Err(self.session.problem.get_untracked().unwrap_or_default())
+            Err(self.session.error_message.get_untracked().unwrap_or_default())
         }
     }
 

@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use crate::simulator::setup::settings::{Setting, SettingKind, is_live};
-use crate::web::simulator::session::settings_state::{ClusterSettings, PanelContext};
+use crate::web::simulator::session::settings_state::{ClusterSettings, SettingsPanelContext};
 
 /// Gives each field a unique element ID, because a setting may appear more than once.
 static NEXT_FIELD_ID: AtomicU32 = AtomicU32::new(0);
@@ -20,11 +20,11 @@ pub(crate) fn SettingField(
     #[prop(optional)]
     label: Option<&'static str>,
 ) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let label = label.unwrap_or(setting.label);
     let id = format!("lab-field-{}", NEXT_FIELD_ID.fetch_add(1, Ordering::Relaxed));
     let path = StoredValue::new(path);
-    let current_text = move |state: &ClusterSettings| path.with_value(|path| state.values.text(path));
+    let current_text = move |state: &ClusterSettings| path.with_value(|path| state.edited_values.text(path));
     let value = Memo::new(move |_| panel.with(current_text));
     let running_value =
         Memo::new(move |_| panel.with(|state| path.with_value(|path| state.running_values.text(path))));
@@ -37,7 +37,7 @@ pub(crate) fn SettingField(
         is_valid
     };
     let is_changed = Memo::new(move |_| value.with(|value| value != setting.default));
-    let is_pending = Memo::new(move |_| value.with(|value| running_value.with(|before| value != before)));
+    let is_pending = Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
     let is_visible = Memo::new(move |_| path.with_value(|path| panel.is_visible(path, setting)));
     let default = if setting.default.is_empty() { "nothing" } else { setting.default };
     let applies_live = path.with_value(|path| is_live(path));
@@ -53,7 +53,7 @@ pub(crate) fn SettingField(
                 aria-expanded=move || is_help_open.get().to_string()
                 on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
                 <span id=name_id.clone()>{label}</span>
-                {setting.loki.map(|key| view! { <code>{breakable(last_two_segments(key))}</code> })}
+                {setting.loki.map(|key| view! { <code>{breakable_path(last_two_segments(key))}</code> })}
                 {applies_live.then(|| view! {
                     <span class="lab-live" title="Applied at once to a running cluster">"live"</span>
                 })}
@@ -73,8 +73,8 @@ pub(crate) fn SettingField(
                 </Show>
                 <Show when=move || is_pending.get()>
                     <p class="warn">{move || match running_value.get() {
-                        before if before.is_empty() => "Waits for a restart.".to_owned(),
-                        before => format!("Waits for a restart; now {before}."),
+                        running if running.is_empty() => "Waits for a restart.".to_owned(),
+                        running => format!("Waits for a restart; now {running}."),
                     }}</p>
                 </Show>
                 <Show when=move || is_help_open.get()>
@@ -99,7 +99,7 @@ fn SettingInput(
 ) -> impl IntoView {
     match setting.kind {
         SettingKind::Bool => {
-            let change = move |event: leptos::ev::Event| {
+            let on_change = move |event: leptos::ev::Event| {
                 if !submit.run(event_target_checked(&event).to_string())
                     && let Some(input) = input_of(&event)
                 {
@@ -108,12 +108,12 @@ fn SettingInput(
             };
             view! {
                 <input type="checkbox" aria-labelledby=name_id aria-describedby=note_id
-                    prop:checked=move || value.with(|value| value == "true") on:change=change />
+                    prop:checked=move || value.with(|value| value == "true") on:change=on_change />
             }
             .into_any()
         }
         SettingKind::Choice(choices) => {
-            let change = move |event: leptos::ev::Event| {
+            let on_change = move |event: leptos::ev::Event| {
                 let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
                 if !submit.run(event_target_value(&event))
                     && let Some(select) = select
@@ -122,7 +122,7 @@ fn SettingInput(
                 }
             };
             view! {
-                <select aria-labelledby=name_id aria-describedby=note_id prop:value=move || value.get() on:change=change>
+                <select aria-labelledby=name_id aria-describedby=note_id prop:value=move || value.get() on:change=on_change>
                     {choices.iter().map(|choice| view! {
                         <option value=*choice selected=move || value.with(|value| value == choice)>{*choice}</option>
                     }).collect_view()}
@@ -186,7 +186,7 @@ fn TextInput(
             commit(&input);
         }
     };
-    let mode = match kind {
+    let input_mode = match kind {
         SettingKind::Count { .. } => "numeric",
         SettingKind::Percent => "decimal",
         _ => "text",
@@ -206,7 +206,7 @@ fn TextInput(
         commit(&input);
     };
     view! {
-        <input type="text" inputmode=mode class="mono" autocomplete="off" spellcheck="false"
+        <input type="text" inputmode=input_mode class="mono" autocomplete="off" spellcheck="false"
             aria-labelledby=name_id aria-describedby=note_id aria-invalid=invalid
             prop:value=move || value.get() on:change=change on:keydown=on_key_down
             on:focus=move |event| if let Some(input) = input_of(&event) { input.select() } />
@@ -223,6 +223,6 @@ fn last_two_segments(path: &'static str) -> &'static str {
 }
 
 /// Renders a path so that it can wrap after each `.` and `_`.
-fn breakable(path: &'static str) -> impl IntoView {
+fn breakable_path(path: &'static str) -> impl IntoView {
     path.split_inclusive(['.', '_']).map(|segment| view! { {segment}<wbr /> }).collect_view()
 }

@@ -1,6 +1,8 @@
+//! A collapsible section of the settings panel.
+
 use leptos::prelude::*;
 
-use crate::web::simulator::session::settings_state::PanelContext;
+use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
 /// A collapsible section. Its content is only rendered while it is open.
 #[component]
@@ -13,7 +15,7 @@ pub(crate) fn Collapsible(
     key: &'static str,
     children: ChildrenFn,
 ) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let opened = RwSignal::new(false);
     let is_open = move || opened.get() || panel.is_searching();
     let children = StoredValue::new(children);

@@ -7,7 +7,7 @@ use super::fold::Collapsible;
 use crate::sim::Target;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::SettingEdit;
-use crate::web::simulator::session::settings_state::PanelContext;
+use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
 /// Ingester counts that have a button; any other count can be typed.
 const PRESET_SIZES: [&str; 5] = ["3", "6", "10", "30", "100"];
@@ -15,7 +15,7 @@ const PRESET_SIZES: [&str; 5] = ["3", "6", "10", "30", "100"];
 /// Fields for the numbers of ingesters and zones, shown if there is a single ingester group.
 #[component]
 pub(crate) fn IngesterFields() -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let layout = Memo::new(move |_| panel.with(|state| settings::ingester_layout(&state.edited)));
     let group = Memo::new(move |_| layout.get().map(|layout| layout.group));
     let zones = move || layout.get().map_or(1, |layout| layout.zones);
@@ -35,12 +35,12 @@ pub(crate) fn IngesterFields() -> impl IntoView {
         error_message.set(result.err());
     };
     let count_setting = settings::group_settings().iter().find(|setting| setting.path == "count");
-    let hidden = move || panel.is_searching();
+    let is_hidden = move || panel.is_searching();
     view! {
         {move || group.get().zip(count_setting).map(|(group, setting)| view! {
             <SettingField path=format!("groups.{group}.count") setting label="Ingesters" />
             <PresetSizeButtons path=format!("groups.{group}.count") />
-            <div class="lab-field" class:gone=hidden data-testid="field-zones">
+            <div class="lab-field" class:gone=is_hidden data-testid="field-zones">
                 <button type="button" class="lab-what" aria-expanded=move || is_help_open.get().to_string()
                     on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
                     <span id="lab-zones-name">"Zones"</span>
@@ -62,9 +62,9 @@ pub(crate) fn IngesterFields() -> impl IntoView {
 
 #[component]
 fn PresetSizeButtons(path: String) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let path = StoredValue::new(path);
-    let count = Memo::new(move |_| panel.with(|state| path.with_value(|path| state.values.text(path))));
+    let count = Memo::new(move |_| panel.with(|state| path.with_value(|path| state.edited_values.text(path))));
     let error_message = RwSignal::new(None::<String>);
     view! {
         <div class="segments lab-sizes" role="group" aria-label="Usual numbers of ingesters"
@@ -82,7 +82,7 @@ fn PresetSizeButtons(path: String) -> impl IntoView {
 /// All groups, each with its settings.
 #[component]
 pub(crate) fn GroupList() -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let count = Memo::new(move |_| panel.with(|state| state.edited.options.groups.len()));
     let has_match = move || {
         settings::group_settings().iter().any(|setting| setting.matches_query(&panel.current_query()))
@@ -122,7 +122,7 @@ pub(crate) fn GroupList() -> impl IntoView {
 
 #[component]
 fn GroupView(number: usize) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let name = Memo::new(move |_| {
         panel
             .with(|state| state.edited.options.groups.get(number).map(|group| group.name.clone()))

@@ -12,7 +12,7 @@ use groups::{GroupList, IngesterFields};
 use leptos::prelude::*;
 use yaml::LokiYaml;
 
-use super::session::settings_state::PanelContext;
+use super::session::settings_state::SettingsPanelContext;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::{SettingSection, SettingsDraft};
 
@@ -22,12 +22,12 @@ const TOP_SETTINGS: [&str; 4] =
 
 #[component]
 pub(super) fn ClusterPanel() -> impl IntoView {
-    let panel = PanelContext::new(expect_context());
+    let panel = SettingsPanelContext::new(expect_context());
     provide_context(panel);
-    let changed = Memo::new(move |_| {
+    let changed_count = Memo::new(move |_| {
         panel.with(|state| {
             state
-                .values
+                .edited_values
                 .changed()
                 .iter()
                 .filter(|change| state.is_changed(&change.path, change.setting))
@@ -49,7 +49,7 @@ pub(super) fn ClusterPanel() -> impl IntoView {
             <label class="check">
                 <input type="checkbox" data-testid="settings-changed" prop:checked=move || panel.only_changed.get()
                     on:change=move |event| panel.only_changed.set(event_target_checked(&event)) />
-                {move || match changed.get() {
+                {move || match changed_count.get() {
                     0 => "Only changed settings (none)".to_owned(),
                     count => format!("Only changed settings ({count})"),
                 }}
@@ -70,7 +70,7 @@ pub(super) fn ClusterPanel() -> impl IntoView {
 /// The settings in one section.
 #[component]
 fn SectionView(section: SettingSection) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let section_settings = move || {
         settings::all()
             .filter(move |setting| setting.section == section && !TOP_SETTINGS.contains(&setting.path))
@@ -97,7 +97,7 @@ fn SectionView(section: SettingSection) -> impl IntoView {
 /// The changes that wait for a restart.
 #[component]
 fn PendingChanges() -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let descriptions =
         Memo::new(move |_| panel.with(|state| panel.draft.with(|draft| draft.describe(&state.running))));
     let draft_error = move || panel.with(|state| state.draft_error.clone());

@@ -6,12 +6,12 @@ use super::fold::Collapsible;
 use crate::simulator::setup::yaml::to_loki_yaml;
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::settings_state::PanelContext;
+use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
 /// A collapsible section with the configuration, to copy or save.
 #[component]
 pub(crate) fn LokiYaml() -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let include_defaults = RwSignal::new(false);
     view! {
         <div class:gone=move || panel.is_searching()>
@@ -24,7 +24,7 @@ pub(crate) fn LokiYaml() -> impl IntoView {
 
 #[component]
 fn YamlText(include_defaults: RwSignal<bool>) -> impl IntoView {
-    let panel = expect_context::<PanelContext>();
+    let panel = expect_context::<SettingsPanelContext>();
     let session = expect_context::<SimulatorSession>();
     let text =
         Memo::new(move |_| panel.with(|state| to_loki_yaml(&state.edited.options, include_defaults.get())));

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::web::browser;
 
-/// `rows` is the number of visible lines.
+/// A labelled, read-only text area with a Copy button. `rows` is the number of visible lines.
 #[component]
 pub(super) fn CopyField(
     label: &'static str,
@@ -29,7 +29,7 @@ pub(super) fn CopyField(
     let copy = move |_| {
         let text = text.get_untracked();
         leptos::task::spawn_local(async move {
-            let copied = browser::copy(text).await;
+            let copied = browser::copy_to_clipboard(text).await;
             copy_result.set(Some(copied));
             if !copied {
                 select();

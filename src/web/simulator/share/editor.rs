@@ -16,7 +16,7 @@ use crate::loki::service::Availability;
 use crate::simulator::share::{
     EmbedFormat, EmbedOptions, EmbedTheme, LinkTooLong, Permalink, figure_attributes,
 };
-use crate::simulator::story::{DEFAULT_STREAM, stream_of};
+use crate::simulator::story::{DEFAULT_STREAM, stream_to_trace};
 use crate::web::browser;
 use crate::web::simulator::playback::commands::safe_file_name;
 use crate::web::simulator::session::SimulatorSession;
@@ -26,7 +26,7 @@ use crate::web::simulator::stage::image_export;
 /// The author's choices in the editor.
 #[derive(Clone, Copy)]
 pub(super) struct EmbedDraft {
-    form: RwSignal<EmbedFormat>,
+    format: RwSignal<EmbedFormat>,
     options: RwSignal<EmbedOptions>,
     /// The maximum number of steps for reaching the goal.
     max_steps: RwSignal<Option<u32>>,
@@ -35,14 +35,15 @@ pub(super) struct EmbedDraft {
 impl Default for EmbedDraft {
     fn default() -> Self {
         Self {
-            form: RwSignal::new(EmbedFormat::Frame),
+            format: RwSignal::new(EmbedFormat::Frame),
             options: RwSignal::default(),
             max_steps: RwSignal::new(None),
         }
     }
 }
 
-const FORMS: [(EmbedFormat, &str, &str); 5] = [
+/// Each embed format with its label and its test ID.
+const FORMATS: [(EmbedFormat, &str, &str); 5] = [
     (EmbedFormat::Frame, "Frame", "frame"),
     (EmbedFormat::Element, "Element", "element"),
     (EmbedFormat::Block, "Markdown", "block"),
@@ -50,9 +51,9 @@ const FORMS: [(EmbedFormat, &str, &str); 5] = [
     (EmbedFormat::File, "File", "file"),
 ];
 
-/// Explains where an embed form is suitable.
-const fn usage_note(form: EmbedFormat) -> &'static str {
-    match form {
+/// Explains where an embed format is suitable.
+const fn usage_note(format: EmbedFormat) -> &'static str {
+    match format {
         EmbedFormat::Frame => "For handbooks and wikis that allow frames, as nearly all do.",
         EmbedFormat::Element => {
             "For your own HTML. The figure takes the width of your page, and the height it needs."
@@ -65,10 +66,10 @@ const fn usage_note(form: EmbedFormat) -> &'static str {
     }
 }
 
-/// The themes that a form offers, with its default first.
-const fn themes(form: EmbedFormat) -> [(EmbedTheme, &'static str); 3] {
+/// The themes that a format offers, with its default first.
+const fn themes(format: EmbedFormat) -> [(EmbedTheme, &'static str); 3] {
     let (light, dark) = ((EmbedTheme::Light, "Light"), (EmbedTheme::Dark, "Dark"));
-    match form {
+    match format {
         EmbedFormat::Frame => [light, dark, (EmbedTheme::Around, "As the reader’s system")],
         EmbedFormat::Picture => [light, dark, (EmbedTheme::Around, "Both, for GitHub")],
         EmbedFormat::File => [(EmbedTheme::Around, "As the reader’s system"), light, dark],
@@ -82,12 +83,12 @@ pub(super) fn EmbedEditor(
     shared: Memo<Option<Permalink>>,
     has_picture: Signal<bool>,
 ) -> impl IntoView {
-    let EmbedDraft { form: chosen_form, options, max_steps } = draft;
-    let form = Memo::new(move |_| match chosen_form.get() {
+    let EmbedDraft { format: chosen_format, options, max_steps } = draft;
+    let form = Memo::new(move |_| match chosen_format.get() {
         EmbedFormat::Picture if !has_picture.get() => EmbedFormat::Frame,
-        form => form,
+        format => format,
     });
-    let is_picture = Memo::new(move |_| form.get() == EmbedFormat::Picture);
+    let is_image = Memo::new(move |_| form.get() == EmbedFormat::Picture);
     let goals = offered_goals(expect_context::<SimulatorSession>());
     // Drop a goal that isn't offered at this instant.
     let effective_options = Memo::new(move |_| {
@@ -100,23 +101,23 @@ pub(super) fn EmbedEditor(
         options
     });
     let figure = Memo::new(move |_| {
-        shared.with(|shared| {
-            effective_options.with(|options| figure_attributes(shared.as_ref()?, options, form.get()).ok())
+        shared.with(|permalink| {
+            effective_options.with(|options| figure_attributes(permalink.as_ref()?, options, form.get()).ok())
         })
     });
     let name = Memo::new(move |_| {
-        shared.with(|shared| {
-            shared.as_ref().map_or_else(String::new, |shared| safe_file_name(&shared.scenario.name))
+        shared.with(|permalink| {
+            permalink.as_ref().map_or_else(String::new, |permalink| safe_file_name(&permalink.scenario.name))
         })
     });
     let snippet = Signal::derive(move || {
-        let snippet_for = |shared: &Permalink| {
+        let snippet_for = |permalink: &Permalink| {
             name.with(|name| {
                 effective_options
-                    .with(|options| form.get().snippet(&browser::site_url(), shared, options, name))
+                    .with(|options| form.get().snippet(&browser::site_url(), permalink, options, name))
             })
         };
-        shared.with(|shared| shared.as_ref().map(snippet_for)).unwrap_or(Ok(String::new()))
+        shared.with(|permalink| permalink.as_ref().map(snippet_for)).unwrap_or(Ok(String::new()))
     });
     let text = Signal::derive(move || snippet.get().unwrap_or_else(|LinkTooLong { .. }| String::new()));
     let is_embeddable = move || figure.with(Option::is_some);
@@ -126,14 +127,14 @@ pub(super) fn EmbedEditor(
     view! {
         <section class="share-page" aria-labelledby="share-page-title">
             <h3 id="share-page-title">"Put it into a page"</h3>
-            <FormatButtons form chosen_form has_picture />
+            <FormatButtons form chosen_form=chosen_format has_picture />
             <p class="note">{move || usage_note(form.get())}</p>
             <Show when=is_embeddable fallback=|| view! {
                 <p class="warn">"This run is too long for that. Choose File, or save it for the simulator."</p>
             }>
                 <div class="share-editor">
                     <div class="share-preview" node_ref=preview data-testid="share-preview">
-                        <Show when=move || is_picture.get() fallback=move || view! { <Preview figure /> }>
+                        <Show when=move || is_image.get() fallback=move || view! { <Preview figure /> }>
                             <ImagePreview effective_options />
                         </Show>
                     </div>
@@ -161,7 +162,7 @@ fn FormatButtons(
 ) -> impl IntoView {
     view! {
         <div class="segments" role="group" aria-label="How">
-            {FORMS.into_iter().map(|(choice, name, key)| view! {
+            {FORMATS.into_iter().map(|(choice, name, key)| view! {
                 <Show when=move || choice != EmbedFormat::Picture || has_picture.get()>
                     <button type="button" class="segment" data-testid=format!("share-{key}")
                         aria-pressed=move || (form.get() == choice).to_string()
@@ -190,9 +191,9 @@ fn keep_caption_in_view(preview: NodeRef<leptos::html::Div>, effective_options: 
 /// The goals that aren't met yet and can be reached, each as its attribute value and its label.
 fn offered_goals(session: SimulatorSession) -> Memo<Vec<(&'static str, &'static str)>> {
     Memo::new(move |_| {
-        session.edits.track();
-        let outlook = session.read(|state| cluster_pane(&state.panes, false)?.outlook());
-        let Some([(push, _), (query, _)]) = outlook.flatten() else { return Vec::new() };
+        session.edit_count.track();
+        let labels = session.read(|state| cluster_pane(&state.panes, false)?.request_labels());
+        let Some([(push, _), (query, _)]) = labels.flatten() else { return Vec::new() };
         vec![
             match query {
                 Availability::Fails => ("queries work", "Queries work again"),
@@ -206,12 +207,12 @@ fn offered_goals(session: SimulatorSession) -> Memo<Vec<(&'static str, &'static 
     })
 }
 
-/// The live figure, as readers will see it.
+/// A preview of the live figure, as it will appear in the host page.
 #[component]
 fn Preview(figure: Memo<Option<Vec<(String, String)>>>) -> impl IntoView {
-    let holder = NodeRef::<leptos::html::Div>::new();
+    let container = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |existing: Option<Option<web_sys::Element>>| {
-        let holder = holder.get()?;
+        let container = container.get()?;
         let element = match existing.flatten() {
             Some(element) => element,
             None => {
@@ -223,11 +224,11 @@ fn Preview(figure: Memo<Option<Vec<(String, String)>>>) -> impl IntoView {
         figure.with(|figure| sync_attributes(&element, figure.as_deref().unwrap_or_default()));
         // The figure starts when it is attached, so attach it only after its attributes are set.
         if !element.is_connected() {
-            let _ = holder.append_child(&element);
+            let _ = container.append_child(&element);
         }
         Some(element)
     });
-    view! { <div node_ref=holder></div> }
+    view! { <div node_ref=container></div> }
 }
 
 /// Sets exactly these attributes on the element; only `class` and `style` are left alone.
@@ -257,14 +258,14 @@ fn sync_attributes(element: &web_sys::Element, attributes: &[(String, String)]) 
 #[component]
 fn ImagePreview(effective_options: Memo<EmbedOptions>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let picture = move || {
-        session.edits.track();
+    let svg = move || {
+        session.edit_count.track();
         session.tick.track();
         image_export::render_svg(session, is_dark(&effective_options.get())).unwrap_or_default()
     };
     view! {
         <figure>
-            <div inner_html=picture></div>
+            <div inner_html=svg></div>
             <figcaption class="note">{move || effective_options.with(|options| options.caption.clone())}</figcaption>
         </figure>
     }
@@ -360,11 +361,11 @@ fn EmbedFields(
 fn StreamField() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let error_message = RwSignal::new(None::<String>);
-    let change = move |event: ev::Event| {
+    let on_change = move |event: ev::Event| {
         let text = event_target_value(&event);
         let default_stream = || {
             session
-                .with(|state| stream_of(&state.simulator.current().scenario().name))
+                .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
                 .unwrap_or(DEFAULT_STREAM)
         };
         let text = if text.trim().is_empty() { default_stream().to_owned() } else { text };
@@ -381,7 +382,7 @@ fn StreamField() -> impl IntoView {
         <label>"Log stream"
             <input type="text" class="mono" spellcheck="false" data-testid="share-stream"
                 aria-invalid=move || error_message.with(Option::is_some).to_string()
-                prop:value=move || session.labels.get() on:change=change />
+                prop:value=move || session.labels.get() on:change=on_change />
         </label>
         <p class="error" role="alert">{error_message}</p>
     }
@@ -390,18 +391,19 @@ fn StreamField() -> impl IntoView {
 /// Edits the simulator's current time, at which the figure begins.
 #[component]
 fn TimeField() -> impl IntoView {
-    /// The embedding page has to simulate up to this time before it shows anything.
+    /// The latest time at which a figure may begin. The host page has to simulate up to that time before it
+    /// shows anything.
     const MAX_START_TIME: Duration = Duration::from_secs(3_600);
 
     let session = expect_context::<SimulatorSession>();
     let is_invalid = RwSignal::new(false);
     let now = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         let now = session.read(|state| state.now().since(Instant::START)).unwrap_or_default();
         // Only the displayed text is rounded to milliseconds.
         duration::format(Duration::from_millis(now.as_millis() as u64))
     });
-    let change = move |event: ev::Event| {
+    let on_change = move |event: ev::Event| {
         let at = Instant::parse(&event_target_value(&event))
             .filter(|at| at.since(Instant::START) <= MAX_START_TIME);
         is_invalid.set(at.is_none());
@@ -412,7 +414,7 @@ fn TimeField() -> impl IntoView {
     view! {
         <label>"Begins at"
             <input type="text" spellcheck="false" data-testid="share-time"
-                aria-invalid=move || is_invalid.get().to_string() prop:value=move || now.get() on:change=change />
+                aria-invalid=move || is_invalid.get().to_string() prop:value=move || now.get() on:change=on_change />
         </label>
         <p class="error" role="alert">
             {move || is_invalid.get().then_some("Write a time such as 1:15 or 1m15s, up to 1 hour.")}
@@ -424,7 +426,7 @@ fn TimeField() -> impl IntoView {
 #[component]
 fn HeightField(options: RwSignal<EmbedOptions>) -> impl IntoView {
     let is_invalid = RwSignal::new(false);
-    let change = move |event: ev::Event| {
+    let on_change = move |event: ev::Event| {
         let text = event_target_value(&event);
         let height = text.parse().ok().filter(|height| (200..=2_000).contains(height));
         is_invalid.set(height.is_none() && !text.is_empty());
@@ -437,13 +439,13 @@ fn HeightField(options: RwSignal<EmbedOptions>) -> impl IntoView {
             <input type="number" min="200" max="2000" step="10" data-testid="share-height"
                 placeholder="what suits the width" aria-invalid=move || is_invalid.get().to_string()
                 prop:value=move || options.with(|options| options.height.map_or_else(String::new, |height| height.to_string()))
-                on:change=change />
+                on:change=on_change />
         </label>
         <p class="error" role="alert">{move || is_invalid.get().then_some("Write a number from 200 to 2000.")}</p>
     }
 }
 
-/// What else the copied snippet needs in order to work, such as an image file or a script.
+/// Notes on what else the copied snippet needs in order to work, such as an image file or a script.
 #[component]
 fn SnippetNotes(
     form: EmbedFormat,
@@ -457,8 +459,8 @@ fn SnippetNotes(
     let save_button = move |is_dark: bool| {
         let file = move || format!("{}{}.svg", name.get(), if is_dark { "-dark" } else { "" });
         let on_click = move |_| {
-            if let Some(picture) = image_export::render_svg(session, is_dark) {
-                browser::download(&file(), &picture, "image/svg+xml");
+            if let Some(svg) = image_export::render_svg(session, is_dark) {
+                browser::download(&file(), &svg, "image/svg+xml");
             }
         };
         view! {
@@ -515,10 +517,10 @@ fn SaveFile(
             if title.trim().is_empty() { "A Loki cluster, simulated by Ringside".to_owned() } else { title };
         status.set(Some(Ok(BUSY)));
         wasm_bindgen_futures::spawn_local(async move {
-            let page = standalone_html::build_html(&title, &attributes).await;
-            status.set(Some(match page {
-                Ok(page) => {
-                    browser::download(&format!("{name}.html"), &page, "text/html");
+            let html = standalone_html::build_html(&title, &attributes).await;
+            status.set(Some(match html {
+                Ok(html) => {
+                    browser::download(&format!("{name}.html"), &html, "text/html");
                     Ok("Saved.")
                 }
                 Err(error) => Err(format!("There is no file: {error}. Try again.")),

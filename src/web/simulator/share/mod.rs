@@ -15,15 +15,15 @@ use crate::sim::experiment::catalog;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
-use crate::simulator::story::{opens_at, stream_of};
+use crate::simulator::story::{opening_time, stream_to_trace};
 use crate::web::browser;
 use crate::web::handover::PendingScenario;
 use crate::web::page::{carries_files, listen};
 
-/// Opened if the URL names no scenario. This is the cluster of the home page.
+/// The scenario that is opened if the URL names none. It is the same cluster as on the home page.
 const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// The name of the beliefs diagram in links.
-const BELIEFS: &str = "beliefs";
+const BELIEFS_VIEW_NAME: &str = "beliefs";
 
 /// The progress of opening a shared link or file.
 #[derive(Debug, Clone, PartialEq)]
@@ -81,8 +81,8 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
                 restore_view(session, &permalink);
                 // Only a mismatch is reported.
                 restore.status.set(match fingerprint_check {
-                    Some(FingerprintCheck::Other { shared, here }) => {
-                        Some(RestoreStatus::Mismatch { expected: shared, actual: here })
+                    Some(FingerprintCheck::Other { shared: expected, here: actual }) => {
+                        Some(RestoreStatus::Mismatch { expected: expected, actual: actual })
                     }
                     Some(FingerprintCheck::Same(_)) | None => None,
                 });
@@ -101,12 +101,12 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
         }
         Ok(Some(permalink)) => {
             // A fingerprint is only valid for the instant at which it was taken.
-            let permalink = Permalink { at: opens_at(&permalink.scenario), fingerprint: None, ..permalink };
+            let permalink = Permalink { at: opening_time(&permalink.scenario), fingerprint: None, ..permalink };
             open_permalink(session, restore, permalink, true)
         }
         Ok(None) => false,
         Err(error) => {
-            session.problem.set(Some(format!("Could not open this link: {error}")));
+            session.error_message.set(Some(format!("Could not open this link: {error}")));
             false
         }
     }
@@ -121,12 +121,12 @@ fn open_permalink(
     if !session.open(permalink.scenario.clone()) {
         return false;
     }
-    session.beliefs.set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS)));
-    session.problem.set(None);
+    session.show_beliefs.set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS_VIEW_NAME)));
+    session.error_message.set(None);
     session.is_share_open.set(false);
-    // A link to an instant shows the stream that its author saw. A scenario that plays from its opening keeps
-    // the user's stream.
-    let default_stream = stream_of(&permalink.scenario.name);
+    // A link to an instant shows the stream that its author saw. A link without an instant keeps the user's
+    // stream.
+    let default_stream = stream_to_trace(&permalink.scenario.name);
     if let Some(stream) = permalink.stream.clone().or_else(|| (!autoplay).then(|| default_stream.into())) {
         session.labels.set(stream);
     }
@@ -153,14 +153,14 @@ fn restore_view(session: SimulatorSession, permalink: &Permalink) {
 
 /// A permalink to the current instant and view.
 fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
-    let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().node());
-    let has_beliefs = session.beliefs.get_untracked();
+    let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
+    let has_beliefs = session.show_beliefs.get_untracked();
     let labels = session.labels.get_untracked();
     session.with(|state| Permalink {
-        second: has_beliefs.then(|| BELIEFS.to_owned()),
+        second: has_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
-        stream: Some(labels).filter(|labels| labels != stream_of(&state.simulator.current().scenario().name)),
+        stream: Some(labels).filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
         ..Permalink::from_branch(state.simulator.current())
     })
 }
@@ -170,16 +170,16 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
     wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
         if file.size() > MAX_FILE_BYTES as f64 {
-            session.problem.set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
+            session.error_message.set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
             return;
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-        // The reader may have left while the file was read.
+        // The user may have left the page while the file was being read.
         if restore.status.is_disposed() {
             return;
         }
         let Some(text) = text else {
-            session.problem.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
+            session.error_message.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
             return;
         };
         match Permalink::from_file(&text) {
@@ -188,7 +188,7 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
             }
             Err(error) => {
                 let reason = (restore.wrong_file_hint)(&text).unwrap_or_else(|| error.to_string());
-                session.problem.set(Some(format!("Could not open {name}: {reason}")));
+                session.error_message.set(Some(format!("Could not open {name}: {reason}")));
             }
         }
     });

@@ -83,7 +83,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
     };
     let content = Memo::new(move |previous: Option<&Option<ShareContent>>| {
         session.labels.track();
-        session.edits.track();
+        session.edit_count.track();
         let anonymize = anonymize.get();
         // Keep the previous content during a seek.
         match session.read(|state| state.simulator.is_busy()) {
@@ -122,7 +122,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
                     </label>
                 })}
                 <Show when=move || !is_too_long.get() fallback=move || {
-                    let reason = move || link.get().and_then(Result::err).map(|reason| reason.to_string());
+                    let reason = move || link.get().and_then(Result::err).map(|error| error.to_string());
                     view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
                 }>
                     <CopyField label="Link" id="share-link" text=url rows=1 is_first=true />
@@ -147,9 +147,9 @@ fn ShareFooter(
         format!("{}whatif/custom.html?{}", browser::site_url(), query::encode([("scenario", &*query.get())]))
     };
     let save = move |_| {
-        if let Some(shared) = shared.get_untracked() {
-            let name = format!("{}.ringside.json", safe_file_name(&shared.scenario.name));
-            browser::download(&name, &shared.to_file(), "application/json");
+        if let Some(permalink) = permalink.get_untracked() {
+            let name = format!("{}.ringside.json", safe_file_name(&permalink.scenario.name));
+            browser::download(&name, &permalink.to_file(), "application/json");
         }
     };
     let on_file_chosen = move |event: ev::Event| {

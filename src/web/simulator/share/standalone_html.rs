@@ -23,27 +23,27 @@ pub(super) async fn build_html(title: &str, attributes: &[(String, String)]) -> 
     let element = load_text("ringside.js").await?;
     let [glue, wasm_file] = asset_file_names(&element);
     let glue = load_text(glue).await?;
-    let bytes = load(wasm_file).await?.binary().await.map_err(|error| missing(wasm_file, error))?;
-    let mut packed = Vec::new();
-    GzEncoder::new(&bytes[..], Compression::best()).read_to_end(&mut packed)?;
+    let bytes = load(wasm_file).await?.binary().await.map_err(|error| missing_file_error(wasm_file, error))?;
+    let mut gzipped = Vec::new();
+    GzEncoder::new(&bytes[..], Compression::best()).read_to_end(&mut gzipped)?;
     let attributes = attributes.iter().map(|(name, value)| (&**name, &**value));
-    Ok(standalone_html(title, attributes, FigureAssets { element: &element, glue: &glue, packed: &packed }))
+    Ok(standalone_html(title, attributes, FigureAssets { element: &element, glue: &glue, packed: &gzipped }))
 }
 
 async fn load_text(file: &str) -> Result<String, BundleError> {
-    load(file).await?.text().await.map_err(|error| missing(file, error))
+    load(file).await?.text().await.map_err(|error| missing_file_error(file, error))
 }
 
 async fn load(file: &str) -> Result<Response, BundleError> {
     let response =
-        Request::get(&(browser::site_url() + file)).send().await.map_err(|error| missing(file, error))?;
+        Request::get(&(browser::site_url() + file)).send().await.map_err(|error| missing_file_error(file, error))?;
     if response.ok() {
         Ok(response)
     } else {
-        Err(missing(file, format!("it answers with status {}", response.status())))
+        Err(missing_file_error(file, format!("it answers with status {}", response.status())))
     }
 }
 
-fn missing(file: &str, reason: impl ToString) -> BundleError {
+fn missing_file_error(file: &str, reason: impl ToString) -> BundleError {
     BundleError::Missing { file: file.to_owned(), reason: reason.to_string() }
 }

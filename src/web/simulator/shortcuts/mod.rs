@@ -31,7 +31,7 @@ pub(super) enum UiAction {
     OpenSidePanel(SideTab),
     OpenDrawer(DrawerTab),
     NextObserver,
-    TruthObserver,
+    ShowTrueState,
     Kill,
     Terminate,
     Start,
@@ -70,7 +70,7 @@ const fn shortcut(
     Shortcut { key, description, group, action }
 }
 
-/// In the order of the help sheet.
+/// All shortcuts, in the order of the help sheet.
 pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Time", " ", "Play or pause", UiAction::TogglePlay),
     shortcut("Time", ".", "One event forward", UiAction::Step),
@@ -106,10 +106,10 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         "Pictures",
         "",
         "Loki's pages: /ring, /memberlist, /metrics, /ready",
-        UiAction::OpenDrawer(DrawerTab::Pages),
+        UiAction::OpenDrawer(DrawerTab::Endpoints),
     ),
     shortcut("Pictures", "o", "Switch to the next node's view", UiAction::NextObserver),
-    shortcut("Pictures", "O", "See the cluster as it really is", UiAction::TruthObserver),
+    shortcut("Pictures", "O", "See the cluster as it really is", UiAction::ShowTrueState),
     shortcut("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
     shortcut("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
     shortcut("Selected node", "s", "Start it", UiAction::Start),
@@ -157,7 +157,7 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<UiAction> {
 }
 
 impl SimulatorSession {
-    pub(super) fn run(self, action: UiAction) {
+    pub(super) fn run_action(self, action: UiAction) {
         match action {
             UiAction::TogglePlay => self.change(|simulator| simulator.toggle_playing()),
             UiAction::Step => self.change(|simulator| simulator.step()),
@@ -175,15 +175,15 @@ impl SimulatorSession {
                 self.change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
             }
             UiAction::ToggleBeliefs => {
-                self.beliefs.update(|shown| *shown = !*shown);
+                self.show_beliefs.update(|is_shown| *is_shown = !*is_shown);
                 self.mark_changed();
             }
             UiAction::Follow if self.unfollow() => {}
             UiAction::Follow => self.follow(None),
-            UiAction::OpenSidePanel(side) => self.side.set(Some(side)),
-            UiAction::OpenDrawer(drawer) => self.drawer.set(Some(drawer)),
+            UiAction::OpenSidePanel(tab) => self.side_tab.set(Some(tab)),
+            UiAction::OpenDrawer(tab) => self.drawer_tab.set(Some(tab)),
             UiAction::NextObserver => self.next_observer(),
-            UiAction::TruthObserver => self.set_observer(None),
+            UiAction::ShowTrueState => self.set_observer(None),
             UiAction::Kill => self.run_on_selected(|pod| Command::Kill { pod, dark: false }),
             UiAction::Terminate => self.run_on_selected(|pod| Command::Terminate { pod }),
             UiAction::Start => {
@@ -233,7 +233,7 @@ impl SimulatorSession {
     }
 
     pub(super) fn change_speed(self, change: impl FnOnce(Speed) -> Speed) {
-        self.change(|simulator| simulator.choose_speed(change(simulator.speed())));
+        self.change(|simulator| simulator.set_manual_speed(change(simulator.speed())));
         let speed = self.with(|state| state.simulator.speed().to_string()).unwrap_or_default();
         self.announce(speed);
     }
@@ -252,7 +252,7 @@ impl SimulatorSession {
     }
 
     fn selected_name(self) -> Option<String> {
-        let node = self.selection.get_untracked().node();
+        let node = self.selection.get_untracked().pod_index();
         let name = node.and_then(|node| self.with(|state| state.pod_name(node))?);
         if name.is_none() {
             self.announce("Select a node first.");
@@ -267,7 +267,7 @@ impl SimulatorSession {
     }
 
     fn pause_or_resume(self) {
-        let node = self.selection.get_untracked().node().unwrap_or(u32::MAX) as usize;
+        let node = self.selection.get_untracked().pod_index().unwrap_or(u32::MAX) as usize;
         let is_paused =
             self.with(|state| state.simulator.simulation().pods.get(node).is_some_and(|pod| pod.paused));
         match is_paused {
@@ -317,7 +317,7 @@ impl SimulatorSession {
 
     /// Selects the next or previous node.
     pub(super) fn select_adjacent_node(self, step: i64) {
-        let current = self.selection.get_untracked().node();
+        let current = self.selection.get_untracked().pod_index();
         let selection = self.with(|state| {
             let count = state.snapshot.nodes.len() as i64;
             let from = current.map_or(if step > 0 { -1 } else { 0 }, i64::from);

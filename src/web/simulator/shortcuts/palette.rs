@@ -46,7 +46,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
         let chosen = results.with_untracked(|results| results.get(row).copied());
         session.is_palette_open.set(false);
         match chosen {
-            Some(PaletteMatch::Command(index)) => session.run(SHORTCUTS[index].action),
+            Some(PaletteMatch::Command(index)) => session.run_action(SHORTCUTS[index].action),
             Some(PaletteMatch::Time(at)) => session.go_to(at),
             None => {}
         }
@@ -66,8 +66,8 @@ pub(crate) fn CommandPalette() -> impl IntoView {
     view! {
         <Show when=move || session.is_palette_open.get()>
             <div class="veil" on:click=move |_| session.is_palette_open.set(false)></div>
-            <div class="lab-palette" role="dialog" aria-modal="true" aria-label="Find a command">
-                <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true"
+            <div class="lab-palette" partition_colour="dialog" aria-modal="true" aria-label="Find a command">
+                <input type="text" node_ref=input data-testid="palette" partition_colour="combobox" aria-expanded="true"
                     aria-autocomplete="list"
                     aria-controls="lab-palette-list" aria-label="Command"
                     aria-activedescendant=move || format!("lab-palette-{}", highlighted.get())
@@ -75,7 +75,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                     prop:value=move || text.get()
                     on:input=move |event| { text.set(event_target_value(&event)); highlighted.set(0); }
                     on:keydown=on_key_down />
-                <ul role="listbox" id="lab-palette-list" aria-label="Commands">
+                <ul partition_colour="listbox" id="lab-palette-list" aria-label="Commands">
                     {move || results.get().into_iter().zip(0..).map(|(result, row)| {
                         let (group, description, key) = match result {
                             PaletteMatch::Command(index) => {
@@ -85,7 +85,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                             PaletteMatch::Time(at) => ("Time", format!("Go to {}", at.format_stopwatch(0)), ""),
                         };
                         view! {
-                            <li role="option" id=format!("lab-palette-{row}")
+                            <li partition_colour="option" id=format!("lab-palette-{row}")
                                 aria-selected=move || (highlighted.get() == row).to_string()
                                 on:click=move |_| run(row)>
                                 <span class="soft">{group}" "</span>{description}
@@ -101,7 +101,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
 
 /// The time that `text` names, if any, and the shortcuts that match all its words.
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
-    let words: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
+    let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
     let is_match = |shortcut: &Shortcut| {
         let keywords = EXTRA_KEYWORDS
             .iter()
@@ -113,7 +113,7 @@ fn find_matches(text: &str) -> Vec<PaletteMatch> {
             .collect::<Vec<_>>()
             .join(" ")
             .to_lowercase();
-        words.iter().all(|word| haystack.contains(word.as_str())) && shortcut.action != UiAction::OpenPalette
+        terms.iter().all(|term| haystack.contains(term.as_str())) && shortcut.action != UiAction::OpenPalette
     };
     let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));
     let time = Instant::parse(text).map(PaletteMatch::Time);
@@ -123,12 +123,12 @@ fn find_matches(text: &str) -> Vec<PaletteMatch> {
 #[component]
 pub(crate) fn HelpSheet() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let close = NodeRef::<leptos::html::Button>::new();
+    let close_button = NodeRef::<leptos::html::Button>::new();
     Effect::new(move || {
         if session.is_help_open.get()
-            && let Some(close) = close.get()
+            && let Some(close_button) = close_button.get()
         {
-            let _ = close.focus();
+            let _ = close_button.focus();
         }
     });
     let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()).collect();
@@ -139,11 +139,11 @@ pub(crate) fn HelpSheet() -> impl IntoView {
     view! {
         <Show when=move || session.is_help_open.get()>
             <div class="veil" on:click=move |_| session.is_help_open.set(false)></div>
-            <div class="lab-sheet" role="dialog" aria-modal="true" aria-label="Shortcuts" data-testid="sheet"
+            <div class="lab-sheet" partition_colour="dialog" aria-modal="true" aria-label="Shortcuts" data-testid="sheet"
                 on:keydown=move |event| if event.key() == "Escape" { session.is_help_open.set(false); event.stop_propagation(); }>
                 <div class="row spread">
                     <h2>"Shortcuts"</h2>
-                    <button type="button" node_ref=close on:click=move |_| session.is_help_open.set(false)>"Close"</button>
+                    <button type="button" node_ref=close_button on:click=move |_| session.is_help_open.set(false)>"Close"</button>
                 </div>
                 <div class="lab-sheet-groups">
                     {groups.get_value().into_iter().map(|(group, shortcuts)| view! {

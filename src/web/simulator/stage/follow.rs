@@ -10,7 +10,7 @@ use crate::web::simulator::session::SimulatorSession;
 pub(crate) fn FollowButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let is_following = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session.read(|state| state.simulator.is_following()) == Some(true)
     });
     view! {
@@ -26,7 +26,7 @@ impl SimulatorSession {
     /// Follows the next heartbeat of the named ingester. Without a name, uses the selected ingester or any
     /// running one.
     pub(crate) fn follow(self, name: Option<&str>) {
-        let selected = self.selection.get_untracked().node();
+        let selected = self.selection.get_untracked().pod_index();
         let chosen = self.with(|state| match name {
             Some(name) => state.pod_index(name).map(|_| name.into()),
             None => state.simulator.followable_pod(selected),
@@ -35,7 +35,7 @@ impl SimulatorSession {
             Some(name) => {
                 self.change(|simulator| simulator.follow_now(&name, !browser::prefers_reduced_motion()))
             }
-            None => self.problem.set(Some(match name {
+            None => self.error_message.set(Some(match name {
                 Some(name) => format!("There is no {name} whose heartbeat could be followed."),
                 None => "No ingester gossips about its ring now, so there is no heartbeat to follow.".into(),
             })),

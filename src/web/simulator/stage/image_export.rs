@@ -14,7 +14,8 @@ use crate::simulator::view::ring_view::StreamSelection;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::{browser, canvas2d};
 
-/// As wide as a typical documentation page, so that the labels aren't scaled there.
+/// The size of the exported image. It is as wide as a typical documentation page, so that the labels aren't
+/// scaled there.
 const SIZE: Size = Size { width: 720.0, height: 560.0 };
 const PNG_PIXEL_RATIO: f64 = 2.0;
 
@@ -22,12 +23,12 @@ const PNG_PIXEL_RATIO: f64 = 2.0;
 fn build_scene(session: SimulatorSession) -> Option<(Scene, String)> {
     let labels = Labels::parse(&session.labels.get_untracked()).unwrap_or_default();
     let tenant = session.tenant.get_untracked();
-    let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().node());
+    let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
     session.with(|state| {
-        let mut picture = ClusterDiagram::new(StreamSelection { tenant, labels });
-        picture.observe(state.simulator.simulation(), observer, state.message_window());
+        let mut diagram = ClusterDiagram::new(StreamSelection { tenant, labels });
+        diagram.update(state.simulator.simulation(), observer, state.message_window());
         let mut scene = Scene::default();
-        picture.paint(&Interaction { node, ..Interaction::default() }, SIZE, &mut scene);
+        diagram.paint(&Interaction { node, ..Interaction::default() }, SIZE, &mut scene);
         (scene, state.simulator.current().scenario().title)
     })
 }

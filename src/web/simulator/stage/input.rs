@@ -52,7 +52,7 @@ impl PaneInput {
         menu: RwSignal<Option<OpenMenu>>,
     ) -> Self {
         let session = expect_context::<SimulatorSession>();
-        let is_embedded = expect_context::<PageContext>().embedded;
+        let is_embedded = expect_context::<PageContext>().is_embedded;
         Self {
             session,
             id,
@@ -68,7 +68,7 @@ impl PaneInput {
     fn hit(self, at: Point, tolerance: f64) -> Option<Hover> {
         self.session.with(|state| {
             let pane = state.panes.iter().find(|pane| pane.id == self.id)?;
-            pane.hit(at, tolerance)
+            pane.hit_test(at, tolerance)
         })?
     }
 
@@ -85,7 +85,7 @@ impl PaneInput {
             }
             state.panes = panes;
         });
-        self.session.invalidate();
+        self.session.request_frame();
     }
 
     pub(super) fn set_hover(self, target: Option<Hover>) {
@@ -110,7 +110,7 @@ impl PaneInput {
             _ => None,
         };
         if self.kind == PaneKind::Cluster && node.is_none() {
-            self.session.hint.set(None);
+            self.session.drag_hint.set(None);
         }
         self.press.set_value(Some(PointerPress {
             pointer: event.pointer_id(),
@@ -139,10 +139,10 @@ impl PaneInput {
             (PaneKind::Cluster, None) => {
                 let mut partition = None;
                 self.update_pane(|pane, _| {
-                    pane.cut = Some((pressed.from, at));
+                    pane.cut_line = Some((pressed.from, at));
                     partition = pane.pending_partition();
                 });
-                self.session.hint.set(Some(partition.map_or_else(
+                self.session.drag_hint.set(Some(partition.map_or_else(
                     || "Draw a line between ingesters to cut the network.".to_owned(),
                     |partition| format!("Let go to {}.", partition.words),
                 )));
@@ -193,9 +193,9 @@ impl PaneInput {
         let mut partition = None;
         self.update_pane(|pane, _| {
             partition = pane.pending_partition();
-            (pane.drag, pane.cut) = (None, None);
+            (pane.drag, pane.cut_line) = (None, None);
         });
-        self.session.hint.set(None);
+        self.session.drag_hint.set(None);
         partition
     }
 

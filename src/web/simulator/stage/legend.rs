@@ -22,7 +22,7 @@ const fn line(path: &'static str, stroke: &'static str, dashes: &'static str) ->
     SymbolPath { path, fill: "none", stroke, dashes }
 }
 
-const OWNER: &str = "var(--owner-1)";
+const OWNER_COLOUR: &str = "var(--owner-1)";
 const INK: &str = "var(--ink)";
 const BAD: &str = "var(--bad)";
 const GREY: &str = "var(--traffic)";
@@ -37,16 +37,16 @@ const CROSS: &str = "M9 9L15 15M15 9L9 15";
 type LegendRow = (&'static [SymbolPath], &'static str);
 
 const RING_LEGEND: [LegendRow; 11] = [
-    (&[fill(DISC, OWNER)], "Ingester that is running"),
-    (&[line(DISC, OWNER, SOLID), line(CROSS, BAD, SOLID)], "Ingester that is down"),
+    (&[fill(DISC, OWNER_COLOUR)], "Ingester that is running"),
+    (&[line(DISC, OWNER_COLOUR, SOLID), line(CROSS, BAD, SOLID)], "Ingester that is down"),
     (
-        &[fill(DISC, OWNER), line("M12 3a9 9 0 1 1-9 9", OWNER, SOLID)],
+        &[fill(DISC, OWNER_COLOUR), line("M12 3a9 9 0 1 1-9 9", OWNER_COLOUR, SOLID)],
         "Time left until its heartbeat is too old",
     ),
-    (&[fill(DISC, OWNER), line(RIM, BAD, SOLID)], "UNHEALTHY in the ring"),
-    (&[fill(DISC, OWNER), line(RIM, OWNER, "4 3")], "JOINING the ring"),
-    (&[fill(BAND, OWNER)], "Part of the hash space that it owns"),
-    (&[fill(BAND, GREY), fill("M8 4H16V16H8Z", OWNER)], "Part that a new ingester has just taken"),
+    (&[fill(DISC, OWNER_COLOUR), line(RIM, BAD, SOLID)], "UNHEALTHY in the ring"),
+    (&[fill(DISC, OWNER_COLOUR), line(RIM, OWNER_COLOUR, "4 3")], "JOINING the ring"),
+    (&[fill(BAND, OWNER_COLOUR)], "Part of the hash space that it owns"),
+    (&[fill(BAND, GREY), fill("M8 4H16V16H8Z", OWNER_COLOUR)], "Part that a new ingester has just taken"),
     (&[line("M2 12H13", GREY, SOLID), fill("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", GREY)], "Message"),
     (&[line(HORIZONTAL_LINE, INK, SOLID)], "Copy of the log stream"),
     (&[line(HORIZONTAL_LINE, BAD, "4 3")], "Copy that is refused or lost"),
@@ -54,7 +54,7 @@ const RING_LEGEND: [LegendRow; 11] = [
 ];
 
 const TIMELINE_LEGEND: [LegendRow; 6] = [
-    (&[fill(BAND, OWNER)], "ACTIVE"),
+    (&[fill(BAND, OWNER_COLOUR)], "ACTIVE"),
     (&[fill(BAND, BAD)], "UNHEALTHY"),
     (&[line(HORIZONTAL_LINE, BAD, SOLID), line("M4 8L12 16M12 8L4 16", BAD, SOLID)], "Down"),
     (&[fill("M12 6L18 18H6Z", BAD)], "What was done to the cluster"),

@@ -27,15 +27,15 @@ use crate::web::surface::{Surface, watch_size};
 #[component]
 pub(super) fn Stage() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let comparing = Memo::new(move |_| {
-        session.edits.track();
+    let is_comparing = Memo::new(move |_| {
+        session.edit_count.track();
         session.with(|state| state.simulator.compared_index()).flatten().is_some()
     });
     let second_pane = Memo::new(move |_| {
-        if comparing.get() {
+        if is_comparing.get() {
             Some((PaneKind::Cluster, true))
         } else {
-            session.beliefs.get().then_some((PaneKind::Beliefs, false))
+            session.show_beliefs.get().then_some((PaneKind::Beliefs, false))
         }
     });
     view! {
@@ -82,15 +82,15 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
         let Some(surface) = Surface::new(canvas.clone()) else { return };
         session.with(|state| state.panes.push(pane::Pane::new(id, kind, is_compared, surface)));
         session.mark_changed();
-        watch_size(&canvas, move || session.invalidate());
+        watch_size(&canvas, move || session.request_frame());
     });
     on_cleanup(move || {
         session.with(|state| state.panes.retain(|pane| pane.id != id));
     });
     Effect::new(move || {
-        session.dark.track();
-        session.with(|state| state.panes.iter_mut().for_each(pane::Pane::restyle));
-        session.invalidate();
+        session.is_dark.track();
+        session.with(|state| state.panes.iter_mut().for_each(pane::Pane::reload_theme));
+        session.request_frame();
     });
     let input = PaneInput::new(id, kind, is_compared, canvas_ref, menu);
     let label = move || {

@@ -4,8 +4,8 @@
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
-use crate::simulator::narration::ending::{ScenarioEnding, ending};
-use crate::simulator::narration::{idle_hint, narrate, remaining_damage};
+use crate::simulator::narration::ending::{ScenarioEnding, for_finished_run};
+use crate::simulator::narration::{idle_hint, narrate, describe_remaining_faults};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -16,44 +16,44 @@ pub(crate) fn Narration() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let caption = Memo::new(move |_| {
         let is_paused = !session.playing.get();
-        session.hint.get().or_else(|| session.read(|state| caption_text(state, is_paused)).flatten())
+        session.drag_hint.get().or_else(|| session.read(|state| caption_text(state, is_paused)).flatten())
     });
     let is_over = Memo::new(move |_| session.read(|state| state.simulator.current().is_over()) == Some(true));
     let conclusion = Memo::new(move |_| {
-        session.edits.track();
-        is_over.get().then(|| session.with(|state| ending(state.simulator.current()))).flatten().flatten()
+        session.edit_count.track();
+        is_over.get().then(|| session.with(|state| for_finished_run(state.simulator.current()))).flatten().flatten()
     });
     // Once the conclusion is dismissed, the caption about the current state comes back.
     let dismissed = RwSignal::new(None::<ScenarioEnding>);
     let visible_conclusion = Memo::new(move |_| {
-        conclusion.get().filter(|end| session.hint.get().is_none() && dismissed.get() != Some(*end))
+        conclusion.get().filter(|scenario_ending| session.drag_hint.get().is_none() && dismissed.get() != Some(*scenario_ending))
     });
-    let damage_text = Memo::new(move |_| {
+    let remaining_faults = Memo::new(move |_| {
         session
-            .read(|state| Some(remaining_damage(state.simulator.current(), cluster_picture(state)?)))
+            .read(|state| Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?)))
             .flatten()
             .unwrap_or_default()
     });
     view! {
         <div class="lab-told">
             {move || match visible_conclusion.get() {
-                Some(end) => view! {
+                Some(scenario_ending) => view! {
                     <p data-testid="ending">
-                        {prose_nowrap(end.shown)}" "
-                        {end.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
+                        {prose_nowrap(scenario_ending.shown)}" "
+                        {scenario_ending.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
                         <button type="button" class="quiet icon" aria-label="Close"
-                            on:click=move |_| dismissed.set(Some(end))>
+                            on:click=move |_| dismissed.set(Some(scenario_ending))>
                             "×"
                         </button>
                     </p>
                     // The scenario is over, but its faults may remain.
-                    <p class="soft" data-testid="damage">{move || prose_nowrap(&damage_text.get())}</p>
+                    <p class="soft" data-testid="damage">{move || prose_nowrap(&remaining_faults.get())}</p>
                 }.into_any(),
                 // The first sentence says what happened and is bold; the consequences follow.
                 None => view! {
                     <p data-testid="caption">{move || caption.get().map(|text| match text.split_once(". ") {
-                        Some((first, rest)) => view! {
-                            <strong>{prose_nowrap(&format!("{first}."))}</strong>" "{prose_nowrap(rest)}
+                        Some((first_sentence, rest)) => view! {
+                            <strong>{prose_nowrap(&format!("{first_sentence}."))}</strong>" "{prose_nowrap(rest)}
                         }.into_any(),
                         None => prose_nowrap(&text).into_any(),
                     })}</p>
@@ -63,19 +63,19 @@ pub(crate) fn Narration() -> impl IntoView {
     }
 }
 
-fn cluster_picture(state: &SimulatorState) -> Option<&ClusterDiagram> {
-    Some(cluster_pane(&state.panes, false)?.picture())
+fn cluster_diagram(state: &SimulatorState) -> Option<&ClusterDiagram> {
+    Some(cluster_pane(&state.panes, false)?.diagram())
 }
 
 /// The caption for the cluster on screen; `None` until it has been drawn.
 fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<String> {
-    let picture = cluster_picture(state)?;
-    let ingester_count = picture.view().ingesters.len();
+    let diagram = cluster_diagram(state)?;
+    let ingester_count = diagram.view().ingesters.len();
     if ingester_count == 0 {
         return None;
     }
     let text =
-        narrate(state.simulator.current(), picture, idle_hint(ingester_count, state.simulator.can_undo()));
+        narrate(state.simulator.current(), diagram, idle_hint(ingester_count, state.simulator.can_undo()));
     let is_at_start = is_paused && state.now() == Instant::START;
     Some(if is_at_start { format!("{text} Press Play, or Space.") } else { text })
 }

@@ -17,7 +17,7 @@ pub(crate) fn RemedyButton() -> impl IntoView {
         Memo::new(move |_| offered.with(|offered| offered.as_ref().map(|(remedy, _)| remedy.clone())));
     let css_px = move |coordinate: fn(&Point) -> f64| {
         offered.with(|offered| {
-            offered.as_ref().map_or(String::new(), |(_, at)| format!("{:.0}px", coordinate(at)))
+            offered.as_ref().map_or(String::new(), |(_, position)| format!("{:.0}px", coordinate(position)))
         })
     };
     move || {
@@ -26,7 +26,7 @@ pub(crate) fn RemedyButton() -> impl IntoView {
             let apply = move |_| session.apply_remedy(Remedy::clone(&remedy));
             view! {
                 <button type="button" class="lab-remedy" data-testid="remedy" on:click=apply
-                    style:left=move || css_px(|at| at.x) style:top=move || css_px(|at| at.y)>{label}</button>
+                    style:left=move || css_px(|position| position.x) style:top=move || css_px(|position| position.y)>{label}</button>
             }
         })
     }

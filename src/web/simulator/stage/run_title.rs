@@ -7,29 +7,29 @@ use crate::simulator::playback::compare::titles;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::pane::cluster_pane;
 
-/// Shown only during a comparison. Only the compared run gets status badges, because the verdict bar already
-/// has those of the current run.
+/// A run's header, shown only during a comparison. Only the compared run gets status badges, because the
+/// verdict bar already has those of the current run.
 #[component]
 pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let title = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         let titles =
             session.with(|state| Some(titles(state.simulator.current(), state.simulator.compared()?)));
         titles.flatten().map(|titles| titles[usize::from(is_compared)].clone())
     });
-    let outlook = Memo::new(move |_| {
-        let outlook =
-            session.read(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.outlook());
-        outlook.flatten().map_or_else(Vec::new, Vec::from)
+    let badges = Memo::new(move |_| {
+        let labels =
+            session.read(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_labels());
+        labels.flatten().map_or_else(Vec::new, Vec::from)
     });
     view! {
         <Show when=move || title.with(Option::is_some)>
             <header class="lab-run" data-testid=if is_compared { "title-other" } else { "title" }>
                 <h2>{move || title.get()}</h2>
                 <p class="lab-chips">
-                    {move || outlook.get().into_iter().enumerate().map(|(index, (service, label))| view! {
-                        <span class=format!("lab-verdict {}", badge_class(index, service))
+                    {move || badges.get().into_iter().enumerate().map(|(index, (availability, label))| view! {
+                        <span class=format!("lab-verdict {}", badge_class(index, availability))
                             data-testid=format!("other-verdict-{index}")>
                             {label}
                         </span>

@@ -28,7 +28,7 @@ pub(crate) fn describe_node(snapshot: &Snapshot, node: u32) -> String {
     let text =
         format!("{}: process {}, {} in the ring", node.name, node.process.name(), ring_state_name(node));
     match node.process {
-        // Other members' views of a node that is down don't fit in one word.
+        // Members can disagree about the state of a node that is down, so its memberlist state is omitted.
         ProcessState::Down => text,
         _ => format!("{text}, {} in memberlist", member_state_name(node)),
     }
@@ -39,10 +39,10 @@ fn ring_state_name(node: &Node) -> &'static str {
 }
 
 fn member_state_name(node: &Node) -> &'static str {
-    node.member.map_or("unknown", crate::sim::state_name)
+    node.member.map_or("unknown", crate::sim::member_state_label)
 }
 
-/// One line that describes the hovered element, or else the selection.
+/// A status line that describes the hovered element, or the selection if nothing is hovered.
 #[component]
 pub(crate) fn Readout(kind: PaneKind) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -52,7 +52,7 @@ pub(crate) fn Readout(kind: PaneKind) -> impl IntoView {
         session
             .read(|state| {
                 let hover = state.panes.iter().find_map(|pane| pane.hover);
-                describe(state, hover, selection)
+                describe_target(state, hover, selection)
             })
             .unwrap_or_default()
     });
@@ -71,7 +71,7 @@ pub(crate) fn Readout(kind: PaneKind) -> impl IntoView {
     }
 }
 
-fn describe(state: &SimulatorState, hover: Option<Hover>, selection: MenuTarget) -> String {
+fn describe_target(state: &SimulatorState, hover: Option<Hover>, selection: MenuTarget) -> String {
     let snapshot = &state.snapshot;
     let selected = match selection {
         MenuTarget::Node(node) => Some(Hover::Node(node)),
@@ -104,7 +104,7 @@ fn describe(state: &SimulatorState, hover: Option<Hover>, selection: MenuTarget)
             format!("the link from {} to {}", snapshot.name(from), snapshot.name(to))
         }
         Some(Hover::Zone(zone)) => snapshot.format_zone(zone),
-        Some(Hover::Cell(cell)) => beliefs::describe(snapshot, cell),
+        Some(Hover::Cell(cell)) => beliefs::describe_cell(snapshot, cell),
         Some(Hover::Milestone(index)) => {
             let milestones = &state.simulator.current().record().history.milestones;
             milestones.get(index).map_or(String::new(), |milestone| {
@@ -120,7 +120,7 @@ fn describe(state: &SimulatorState, hover: Option<Hover>, selection: MenuTarget)
 }
 
 fn format_flight_time(sent: Instant, arrives: Instant) -> String {
-    crate::sim::Span(arrives.since(sent)).to_string()
+    crate::sim::GoDuration(arrives.since(sent)).to_string()
 }
 
 const MAX_ROWS: usize = 200;
@@ -132,7 +132,7 @@ pub(crate) fn NodeTable() -> impl IntoView {
     let rows = Memo::new(move |_| {
         session
             .read(|state| {
-                let row = |node: &Node| {
+                let to_row = |node: &Node| {
                     (
                         node.name.to_string(),
                         node.process,
@@ -142,7 +142,7 @@ pub(crate) fn NodeTable() -> impl IntoView {
                         node.ready,
                     )
                 };
-                state.snapshot.nodes.iter().take(MAX_ROWS).map(row).collect::<Vec<_>>()
+                state.snapshot.nodes.iter().take(MAX_ROWS).map(to_row).collect::<Vec<_>>()
             })
             .unwrap_or_default()
     });

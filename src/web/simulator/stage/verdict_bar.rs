@@ -15,14 +15,14 @@ use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::health::reachability::missing_entry_points;
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::responding_instances;
-use crate::simulator::{PushOutcomeCache, RequestVerdict, Verdicts, observe_ring, verdicts};
+use crate::simulator::{PushOutcomeCache, RequestVerdict, Verdicts, observe_ring, compute_verdicts};
 use crate::web::simulator::session::pane::{Pane, cluster_pane};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::simulator::shortcuts::UiAction;
 use crate::web::simulator::widgets::panel::is_focus_leaving;
 use crate::web::text::prose_nowrap;
 
-/// A verdict, and the first pod that causes trouble.
+/// The verdict for one kind of request, with the index and name of the first pod that is to blame.
 #[derive(Debug, Clone, PartialEq)]
 struct BadgeVerdict {
     request: RequestVerdict,
@@ -32,6 +32,7 @@ struct BadgeVerdict {
 /// The action that a verdict's explanation offers.
 #[derive(Debug, Clone, PartialEq)]
 enum SuggestedAction {
+    /// Runs the simulation until requests succeed again.
     RunUntilServed,
     /// Selects a pod, given by its index and name.
     ShowPod(u32, Arc<str>),
@@ -44,10 +45,10 @@ impl BadgeVerdict {
         Self { request, culprit }
     }
 
-    fn suggested_action(&self, index: usize) -> Option<SuggestedAction> {
+    fn suggested_action(&self, badge_index: usize) -> Option<SuggestedAction> {
         match (self.request.service, &self.culprit) {
             (Availability::Works, _) => None,
-            (Availability::Fails, _) if index < 2 => Some(SuggestedAction::RunUntilServed),
+            (Availability::Fails, _) if badge_index < 2 => Some(SuggestedAction::RunUntilServed),
             (_, culprit) => culprit.clone().map(|(pod, name)| SuggestedAction::ShowPod(pod, name)),
         }
     }
@@ -68,7 +69,7 @@ pub(crate) fn VerdictBar() -> impl IntoView {
     let error_message =
         move || badges.with(|result| result.as_ref().and_then(|result| result.as_ref().err().cloned()));
     // A cluster that is still starting isn't shown as failing.
-    let starting = Memo::new(move |_| {
+    let startup_label = Memo::new(move |_| {
         let label = session.read(|state| {
             let (now, record) = (state.now(), state.simulator.current().record());
             if record.history.lanes.iter().all(|lane| lane.is_starting(now)) {
@@ -82,7 +83,7 @@ pub(crate) fn VerdictBar() -> impl IntoView {
     let badge = move |index: usize| {
         let verdict = Memo::new(move |_| {
             badges.with(|result| match result {
-                Some(Ok(all)) => Some(all[index].clone()),
+                Some(Ok(verdicts)) => Some(verdicts[index].clone()),
                 _ => None,
             })
         });
@@ -91,8 +92,8 @@ pub(crate) fn VerdictBar() -> impl IntoView {
     view! {
         <section class="lab-verdicts" aria-label="Verdicts">
             <div class="lab-chips">
-                <Show when=move || starting.get().is_none()
-                    fallback=move || view! { <span class="lab-verdict" data-testid="starting">{move || starting.get()}</span> }>
+                <Show when=move || startup_label.get().is_none()
+                    fallback=move || view! { <span class="lab-verdict" data-testid="starting">{move || startup_label.get()}</span> }>
                     {badge(0)} {badge(1)} {badge(2)}
                 </Show>
             </div>
@@ -109,46 +110,46 @@ fn worst_verdicts(
     tenant: &str,
     labels: &Labels,
 ) -> Option<[BadgeVerdict; 3]> {
-    let SimulatorState { simulator, ring, observer_clock: wall, part_rings, panes, .. } = state;
+    let SimulatorState { simulator, ring, observer_clock: wall, partition_rings: part_rings, panes, .. } = state;
     let simulation = simulator.simulation();
     let labels = with_service_name(labels);
-    let sides = match observer {
+    let island_observers = match observer {
         Some(_) => vec![observer],
-        None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
+        None => find_islands(simulation).into_iter().map(|island| island.observer).collect(),
     };
-    let refused = simulator.current().record().refusals(simulator.now());
+    let refused = simulator.current().record().recent_failures(simulator.now());
     let cut_off = cluster_pane(panes, false)
-        .and_then(|pane| pane.picture().services().find_map(|side| side.cut_off.first()));
+        .and_then(|pane| pane.diagram().request_statuses().find_map(|island| island.cut_off.first()));
     let cut_off = cut_off.map(|process| (process.fails(), process.describe(simulation)));
     let no_entry_point = missing_entry_points(simulation);
-    part_rings.resize_with(sides.len(), Default::default);
-    let verdicts_for_side =
-        |(side, (side_ring, cache)): (Option<u32>, &mut (Option<Ring>, PushOutcomeCache))| {
-            let (ring, wall) = if side == observer {
+    part_rings.resize_with(island_observers.len(), Default::default);
+    let island_verdicts =
+        |(island_observer, (island_ring, cache)): (Option<u32>, &mut (Option<Ring>, PushOutcomeCache))| {
+            let (ring, wall_time) = if island_observer == observer {
                 (ring.as_ref(), *wall)
             } else {
-                let wall = observe_ring(simulation, side, side_ring);
-                (side_ring.as_ref(), wall)
+                let wall_time = observe_ring(simulation, island_observer, island_ring);
+                (island_ring.as_ref(), wall_time)
             };
             let responding =
-                ring.map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
+                ring.map(|ring| responding_instances(simulation, island_observer, ring)).unwrap_or_default();
             let responds = |instance: u32| responding[instance as usize];
             let Verdicts { mut write, mut read, ready, .. } =
-                verdicts(ring, wall, tenant, &labels, responds, cache);
-            for (index, (verdict, requests)) in
+                compute_verdicts(ring, wall_time, tenant, &labels, responds, cache);
+            for (index, (verdict, request_kind)) in
                 [(&mut write, "pushes"), (&mut read, "queries")].into_iter().enumerate()
             {
                 match &cut_off {
-                    _ if no_entry_point[index] => verdict.mark_no_entry_point(requests),
-                    Some((fails, reason)) if fails[index] => verdict.mark_cut_off(requests, reason),
-                    _ if refused[index] => verdict.mark_recent_failures(requests),
+                    _ if no_entry_point[index] => verdict.mark_no_entry_point(request_kind),
+                    Some((fails, reason)) if fails[index] => verdict.mark_cut_off(request_kind, reason),
+                    _ if refused[index] => verdict.mark_recent_failures(request_kind),
                     _ => {}
                 }
             }
             [write, read, ready].map(|verdict| BadgeVerdict::new(verdict, ring, simulation))
         };
-    let per_side = sides.into_iter().zip(part_rings).map(verdicts_for_side);
-    per_side.min_by_key(|[write, read, _]| (write.request.service, read.request.service))
+    let per_island = island_observers.into_iter().zip(part_rings).map(island_verdicts);
+    per_island.min_by_key(|[write, read, _]| (write.request.service, read.request.service))
 }
 
 /// A status badge; a click opens its explanation. `index` is 0 for pushes, 1 for queries and 2 for readiness.
@@ -160,13 +161,13 @@ fn StatusBadge(index: usize, verdict: Memo<Option<BadgeVerdict>>) -> impl IntoVi
         verdict.with(|verdict| verdict.as_ref().map(|verdict| verdict.request.word.clone()))
     });
     let class = move || {
-        let tone = verdict.with(|verdict| {
+        let severity_class = verdict.with(|verdict| {
             verdict.as_ref().map_or("", |verdict| badge_class(index, verdict.request.service))
         });
-        format!("lab-verdict {tone}")
+        format!("lab-verdict {severity_class}")
     };
     // The readiness badge only appears if a starting pod wouldn't become ready.
-    let is_shown = move || {
+    let is_visible = move || {
         verdict.with(|verdict| {
             verdict
                 .as_ref()
@@ -181,7 +182,7 @@ fn StatusBadge(index: usize, verdict: Memo<Option<BadgeVerdict>>) -> impl IntoVi
             let _ = button.focus();
         }
     };
-    let escape = move |event: leptos::ev::KeyboardEvent| {
+    let close_on_escape = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Escape" && open.get_untracked() {
             event.prevent_default();
             event.stop_propagation();
@@ -189,8 +190,8 @@ fn StatusBadge(index: usize, verdict: Memo<Option<BadgeVerdict>>) -> impl IntoVi
         }
     };
     view! {
-        <Show when=is_shown>
-            <div class="lab-chip" node_ref=container on:keydown=escape
+        <Show when=is_visible>
+            <div class="lab-chip" node_ref=container on:keydown=close_on_escape
                 on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }>
                 <button type="button" class=class data-testid=format!("verdict-{index}")
                     aria-expanded=move || open.get().to_string() on:click=toggle>{move || label.get()}</button>
@@ -212,7 +213,7 @@ fn VerdictExplanation(
     let session = expect_context::<SimulatorSession>();
     let sentence =
         Memo::new(move |_| verdict.with(|verdict| Some(verdict.as_ref()?.request.sentence.clone())));
-    let arithmetic = Memo::new(move |_| {
+    let calculation_steps = Memo::new(move |_| {
         verdict.with(|verdict| {
             verdict.as_ref().map_or_else(Vec::new, |verdict| verdict.request.arithmetic.clone())
         })
@@ -222,7 +223,7 @@ fn VerdictExplanation(
         action.get().map(|action| match action {
             SuggestedAction::RunUntilServed => view! {
                 <button type="button" data-testid="when-over"
-                    on:click=move |_| { open.set(false); session.run(UiAction::UntilServed) }>"Run until it works again"</button>
+                    on:click=move |_| { open.set(false); session.run_action(UiAction::UntilServed) }>"Run until it works again"</button>
             }
             .into_any(),
             SuggestedAction::ShowPod(pod, name) => view! {
@@ -239,7 +240,7 @@ fn VerdictExplanation(
             <details>
                 <summary>"How it is counted"</summary>
                 <ul>
-                    {move || arithmetic.get().into_iter().map(|line| view! {
+                    {move || calculation_steps.get().into_iter().map(|line| view! {
                         <li>{prose_nowrap(&line)}</li>
                     }).collect_view()}
                 </ul>
@@ -249,7 +250,8 @@ fn VerdictExplanation(
     }
 }
 
-/// Edits the traced stream, whose replicas are counted and drawn.
+/// An input for the labels of the example stream, whose replicas the push verdict counts and the diagram
+/// shows.
 #[component]
 fn StreamField() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -263,10 +265,10 @@ fn StreamField() -> impl IntoView {
 
 /// The CSS class of a badge. Failing readiness (index 2) is only a warning, because it doesn't affect
 /// requests yet.
-pub(crate) const fn badge_class(index: usize, service: Availability) -> &'static str {
-    match service {
+pub(crate) const fn badge_class(badge_index: usize, availability: Availability) -> &'static str {
+    match availability {
         Availability::Works => "",
-        Availability::Fails if index < 2 => "bad",
+        Availability::Fails if badge_index < 2 => "bad",
         Availability::NoSpare | Availability::Fails => "warn",
     }
 }

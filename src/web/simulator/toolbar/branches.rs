@@ -1,4 +1,4 @@
-//! Selects the run to show, and another one for comparison.
+//! The dropdowns that select the simulation run to show and a second run to compare it with.
 
 use leptos::prelude::*;
 
@@ -19,7 +19,7 @@ struct RunChoices {
 pub(crate) fn BranchSelector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let runs = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         let runs = session.read(|state| RunChoices {
             names: state.simulator.branches().iter().map(branch_label).collect(),
             current: state.simulator.current_index(),
@@ -44,10 +44,10 @@ pub(crate) fn BranchSelector() -> impl IntoView {
             }
         });
     };
-    let options = move |excluded: Option<usize>, chosen: Option<usize>| {
+    let options = move |excluded: Option<usize>, selected_run: Option<usize>| {
         let names = runs.with(|runs| runs.names.clone());
         let option = |(index, name): (usize, String)| {
-            view! { <option value=index.to_string() selected=chosen == Some(index)>{name}</option> }
+            view! { <option value=index.to_string() selected=selected_run == Some(index)>{name}</option> }
         };
         names
             .into_iter()
@@ -56,17 +56,17 @@ pub(crate) fn BranchSelector() -> impl IntoView {
             .map(option)
             .collect_view()
     };
-    let value = |index: Option<usize>| index.map_or(String::new(), |index| index.to_string());
+    let option_value = |index: Option<usize>| index.map_or(String::new(), |index| index.to_string());
     view! {
         <Show when=move || runs.with(|runs| runs.names.len() > 1)>
             <div class="lab-branches">
                 <label>"run "
-                    <select data-testid="run" on:change=select prop:value=move || runs.with(|runs| value(Some(runs.current)))>
+                    <select data-testid="run" on:change=select prop:value=move || runs.with(|runs| option_value(Some(runs.current)))>
                         {move || options(None, Some(runs.with(|runs| runs.current)))}
                     </select>
                 </label>
                 <label>"compare with "
-                    <select data-testid="compare" on:change=compare prop:value=move || runs.with(|runs| value(runs.compared))>
+                    <select data-testid="compare" on:change=compare prop:value=move || runs.with(|runs| option_value(runs.compared))>
                         <option value="">"nothing"</option>
                         {move || options(Some(runs.with(|runs| runs.current)), runs.with(|runs| runs.compared))}
                     </select>
@@ -80,7 +80,7 @@ pub(crate) fn BranchSelector() -> impl IntoView {
     }
 }
 
-/// The name of a run, and where it was branched from.
+/// The name of a run, with its parent run and the time at which it was branched.
 fn branch_label(branch: &Branch) -> String {
     match &branch.left {
         Some((parent, at)) if *at > Instant::START => {

@@ -22,7 +22,7 @@ use crate::simulator::setup::settings;
 pub(super) fn Toolbar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let summary = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session
             .with(|state| {
                 let scenario = state.simulator.current().scenario();
@@ -40,30 +40,30 @@ pub(super) fn Toolbar() -> impl IntoView {
             .unwrap_or_default()
     });
     // The group may have been scaled since the start, so its size comes from the simulation.
-    let size = Memo::new(move |_| {
+    let size_label = Memo::new(move |_| {
         let group = summary.with(|summary| summary.1);
-        let size = session.read(|state| match group {
+        let label = session.read(|state| match group {
             Some(group) => plural(state.simulator.simulation().desired_count(group) as u64, "ingester"),
             None => plural(state.snapshot.nodes.len() as u64, "pod"),
         });
-        size.unwrap_or_default()
+        label.unwrap_or_default()
     });
     // `suffix` is hidden on narrow screens.
-    let panel_button = move |side: SideTab,
-                             key: &'static str,
+    let panel_button = move |tab: SideTab,
+                             test_id: &'static str,
                              label: Signal<String>,
                              suffix: Signal<String>| {
         view! {
-            <button type="button" class="lab-door" data-testid=format!("side-{key}") aria-controls="lab-side"
-                aria-expanded=move || (session.side.get() == Some(side)).to_string()
-                on:click=move |_| session.side.update(|open| *open = (*open != Some(side)).then_some(side))>
+            <button type="button" class="lab-door" data-testid=format!("side-{test_id}") aria-controls="lab-side"
+                aria-expanded=move || (session.side_tab.get() == Some(tab)).to_string()
+                on:click=move |_| session.side_tab.update(|open| *open = (*open != Some(tab)).then_some(tab))>
                 <span>{label}<span class="lab-rest">{suffix}</span></span><span aria-hidden="true">"▾"</span>
             </button>
         }
     };
-    let tool_button = move |action: UiAction, name: &'static str, key: &'static str| {
+    let tool_button = move |action: UiAction, name: &'static str, shortcut: &'static str| {
         view! {
-            <button type="button" class="quiet" title=format!("{name} ({key})") on:click=move |_| session.run(action)>
+            <button type="button" class="quiet" title=format!("{name} ({shortcut})") on:click=move |_| session.run_action(action)>
                 {name}
             </button>
         }
@@ -77,7 +77,7 @@ pub(super) fn Toolbar() -> impl IntoView {
                 Signal::default(),
             )}
             {panel_button(
-                SideTab::Settings, "settings", size.into(),
+                SideTab::Settings, "settings", size_label.into(),
                 Signal::derive(move || summary.with(|summary| summary.2.clone())),
             )}
             {panel_button(
@@ -96,16 +96,16 @@ pub(super) fn Toolbar() -> impl IntoView {
     }
 }
 
-/// Selects whose view of the ring is shown.
+/// A dropdown that selects the pod whose view of the ring is shown.
 #[component]
 fn ObserverMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let names = session.node_names();
-    let observe =
+    let select_observer =
         move |event: leptos::ev::Event| session.set_observer(event_target_value(&event).parse().ok());
     view! {
         <label class="lab-observer" title="A pod knows only its own copy of the ring">"view "
-            <select data-testid="observer" on:change=observe
+            <select data-testid="observer" on:change=select_observer
                 prop:value=move || session.observer.get().map_or(String::new(), |pod| pod.to_string())>
                 <option value="">"as it really is"</option>
                 {move || names.get().into_iter().zip(0_u32..).map(|(name, pod)| view! {
@@ -122,7 +122,7 @@ fn ObserverMenu() -> impl IntoView {
 pub(super) fn SidePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
-        <aside class="lab-side" id="lab-side" aria-label="Cluster and faults" class:gone=move || session.side.get().is_none()>
+        <aside class="lab-side" id="lab-side" aria-label="Cluster and faults" class:gone=move || session.side_tab.get().is_none()>
             <KeepAlive side=SideTab::Scenario><ScenarioMenu /></KeepAlive>
             <KeepAlive side=SideTab::Settings><ClusterPanel /></KeepAlive>
             <KeepAlive side=SideTab::Commands><FaultPanel /><CommandList /></KeepAlive>
@@ -136,11 +136,11 @@ pub(super) fn SidePanel() -> impl IntoView {
 fn KeepAlive(side: SideTab, children: ChildrenFn) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let was_open = Memo::new(move |previous: Option<&bool>| {
-        session.side.get() == Some(side) || previous.is_some_and(|previous| *previous)
+        session.side_tab.get() == Some(side) || previous.is_some_and(|previous| *previous)
     });
     let children = StoredValue::new(children);
     view! {
-        <div class:gone=move || session.side.get() != Some(side)>
+        <div class:gone=move || session.side_tab.get() != Some(side)>
             <Show when=move || was_open.get()>{children.with_value(|children| children())}</Show>
         </div>
     }

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 pub(crate) enum Icon {
     Play,
     Pause,
-    Start,
-    Back,
-    Forward,
-    Next,
+    SkipToStart,
+    StepBack,
+    StepForward,
+    SkipToNext,
 }
 
 impl Icon {
@@ -18,10 +18,10 @@ impl Icon {
         match self {
             Self::Play => "M4 2.5 L13 8 L4 13.5 Z",
             Self::Pause => "M3.5 2.5 H6.5 V13.5 H3.5 Z M9.5 2.5 H12.5 V13.5 H9.5 Z",
-            Self::Start => "M2.5 3 H4.5 V13 H2.5 Z M13.5 3 V13 L5.5 8 Z",
-            Self::Back => "M11 3 V13 L4 8 Z",
-            Self::Forward => "M5 3 V13 L12 8 Z",
-            Self::Next => "M2.5 3 V13 L9 8 Z M10.5 2.5 H12.5 V13.5 H10.5 Z",
+            Self::SkipToStart => "M2.5 3 H4.5 V13 H2.5 Z M13.5 3 V13 L5.5 8 Z",
+            Self::StepBack => "M11 3 V13 L4 8 Z",
+            Self::StepForward => "M5 3 V13 L12 8 Z",
+            Self::SkipToNext => "M2.5 3 V13 L9 8 Z M10.5 2.5 H12.5 V13.5 H10.5 Z",
         }
     }
 

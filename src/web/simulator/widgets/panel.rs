@@ -1,3 +1,5 @@
+//! A collapsible section for panels, and a focus helper for popups.
+
 use std::collections::BTreeSet;
 
 use leptos::ev::FocusEvent;

@@ -4,7 +4,7 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Command, Stdio};
 
-use ringside::cluster::access::cors::nginx;
+use ringside::cluster::access::cors::nginx_snippet;
 use ringside::cluster::access::origin::Origin;
 
 use super::pod::{CorsPolicy, MockPod};
@@ -29,7 +29,7 @@ fn printed_nginx_config_allows_access() {
     page.watch(&pod.address);
     page.wait_for_source_status("cors");
     let printed = page.texts("[data-snippet=nginx] pre");
-    let expected = nginx(
+    let expected = nginx_snippet(
         &Origin::parse(site.address.trim_end_matches('/')).unwrap(),
         &Origin::parse(&pod.address).unwrap(),
         false,

@@ -1,3 +1,5 @@
+//! Formats the `/memberlist` responses for `ringside ring`, as tables or JSON.
+
 use std::collections::BTreeSet;
 
 use ringside::base::text::format_bytes;

@@ -1,3 +1,5 @@
+//! The `ring` command: diagnoses saved ring pages, and prints their instances as tables, JSON or SVG.
+
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
@@ -61,14 +63,14 @@ impl RingCommand {
         for path in &self.inputs {
             if path.is_dir() {
                 for file in input::list_files(path)? {
-                    // A folder may hold anything.
+                    // A folder may contain unrelated files, so read errors are ignored.
                     if let Ok(text) = input::read(&file, MAX_PAGE_BYTES) {
-                        gather::add_pages(&mut sources, &input::name(&file), &text);
+                        gather::add_pages(&mut sources, &input::display_name(&file), &text);
                     }
                 }
                 continue;
             }
-            let (name, text) = (input::name(path), input::read(path, MAX_RECORDING_BYTES)?);
+            let (name, text) = (input::display_name(path), input::read(path, MAX_RECORDING_BYTES)?);
             if recording::looks_like_recording(&text) {
                 gather::add_recording(&mut sources, &text)
                     .map_err(|error| InputError::unusable(name, error))?;
@@ -81,7 +83,7 @@ impl RingCommand {
                 }
                 pages => pages.unwrap_or_default(),
             };
-            // Metrics also say a lot about a ring, but do not list its instances.
+            // `/metrics` lists no instances, so a single metrics file gets the output of `check` instead.
             if let (ProcessPages { metrics: Some(_), .. }, [_], false) = (&pages, &self.inputs[..], self.json)
             {
                 return check::report_for_page(&name, &text);
@@ -89,15 +91,15 @@ impl RingCommand {
             gather::add_pages(&mut sources, &name, &text);
         }
         for pages in sources.iter_mut().filter_map(|source| source.answer.as_mut().ok()) {
-            self.settings.set_clock(pages);
+            self.settings.set_evaluation_time(pages);
         }
         let assumptions = self.settings.with_overrides(RingAssumptions::from_evidence([].iter(), &sources));
         let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
         let (partitions, members) =
             (PartitionsCopy::collect(&sources, &copies), members::collect_pages(&sources));
-        let situation = diagnose(&sources, &assumptions);
+        let diagnosis = diagnose(&sources, &assumptions);
         let text = if self.json {
-            let mut output = check::situation_json(&situation);
+            let mut output = check::diagnosis_json(&diagnosis);
             output["pages"] = copies.iter().map(RingCopy::to_json).collect();
             output["partitions"] = partitions.iter().map(PartitionsCopy::to_json).collect();
             output["memberlists"] = members.iter().map(members::to_json).collect();
@@ -107,9 +109,9 @@ impl RingCommand {
         } else {
             let members = members.iter().filter(|_| copies.is_empty()).map(members::format_tables);
             let extra_tables = partitions::format_tables(&partitions) + &members.collect::<String>();
-            format!("{}{}{extra_tables}", check::format_situation(&situation), format_tables(&copies))
+            format!("{}{}{extra_tables}", check::format_diagnosis(&diagnosis), format_tables(&copies))
         };
-        Ok((text, check::to_outcome(&situation)))
+        Ok((text, check::to_outcome(&diagnosis)))
     }
 }
 
@@ -134,7 +136,7 @@ fn render_diagram(copies: &[RingCopy<'_>], partitions: &[PartitionsCopy<'_>]) ->
     svg::render_svg(&scene, SIZE, &title, SvgColours::Table(&palette::theme_colours(false))) + "\n"
 }
 
-/// The rings that one process shows.
+/// Returns a copy of each ring that one process reports.
 fn ring_copies<'w>(source: &'w ProcessEvidence, assumptions: &RingAssumptions) -> Vec<RingCopy<'w>> {
     let Ok(pages) = &source.answer else { return Vec::new() };
     let to_copy = |kind: Option<RingKind>, page: &RingPage| {
@@ -203,11 +205,11 @@ impl RingCopy<'_> {
     fn format_state(&self, id: &str) -> String {
         let instance_stats =
             self.ring.index_of(id).and_then(|index| self.stats.instances.get(index as usize));
-        let age = |instance_stats: &InstanceStats| {
+        let describe_age = |instance_stats: &InstanceStats| {
             instance_stats.heartbeat_age.map_or_else(|| "in the future".to_owned(), format_age)
         };
         instance_stats.map_or("missing".to_owned(), |instance_stats| {
-            format!("{}, {}", instance_stats.shown_state, age(instance_stats))
+            format!("{}, {}", instance_stats.shown_state, describe_age(instance_stats))
         })
     }
 }
@@ -217,13 +219,13 @@ fn format_optional_time(unix_secs: i64) -> Option<String> {
     (unix_secs > 0).then(|| WallTime::from_unix_secs(unix_secs).to_rfc3339())
 }
 
-/// A table for each ring, with a row for each instance and a column for each process that shows it.
+/// Formats one table per ring, with a row per instance and a state column per process that reports the ring.
 fn format_tables(copies: &[RingCopy<'_>]) -> String {
     let mut text = String::new();
-    let mut rings: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
-    rings.dedup();
+    let mut ring_names: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
+    ring_names.dedup();
     for (position, name) in
-        rings.iter().enumerate().filter(|(position, name)| !rings[..*position].contains(name))
+        ring_names.iter().enumerate().filter(|(position, name)| !ring_names[..*position].contains(name))
     {
         let group: Vec<_> = copies.iter().filter(|copy| copy.ring_name() == *name).collect();
         if position > 0 || *name != RingKind::Ingester.name() {

@@ -1,5 +1,6 @@
-//! Reads recordings of real clusters: when each process was up, what its pages showed, and how pushes and
-//! queries fared.
+//! Reads recordings of real clusters: when each process was up, what its endpoints returned, and whether
+//! pushes and queries succeeded. A recording is either a raw capture folder or an "extract", its compact text
+//! form.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -18,26 +19,32 @@ pub(crate) enum Liveness {
     Hung,
 }
 
-/// A ring entry. Its times are by the clock of the page that shows it.
+/// A ring entry. Its times are by the clock of the process whose response shows it.
 pub(crate) struct RecordedEntry {
     pub(crate) id: String,
     pub(crate) state: String,
     pub(crate) heartbeat: i64,
     pub(crate) registered: i64,
-    pub(crate) tokens: u32,
+    pub(crate) token_count: u32,
     pub(crate) addr: String,
     pub(crate) zone: String,
 }
 
+/// A process's ring and memberlist at one point of the recording.
 pub(crate) struct RecordedPage {
+    /// Seconds since the start of the recording.
     pub(crate) at: f64,
+    /// The time on the process's own clock, in Unix seconds.
     pub(crate) now: i64,
     pub(crate) entries: Vec<RecordedEntry>,
     pub(crate) members: Vec<String>,
 }
 
+/// A batch of test pushes and a test query that were sent to the cluster.
 pub(crate) struct Probe {
+    /// Seconds since the start of the recording.
     pub(crate) at: f64,
+    /// The pod that received the requests.
     pub(crate) via: String,
     /// The number of pushes that succeeded, and the number sent.
     pub(crate) pushes: (u32, u32),
@@ -49,8 +56,8 @@ pub(crate) struct Probe {
 pub(crate) struct RecordedPod {
     pub(crate) ip: String,
     /// Seconds between heartbeats, or 0 if the pod writes none.
-    pub(crate) period: f64,
-    pub(crate) factor: u32,
+    pub(crate) heartbeat_period_secs: f64,
+    pub(crate) replication_factor: u32,
     pub(crate) zone_awareness: bool,
     pub(crate) liveness_changes: Vec<(f64, Liveness)>,
     pub(crate) readiness_changes: Vec<(f64, String)>,
@@ -89,7 +96,7 @@ pub(crate) struct Replay {
 
 /// Reads an extract file, or the folder of a raw capture.
 pub(crate) fn read_replay(path: &Path) -> Replay {
-    let text = if path.is_dir() { extract(path) } else { std::fs::read_to_string(path).unwrap() };
+    let text = if path.is_dir() { capture_to_extract(path) } else { std::fs::read_to_string(path).unwrap() };
     let mut replay = Replay::default();
     for line in text.lines() {
         let mut fields = line.split(' ').filter(|field| !field.is_empty());
@@ -99,7 +106,7 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
         match event {
             "starts" => {
                 pod.ip = next_field().to_owned();
-                (pod.period, pod.factor) = (next_field().parse().unwrap(), next_field().parse().unwrap());
+                (pod.heartbeat_period_secs, pod.replication_factor) = (next_field().parse().unwrap(), next_field().parse().unwrap());
                 pod.zone_awareness = next_field() == "zones";
                 pod.liveness_changes.push((at, Liveness::Refusing));
             }
@@ -137,7 +144,7 @@ fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
         state: state.into(),
         heartbeat: page.now + heartbeat.parse::<i64>().unwrap(),
         registered: page.now + registered.parse::<i64>().unwrap(),
-        tokens: tokens.parse().unwrap(),
+        token_count: tokens.parse().unwrap(),
         addr: addr.into(),
         zone: zone.into(),
     });
@@ -145,12 +152,12 @@ fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
 }
 
 /// Converts the folder of a raw capture into the lines of an extract.
-pub(crate) fn extract(folder: &Path) -> String {
-    let text = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
-    let rows = |name: &str| {
-        text(name).lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect::<Vec<_>>()
+pub(crate) fn capture_to_extract(folder: &Path) -> String {
+    let read_file = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
+    let read_jsonl = |name: &str| {
+        read_file(name).lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect::<Vec<_>>()
     };
-    let timeline = serde_json::from_str::<Value>(&text("timeline.json")).unwrap();
+    let timeline = serde_json::from_str::<Value>(&read_file("timeline.json")).unwrap();
     let mut lines = Vec::<(f64, String)>::new();
     let mut add = |at: &Value, name: &Value, text: String| {
         let at = at.as_f64().unwrap();
@@ -161,7 +168,7 @@ pub(crate) fn extract(folder: &Path) -> String {
         let field = |name: &str| event[name].as_str().unwrap_or_default();
         let description = match (field("event"), field("signal")) {
             ("start", _) => {
-                let settings = format_settings(&text(&format!("config-{}.yaml", name.as_str().unwrap())));
+                let settings = format_settings(&read_file(&format!("config-{}.yaml", name.as_str().unwrap())));
                 format!("starts {} {settings}", field("ip"))
             }
             ("exit", _) | ("signal", "SIGKILL") => "refuses".into(),
@@ -172,10 +179,10 @@ pub(crate) fn extract(folder: &Path) -> String {
         };
         add(&event["t"], name, description);
     }
-    for poll in rows("polls.jsonl") {
+    for poll in read_jsonl("polls.jsonl") {
         add(&poll["t"], &poll["via"], format_poll(&poll));
     }
-    for probe in rows("probes.jsonl") {
+    for probe in read_jsonl("probes.jsonl") {
         let is_ok = probe["query"].as_str().is_some_and(|status| status.contains(" 200 "));
         let query_secs = probe["query_s"].as_f64().unwrap_or_default();
         let query = if is_ok { "ok" } else { "fails" };
@@ -203,8 +210,8 @@ fn format_settings(config: &str) -> String {
         Some(Setting::Int(factor)) => *factor,
         _ => 3,
     };
-    let zones = value("ingester.lifecycler.ring.zone_awareness_enabled") == Some(&Setting::Bool(true));
-    format!("{period} {factor} {}", if zones { "zones" } else { "flat" })
+    let is_zone_aware = value("ingester.lifecycler.ring.zone_awareness_enabled") == Some(&Setting::Bool(true));
+    format!("{period} {factor} {}", if is_zone_aware { "zones" } else { "flat" })
 }
 
 /// Classifies the response to a request for `/ready`.

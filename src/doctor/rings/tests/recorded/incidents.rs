@@ -1,4 +1,4 @@
-//! Tests the inputs that people have during a night-time incident: a few log lines, and the rings of the
+//! Tests the inputs that an on-call engineer has during an incident: a few log lines, and the rings of the
 //! processes that still respond. The README in `tests/fixtures/nights` says what happened in each case.
 
 use std::fmt::Write as _;
@@ -9,11 +9,12 @@ use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::tests::situations::{NOW, assert_top_finding};
-use crate::doctor::rings::tests::snapshots::{file_name, fixtures, sorted_entries};
+use crate::doctor::rings::tests::snapshots::{file_name, fixtures_path, sorted_entries};
 use crate::doctor::rings::{ClusterDiagnosis, NextStep, Verdict};
 
 struct ExpectedDiagnosis {
-    night: &'static str,
+    /// The name of the folder in `tests/fixtures/nights`.
+    fixture: &'static str,
     verdict: Verdict,
     /// The finding that gives the headline, and the instances that it names.
     finding: (&'static str, &'static [&'static str]),
@@ -60,29 +61,29 @@ const EXPECTED: [ExpectedDiagnosis; 13] = [
 ];
 
 const fn expected(
-    night: &'static str,
+    fixture: &'static str,
     verdict: Verdict,
     finding: (&'static str, &'static [&'static str]),
     command_part: &'static str,
 ) -> ExpectedDiagnosis {
-    ExpectedDiagnosis { night, verdict, finding, command_part }
+    ExpectedDiagnosis { fixture, verdict, finding, command_part }
 }
 
 /// Diagnoses all files in a folder, with the current time set to long after the incident.
 fn diagnose_folder(folder: &Path) -> ClusterDiagnosis {
-    let mut case = ClusterInputs::default();
+    let mut inputs = ClusterInputs::default();
     for file in sorted_entries(folder) {
-        case.add_input(file_name(&file), File::open(&file).unwrap()).unwrap();
+        inputs.add_input(file_name(&file), File::open(&file).unwrap()).unwrap();
     }
-    case.diagnose(WallTime::from_unix_secs(NOW)).situation
+    inputs.diagnose(WallTime::from_unix_secs(NOW)).situation
 }
 
 /// Renders a complete diagnosis as the user reads it.
 pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
     let mut text = format!("{}: {}\n", diagnosis.verdict.title(), diagnosis.headline);
-    let NextStep { what, command } = &diagnosis.first;
-    if !what.is_empty() {
-        let _ = writeln!(text, "First: {what}");
+    let NextStep { what: description, command } = &diagnosis.first;
+    if !description.is_empty() {
+        let _ = writeln!(text, "First: {description}");
     }
     command.iter().for_each(|command| text.extend(["  ", command, "\n"]));
     diagnosis.follow_up().iter().for_each(|(label, fix)| text.extend([label, ": ", fix, "\n"]));
@@ -98,18 +99,18 @@ pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
 
 #[test]
 fn diagnoses_of_incidents_match_their_snapshots() {
-    let nights = sorted_entries(&fixtures().join("nights")).into_iter().filter(|path| path.is_dir());
+    let nights = sorted_entries(&fixtures_path().join("nights")).into_iter().filter(|path| path.is_dir());
     let cases =
-        nights.map(|night| (file_name(&night).to_owned(), render_diagnosis(&diagnose_folder(&night))));
+        nights.map(|folder| (file_name(&folder).to_owned(), render_diagnosis(&diagnose_folder(&folder))));
     assert_snapshots("doctor/nights", cases);
 }
 
 #[test]
 fn incidents_get_the_expected_verdict_and_first_step() {
-    for ExpectedDiagnosis { night, verdict, finding, command_part } in EXPECTED {
-        let diagnosis = diagnose_folder(&fixtures().join("nights").join(night));
+    for ExpectedDiagnosis { fixture, verdict, finding, command_part } in EXPECTED {
+        let diagnosis = diagnose_folder(&fixtures_path().join("nights").join(fixture));
         assert_top_finding(&diagnosis, verdict, finding, &[]);
         let command = diagnosis.first.command.as_deref().unwrap_or_default();
-        assert!(command.contains(command_part), "{night}: no {command_part:?} in {command:?}");
+        assert!(command.contains(command_part), "{fixture}: no {command_part:?} in {command:?}");
     }
 }

@@ -1,5 +1,5 @@
-//! Tests the diagnosis against recordings of real clusters: what their pages showed, second by second, and
-//! how pushes and queries really fared.
+//! Tests the diagnosis against recordings of real clusters: what their endpoints returned, second by second,
+//! and whether pushes and queries really succeeded.
 //!
 //! `tests/fixtures/replays/README.md` describes the files and how to try others.
 
@@ -8,15 +8,15 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use super::capture::{Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, extract, read_replay};
+use super::capture::{Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, capture_to_extract, read_replay};
 use crate::base::time::WallTime;
 use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
-use crate::doctor::rings::facts::overview::{ClusterEvidence, with_queriers};
+use crate::doctor::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
 use crate::doctor::rings::facts::{gather, process_outcome};
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::loki::service::Availability;
 
-/// Known wrong predictions that the pages can't avoid: the recording, the second, and the reason.
+/// Known wrong predictions that the recorded responses can't avoid, as (recording, second, reason).
 const KNOWN_MISSES: [(&str, &str, &str); 2] = [
     ("24_heartbeat", "222.2", "a second ingester joined while the query waited"),
     ("27_duplicate_id", "55.6", "the second process had started a second before, and no page showed it yet"),
@@ -35,8 +35,8 @@ const EXPECTED: [(&str, u32, u32, &str); 8] = [
     ("39_autoforget", 67, 2, "service"),
 ];
 
-/// The newest heartbeat that a page would show at `at`. It has to be estimated, because a page is only
-/// recorded when something other than a heartbeat changes.
+/// The newest heartbeat that a `/ring` response would show at `at`. It has to be estimated, because a
+/// response is only recorded when something other than a heartbeat changes.
 fn estimate_heartbeat(
     replay: &Replay,
     pod: &RecordedPod,
@@ -51,19 +51,19 @@ fn estimate_heartbeat(
     let writer_page =
         writer.pages.iter().rev().find(|writer_page| writer_page.at <= at).or(writer.pages.first());
     let offset = writer_page.map_or(offset(page), offset);
-    let written = entry.heartbeat as f64 - offset;
+    let written_at = entry.heartbeat as f64 - offset;
     let until = writer.wrote_until(at).min(at) - 0.5;
-    let beats = if writer.period > 0.0 { ((until - written) / writer.period).floor().max(0.0) } else { 0.0 };
-    let newest = entry.heartbeat + (beats * writer.period) as i64;
-    // The next recorded page has this heartbeat or a later one, which is an upper bound.
+    let heartbeat_count = if writer.heartbeat_period_secs > 0.0 { ((until - written_at) / writer.heartbeat_period_secs).floor().max(0.0) } else { 0.0 };
+    let newest_heartbeat = entry.heartbeat + (heartbeat_count * writer.heartbeat_period_secs) as i64;
+    // The next recorded response has this heartbeat or a later one, which is an upper bound.
     let next = pod.pages.iter().find(|next| next.at > page.at);
     let next =
         next.and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
     match next {
         // The heartbeat that made the entry healthy again hasn't arrived yet.
         Some(next) if entry.state == "UNHEALTHY" && next.state != entry.state => entry.heartbeat,
-        Some(next) if next.heartbeat >= entry.heartbeat => newest.min(next.heartbeat),
-        _ => newest,
+        Some(next) if next.heartbeat >= entry.heartbeat => newest_heartbeat.min(next.heartbeat),
+        _ => newest_heartbeat,
     }
 }
 
@@ -94,14 +94,14 @@ pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
         let now = page.now as f64 + (at - page.at);
         let time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
         let shards = page.entries.iter().map(|entry| {
-            let tokens = (0..entry.tokens).map(|token| {
+            let tokens = (0..entry.token_count).map(|token| {
                 let seed = entry.id.bytes().chain(token.to_le_bytes());
                 seed.fold(2_166_136_261_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(16_777_619))
             });
-            let beat = estimate_heartbeat(replay, pod, page, entry, at);
+            let heartbeat = estimate_heartbeat(replay, pod, page, entry, at);
             json!({
                 "id": entry.id, "state": entry.state, "address": entry.addr, "zone": entry.zone,
-                "timestamp": time(beat), "registered_timestamp": time(entry.registered),
+                "timestamp": time(heartbeat), "registered_timestamp": time(entry.registered),
                 "tokens": tokens.into_iter().collect::<Vec<_>>(),
             })
         });
@@ -120,7 +120,7 @@ pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
             })
             .collect();
         add("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
-        add("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.factor));
+        add("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.replication_factor));
         match pod.readiness_at(at) {
             Some("ready") => add("/ready", "200 OK", "ready"),
             Some("stopping") => add("/ready", "503 x", "Application is stopping"),
@@ -155,17 +155,17 @@ impl Prediction {
 }
 
 /// Predicts the outcome of pushes and of queries through the process `via`.
-fn predict(overview: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Prediction)> {
-    let view = overview.views.iter().find(|view| view.process.name == via)?;
+fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Prediction)> {
+    let view = evidence.views.iter().find(|view| view.process.name == via)?;
     let outcomes = [InstanceEvidence::is_down, InstanceEvidence::may_be_down].map(
         |is_down: fn(&InstanceEvidence) -> bool| {
             let outcome_of = |view| {
-                process_outcome::if_down(view, &overview.assumptions.ring, &overview.instance, is_down)
+                process_outcome::outcome_if_down(view, &evidence.assumptions.ring, &evidence.instances, is_down)
             };
-            with_queriers(
+            combine_with_queriers(
                 view,
                 outcome_of(view),
-                &overview.views.iter().map(|view| (view, outcome_of(view))).collect::<Vec<_>>(),
+                &evidence.views.iter().map(|view| (view, outcome_of(view))).collect::<Vec<_>>(),
             )
         },
     );
@@ -176,11 +176,11 @@ fn predict(overview: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
         outcomes.iter().map(|outcome| Prediction::from_fails(outcome.query == Availability::Fails)),
     );
     // A hung process never finishes the queries that it has accepted.
-    let is_any_hung = overview.instance.iter().any(|instance| {
+    let is_any_hung = evidence.instances.iter().any(|instance| {
         instance.connection_failure() == Some(ConnectionFailure::TimedOut)
-            && !view.marks_unhealthy(&instance.id, overview.assumptions.ring.heartbeat_timeout)
+            && !view.marks_unhealthy(&instance.id, evidence.assumptions.ring.heartbeat_timeout)
     });
-    let query = match overview.skews.iter().find_map(|skew| overview.is_sole_scheduler_down(skew)) {
+    let query = match evidence.skews.iter().find_map(|skew| evidence.is_sole_scheduler_down(skew)) {
         Some(true) => Prediction::Fails,
         Some(false) => Prediction::Undecided,
         None if is_any_hung && query == Prediction::Works => Prediction::Undecided,
@@ -190,7 +190,7 @@ fn predict(overview: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
 }
 
 /// Whether the diagnosis only advises forgetting entries whose processes are dead.
-fn forgets_only_the_dead(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis) -> bool {
+fn only_forgets_dead_pods(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis) -> bool {
     let mut advice = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
     let is_alive = |name: &String| {
         replay
@@ -204,7 +204,7 @@ fn forgets_only_the_dead(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis)
 
 #[derive(Default)]
 struct ReplayScore {
-    instants: u32,
+    probe_count: u32,
     correct: u32,
     undecided: u32,
     /// How often each finding was reported.
@@ -237,7 +237,7 @@ fn score_replay(path: &Path) -> ReplayScore {
         };
         let claims_requests_work =
             matches!(diagnosis.verdict, Verdict::Healthy | Verdict::Harmless | Verdict::NoSpare);
-        let is_correct = forgets_only_the_dead(&replay, probe.at, &diagnosis)
+        let is_correct = only_forgets_dead_pods(&replay, probe.at, &diagnosis)
             && is_consistent(predicted.0, actual.0)
             && is_consistent(predicted.1, actual.1)
             && (!claims_requests_work || actual == (Prediction::Works, Prediction::Works));
@@ -253,7 +253,7 @@ fn score_replay(path: &Path) -> ReplayScore {
         if std::env::var_os("RINGSIDE_VERBOSE").is_some() {
             println!("{line}");
         }
-        score.instants += 1;
+        score.probe_count += 1;
         for key in diagnosis.findings.iter().map(|finding| finding.key).collect::<BTreeSet<_>>() {
             *score.finding_counts.entry(key).or_default() += 1;
         }
@@ -278,7 +278,7 @@ pub(crate) fn replay_paths(folder: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
-fn what_real_clusters_met_is_what_their_pages_foretold() {
+fn predictions_match_the_recorded_request_outcomes() {
     let fixtures_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/replays");
     let custom_dir = std::env::var_os("RINGSIDE_REPLAYS").map(PathBuf::from);
     let mut failures = Vec::new();
@@ -286,12 +286,12 @@ fn what_real_clusters_met_is_what_their_pages_foretold() {
     for path in replay_paths(custom_dir.as_ref().unwrap_or(&fixtures_dir)) {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         if path.is_dir() && std::env::var_os("RINGSIDE_WRITE_REPLAYS").is_some() {
-            std::fs::write(fixtures_dir.join(&name).with_extension("txt"), extract(&path)).unwrap();
+            std::fs::write(fixtures_dir.join(&name).with_extension("txt"), capture_to_extract(&path)).unwrap();
         }
-        let ReplayScore { instants, correct, undecided, finding_counts, wrong } = score_replay(&path);
-        let first = wrong.first().map_or("", |(second, _)| second);
+        let ReplayScore { probe_count, correct, undecided, finding_counts, wrong } = score_replay(&path);
+        let first_wrong = wrong.first().map_or("", |(second, _)| second);
         println!(
-            "{name:<20} {instants:8} {correct:6} {:6} {undecided:11}  {first:>11}  {finding_counts:?}",
+            "{name:<20} {probe_count:8} {correct:6} {:6} {undecided:11}  {first_wrong:>11}  {finding_counts:?}",
             wrong.len()
         );
         let is_explained =

@@ -1,4 +1,4 @@
-//! Tests recordings of real clusters that are polled every few seconds, as My cluster does.
+//! Tests recordings of real clusters that are polled every few seconds, as the "My cluster" view does.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use super::capture::read_replay;
 use super::replay::query_all;
 use crate::base::time::WallTime;
 use crate::cluster::watch::{Source, SourceKind};
-use crate::doctor::rings::tests::snapshots::{fixtures, without_digits};
+use crate::doctor::rings::tests::snapshots::{fixtures_path, without_digits};
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, diagnose};
 
 /// Polls a recorded cluster every two seconds between `from` and `to`, and returns the diagnosis after each
@@ -14,26 +14,26 @@ use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, d
 fn diagnose_while_polling(name: &str, from: u32, to: u32) -> Vec<ClusterDiagnosis> {
     const START: i64 = 1_796_000_000;
 
-    let replay = read_replay(&fixtures().join("replays").join(name).with_extension("txt"));
+    let replay = read_replay(&fixtures_path().join("replays").join(name).with_extension("txt"));
     let mut sources = Vec::<Source>::new();
-    let at = |second: u32| WallTime::from_unix_secs(START + i64::from(second));
+    let time_at = |second: u32| WallTime::from_unix_secs(START + i64::from(second));
     let mut diagnoses = Vec::new();
     for second in (from..to).step_by(2) {
-        for ProcessEvidence { name, host, answer, .. } in query_all(&replay, second.into()) {
+        for ProcessEvidence { name, host, answer: result, .. } in query_all(&replay, second.into()) {
             let address = format!("http://{}/ring", host.unwrap_or_default());
             if sources.iter().all(|source| *source.address != *address) {
                 sources.push(Source::new(&name, &address, SourceKind::Polled));
             }
             let source = sources.iter_mut().find(|source| *source.address == *address).unwrap();
-            match answer {
+            match result {
                 Ok(pages) => {
-                    source.history.record(at(second), &pages.ring.unwrap(), Duration::from_secs(30));
+                    source.history.record(time_at(second), &pages.ring.unwrap(), Duration::from_secs(30));
                     (source.memberlist, source.metrics) = (pages.memberlist, pages.metrics);
                 }
-                Err(error) => source.history.record_failure(at(second), &error),
+                Err(error) => source.history.record_failure(time_at(second), &error),
             }
         }
-        let processes = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, at(second)));
+        let processes = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, time_at(second)));
         let processes: Vec<_> = processes.into_iter().collect();
         diagnoses.push(diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
     }
@@ -41,7 +41,7 @@ fn diagnose_while_polling(name: &str, from: u32, to: u32) -> Vec<ClusterDiagnosi
 }
 
 #[test]
-fn oscillating_pages_get_a_stable_verdict() {
+fn oscillating_responses_get_a_stable_headline() {
     for (name, from, settled, to, key) in [
         ("24_heartbeat", 222, 262, 290, "time-out"),
         ("24b_heartbeat_0", 13, 60, 134, "time-out"),

@@ -11,7 +11,7 @@ use crate::doctor::rings::{Verdict, diagnose};
 use crate::sim::{Scenario, Simulation};
 
 /// A scenario with three ingesters, the given options merged into the defaults, and the given steps.
-fn scenario(options: &Value, steps: &Value) -> Scenario {
+fn build_scenario(options: &Value, steps: &Value) -> Scenario {
     let mut merged = json!({
         "groups": [{"name": "loki", "count": 3, "first": 1}],
         "lifecycler": {"heartbeat_period": "15s", "heartbeat_timeout": "1m0s"},
@@ -34,18 +34,18 @@ type Expectation<'t> = (u64, Verdict, &'t str, &'t [&'t str]);
 
 /// Runs the scenario and checks the diagnosis at each expected time.
 fn check_scenario(options: &Value, steps: &Value, expected: &[Expectation<'_>]) {
-    let scenario = scenario(options, steps);
+    let scenario = build_scenario(options, steps);
     let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-    for (at, verdict, key, about) in expected {
-        simulation.run_until(Instant::START + Duration::from_secs(*at));
+    for (second, verdict, key, instance_ids) in expected {
+        simulation.run_until(Instant::START + Duration::from_secs(*second));
         let diagnosis = diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario));
-        println!("{at:4} {}: {}", diagnosis.verdict.key(), diagnosis.headline);
-        assert_top_finding(&diagnosis, *verdict, (key, about), &[]);
+        println!("{second:4} {}: {}", diagnosis.verdict.key(), diagnosis.headline);
+        assert_top_finding(&diagnosis, *verdict, (key, instance_ids), &[]);
     }
 }
 
 #[test]
-fn lost_ingesters_need_action_and_restarted_ones_need_time() {
+fn killed_ingesters_give_act_and_restarted_ones_give_wait() {
     let steps = json!([
         ["60s", {"kill": {"pod": "loki-2"}}], ["60s", {"kill": {"pod": "loki-3"}}],
         ["170s", {"start": {"pod": "loki-2"}}], ["170s", {"start": {"pod": "loki-3"}}],
@@ -70,15 +70,15 @@ fn lost_ingesters_need_action_and_restarted_ones_need_time() {
 #[test]
 fn ingesters_that_are_stopping_answer_queries_until_they_have_stopped() {
     let steps = json!([["60s", {"terminate": {"pod": "loki-2"}}], ["60s", {"terminate": {"pod": "loki-3"}}]]);
-    let scenario = scenario(&json!({"lifecycler": {"final_sleep": "30s"}}), &steps);
+    let scenario = build_scenario(&json!({"lifecycler": {"final_sleep": "30s"}}), &steps);
     let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-    let mut headline = |at| {
-        simulation.run_until(Instant::START + Duration::from_secs(at));
+    let mut headline_at = |second| {
+        simulation.run_until(Instant::START + Duration::from_secs(second));
         diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).headline
     };
     let stopping = "2 of 3 ingesters are stopping: loki-2 and loki-3. Pushes fail; queries work, but one more loss breaks them.";
-    assert_eq!(headline(65), stopping);
-    assert_eq!(headline(95), "There is only 1 ingester for replication factor 3. Pushes and queries fail.");
+    assert_eq!(headline_at(65), stopping);
+    assert_eq!(headline_at(95), "There is only 1 ingester for replication factor 3. Pushes and queries fail.");
 }
 
 #[test]
@@ -89,23 +89,23 @@ fn network_cut_is_reported_before_requests_fail() {
         (110, Verdict::Act, "split", &["loki-1", "loki-2", "loki-3"]),
     ];
     check_scenario(&json!({}), &partition, &expected);
-    let nowhere = json!({"memberlist": {"join_members": ["nowhere:7946"]}});
-    let all = &["loki-1", "loki-2", "loki-3"][..];
+    let unresolvable_join_list = json!({"memberlist": {"join_members": ["nowhere:7946"]}});
+    let all_pods = &["loki-1", "loki-2", "loki-3"][..];
     check_scenario(
-        &nowhere,
+        &unresolvable_join_list,
         &json!([]),
-        &[(40, Verdict::Wait, "split", all), (100, Verdict::Act, "split", all)],
+        &[(40, Verdict::Wait, "split", all_pods), (100, Verdict::Act, "split", all_pods)],
     );
 }
 
 #[test]
 fn clock_skew_and_store_outage_are_reported_before_the_timeout() {
-    let clock = json!([["60s", {"clock": {"pod": "loki-3", "step_ms": 90_000}}]]);
-    check_scenario(&json!({}), &clock, &[(61, Verdict::Act, "clock", &["loki-3"])]);
-    let store = json!([["60s", {"store": {"down": true}}]]);
-    let all = &["loki-1", "loki-2", "loki-3"][..];
-    let expected = [(95, Verdict::Act, "unheard", all), (130, Verdict::Act, "unheard", all)];
-    check_scenario(&json!({"store": "consul"}), &store, &expected);
+    let clock_step = json!([["60s", {"clock": {"pod": "loki-3", "step_ms": 90_000}}]]);
+    check_scenario(&json!({}), &clock_step, &[(61, Verdict::Act, "clock", &["loki-3"])]);
+    let store_outage = json!([["60s", {"store": {"down": true}}]]);
+    let all_pods = &["loki-1", "loki-2", "loki-3"][..];
+    let expected = [(95, Verdict::Act, "unheard", all_pods), (130, Verdict::Act, "unheard", all_pods)];
+    check_scenario(&json!({"store": "consul"}), &store_outage, &expected);
 }
 
 #[test]

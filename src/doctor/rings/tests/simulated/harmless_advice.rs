@@ -1,5 +1,5 @@
-//! Checks that advice can't do harm. The test fetches the pages of simulated clusters whose processes start,
-//! die and hang, as a user would, and compares the diagnosis with what then happens.
+//! Checks that the doctor's advice can't do harm. The test queries the endpoints of simulated clusters whose
+//! processes start, die and hang, as a user would, and compares the diagnosis with what then happens.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -122,18 +122,18 @@ fn check_forget_advice(
         return Ok(());
     };
     let ids = pod_names(&named);
-    let mut future = simulation.clone();
+    let mut forked = simulation.clone();
     for id in ids.clone() {
         let command = Command::Forget { via: via.name.to_string(), ring: "ingester".into(), id };
-        future.apply(command).map_err(|error| error.to_string())?;
+        forked.apply(command).map_err(|error| error.to_string())?;
     }
     let is_back = |pod: &Pod| pod.process.is_some() && ids.iter().any(|id| **id == *pod.name);
     let mut error = None;
     // Gossip may be slow. Whatever it misses arrives with the next full state exchange.
     for _ in 0..FULL_SYNC_SECS / (GOSSIP_SECS + OBSERVATION_SECS) {
-        future.run_until(future.now() + Duration::from_secs(GOSSIP_SECS));
-        error = observe_requests(&mut future).persistent_error(&was_queried).map(str::to_owned);
-        if error.is_none() || future.pods.iter().any(is_back) {
+        forked.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
+        error = observe_requests(&mut forked).persistent_error(&was_queried).map(str::to_owned);
+        if error.is_none() || forked.pods.iter().any(is_back) {
             return Ok(());
         }
     }
@@ -148,11 +148,11 @@ fn check_survives_a_loss(
 ) -> Result<(), String> {
     let running = simulation.pods.iter().filter(|pod| pod.process.is_some());
     let running: Vec<_> = running.map(|pod| pod.name.to_string()).into_iter().collect();
-    let mut future = simulation.clone();
+    let mut forked = simulation.clone();
     let pod = running[prng.index(running.len())].clone();
-    future.apply(Command::Kill { pod: pod.clone(), dark: false }).map_err(|error| error.to_string())?;
-    future.run_until(future.now() + Duration::from_secs(IN_FLIGHT_SECS));
-    let results = observe_requests(&mut future);
+    forked.apply(Command::Kill { pod: pod.clone(), dark: false }).map_err(|error| error.to_string())?;
+    forked.run_until(forked.now() + Duration::from_secs(IN_FLIGHT_SECS));
+    let results = observe_requests(&mut forked);
     results.persistent_error(was_queried).map_or(Ok(()), |error| Err(format!("without {pod}: {error}")))
 }
 
@@ -162,15 +162,15 @@ fn check_recovers(
     scenario: &Scenario,
     diagnosis: &ClusterDiagnosis,
 ) -> Result<(), String> {
-    let mut future = simulation.clone();
-    future.run_until(future.now() + Duration::from_secs(MAX_WAIT_SECS));
-    let after = diagnose(&query_pods(&mut future, |_| true), &assumptions_for(scenario));
+    let mut forked = simulation.clone();
+    forked.run_until(forked.now() + Duration::from_secs(MAX_WAIT_SECS));
+    let after = diagnose(&query_pods(&mut forked, |_| true), &assumptions_for(scenario));
     // A process that was restarted meanwhile is starting again, and one snapshot can't show that it is in a
     // crash loop.
     let epochs = |simulation: &Simulation| simulation.pods.iter().map(|pod| pod.epoch).collect::<Vec<_>>();
     let is_over = after.verdict != Verdict::Wait
         || after.headline != diagnosis.headline
-        || epochs(&future) != epochs(simulation);
+        || epochs(&forked) != epochs(simulation);
     if is_over { Ok(()) } else { Err(format!("{MAX_WAIT_SECS} s later it is the same")) }
 }
 
@@ -193,25 +193,25 @@ fn find_mutating_command(diagnosis: &ClusterDiagnosis) -> Option<&str> {
 
 /// If the diagnosis says that the smaller side of a split cluster can restart safely, checks that pushes
 /// through the other pods keep working meanwhile.
-fn check_safe_restart(simulation: &Simulation, overview: &ClusterEvidence<'_>) -> Result<(), String> {
-    let sides = overview.sides();
+fn check_safe_restart(simulation: &Simulation, evidence: &ClusterEvidence<'_>) -> Result<(), String> {
+    let sides = evidence.split_sides();
     let [larger_side, smaller_side] = &sides[..] else { return Ok(()) };
-    if !overview.tolerates_restarts(larger_side) {
+    if !evidence.tolerates_restarts(larger_side) {
         return Ok(());
     }
-    let mut future = simulation.clone();
+    let mut forked = simulation.clone();
     let is_on_smaller_side = |pod: &&Pod| smaller_side.iter().any(|view| *view.name == *pod.name);
-    let (smaller, others) = future.pods.iter().partition::<Vec<_>, _>(is_on_smaller_side);
+    let (smaller, others) = forked.pods.iter().partition::<Vec<_>, _>(is_on_smaller_side);
     let (smaller, others) = (pod_names(&smaller), pod_names(&others));
-    let works = |results: &RequestResults| results.takes_pushes(|via| others.iter().any(|pod| pod == via));
-    let mut baseline = future.clone();
-    baseline.run_until(future.now() + Duration::from_secs(GOSSIP_SECS));
+    let works = |results: &RequestResults| results.any_push_succeeded(|via| others.iter().any(|pod| pod == via));
+    let mut baseline = forked.clone();
+    baseline.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
     let worked_before = works(&observe_requests(&mut baseline));
     for pod in smaller.clone() {
-        future.apply(Command::Terminate { pod }).map_err(|error| error.to_string())?;
+        forked.apply(Command::Terminate { pod }).map_err(|error| error.to_string())?;
     }
-    future.run_until(future.now() + Duration::from_secs(GOSSIP_SECS));
-    if worked_before && !works(&observe_requests(&mut future)) {
+    forked.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
+    if worked_before && !works(&observe_requests(&mut forked)) {
         Err(format!("with {smaller:?} restarting, no process takes pushes"))
     } else {
         Ok(())
@@ -255,43 +255,43 @@ fn check_instant(
     let processes = query_pods(simulation, |_| true);
     let is_steady = !has_network_faults && is_settled(simulation, scenario, at, &processes);
     let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
-    let full = diagnose(&processes, &assumptions_for(scenario));
+    let full_diagnosis = diagnose(&processes, &assumptions_for(scenario));
     let some_processes = query_pods(simulation, |pod| is_queried[pod as usize]);
-    let partial = diagnose(&some_processes, &assumptions_for(scenario));
+    let partial_diagnosis = diagnose(&some_processes, &assumptions_for(scenario));
     let is_healthy = |diagnosis: &ClusterDiagnosis| diagnosis.verdict == Verdict::Healthy && is_steady;
     let queried = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
     let queried: Vec<_> = queried.map(|(pod, _)| pod.name.to_string()).collect();
     // A process that wasn't queried may have a ring of its own.
     let was_queried = |via: &str| queried.iter().any(|pod| pod == via);
-    let loss_check = if is_healthy(&full) || is_healthy(&partial) {
-        check_survives_a_loss(simulation, prng, |via| is_healthy(&full) || was_queried(via))
+    let loss_check = if is_healthy(&full_diagnosis) || is_healthy(&partial_diagnosis) {
+        check_survives_a_loss(simulation, prng, |via| is_healthy(&full_diagnosis) || was_queried(via))
     } else {
         Ok(())
     };
     // A lossy network keeps losing messages after the entries are forgotten.
-    let forget_checks = [(&full, true), (&partial, false)].map(|(diagnosis, is_all)| {
+    let forget_checks = [(&full_diagnosis, true), (&partial_diagnosis, false)].map(|(diagnosis, is_all)| {
         check_forget_advice(diagnosis, simulation, |via| !has_network_faults && (is_all || was_queried(via)))
     });
-    let is_left_alone =
+    let has_no_upcoming_steps =
         !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
     let mut errors = Vec::new();
-    if full.verdict == Verdict::Wait && is_left_alone && is_steady {
-        errors.extend(check_recovers(simulation, scenario, &full).err());
+    if full_diagnosis.verdict == Verdict::Wait && has_no_upcoming_steps && is_steady {
+        errors.extend(check_recovers(simulation, scenario, &full_diagnosis).err());
     }
-    if is_split(&full) && !has_network_faults {
+    if is_split(&full_diagnosis) && !has_network_faults {
         let assumptions = assumptions_for(scenario);
         errors.extend(
             check_safe_restart(simulation, &ClusterEvidence::new(&processes, &assumptions, None)).err(),
         );
     }
     let mut failures: Vec<_> =
-        errors.iter().map(|error| format!("all asked: {} But {error}", full.headline)).collect();
+        errors.iter().map(|error| format!("all asked: {} But {error}", full_diagnosis.headline)).collect();
     let results = observe_requests(simulation);
     // The diagnosis can't foresee a process that is about to join the ring.
     let after = query_pods(simulation, |_| true);
     for (diagnosis, before, forget_check, scope) in [
-        (&full, &processes, &forget_checks[0], "all"),
-        (&partial, &some_processes, &forget_checks[1], "some"),
+        (&full_diagnosis, &processes, &forget_checks[0], "all"),
+        (&partial_diagnosis, &some_processes, &forget_checks[1], "some"),
     ] {
         let has_changed = has_membership_changed(before, &after);
         let is_steady = is_steady && !has_changed;
@@ -316,11 +316,11 @@ fn check_instant(
             record_failure(format!("But {error}"));
         }
     }
-    (full, failures)
+    (full_diagnosis, failures)
 }
 
 #[test]
-fn advice_cannot_harm() {
+fn diagnoses_and_advice_hold_in_random_scenarios() {
     /// Set `RINGSIDE_SEEDS=5000` for more seeds, or `95..96` for a range.
     const SEEDS: u64 = 24;
     /// Of instants without network faults, where all of the diagnosis is checked.
@@ -342,15 +342,15 @@ fn advice_cannot_harm() {
             }
         };
         let mut prng = Prng::stream(seed, "harm", 0);
-        for at in (60..scenario.until.0.as_secs()).step_by(17) {
-            simulation.run_until(Instant::START + Duration::from_secs(at));
+        for second in (60..scenario.until.0.as_secs()).step_by(17) {
+            simulation.run_until(Instant::START + Duration::from_secs(second));
             // The diagnosis can't foresee the scenario's next step.
-            let soon = at..=at + GOSSIP_SECS + OBSERVATION_SECS;
-            if scenario.steps.iter().any(|step| soon.contains(&step.at.0.as_secs())) {
+            let next_seconds = second..=second + GOSSIP_SECS + OBSERVATION_SECS;
+            if scenario.steps.iter().any(|step| next_seconds.contains(&step.at.0.as_secs())) {
                 continue;
             }
-            let (full, wrong) = check_instant(&mut simulation, &scenario, at, has_network_faults, &mut prng);
-            failures.extend(wrong.iter().map(|failure| format!("seed {seed}, {at} s, {failure}")));
+            let (full, wrong) = check_instant(&mut simulation, &scenario, second, has_network_faults, &mut prng);
+            failures.extend(wrong.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
             if !has_network_faults {
                 *verdict_counts
                     .entry((full.verdict, full.findings.first().map_or("", |worst| worst.key)))

@@ -8,11 +8,11 @@ use std::time::Duration;
 use super::{assumptions_for, harmless_advice, observe_requests, query_pods};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-use crate::doctor::logs::{LogDecoder, LogReport};
+use crate::doctor::logs::{LogAnalyzer, LogReport};
 use crate::doctor::rings::{ClusterDiagnosis, Verdict, diagnose_all};
 use crate::sim::{Command, JournalEvent, Simulation};
 
-/// How many lines people typically copy.
+/// The number of log lines that users typically copy.
 const MAX_LINES: usize = 10;
 const MAX_LINE_AGE: Duration = Duration::from_secs(60);
 
@@ -40,24 +40,24 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
 /// Converts lines about refused pushes into the lines that the client would log.
 fn to_client_log(lines: &str) -> String {
     let line = |line: &str| {
-        let at = line.split_once("ts=")?.1.split(' ').next()?;
+        let timestamp = line.split_once("ts=")?.1.split(' ').next()?;
         let error = line.split_once("Response: ")?.1.trim_end_matches("\\n\"");
         Some(format!(
-            "level=warn ts={at} caller=client.go:419 component=client host=loki msg=\"error sending batch, will retry\" status=500 \
+            "level=warn ts={timestamp} caller=client.go:419 component=client host=loki msg=\"error sending batch, will retry\" status=500 \
              tenant= error=\"server returned HTTP status 500 Internal Server Error (500): {error}\"\n"
         ))
     };
     lines.lines().filter_map(line).collect()
 }
 
-fn decode_log(name: &str, lines: &str) -> LogReport {
-    let mut log = LogDecoder::new();
-    log.begin_file(name);
-    log.feed(lines.as_bytes());
-    log.finish()
+fn analyze_log(name: &str, lines: &str) -> LogReport {
+    let mut analyzer = LogAnalyzer::new();
+    analyzer.begin_file(name);
+    analyzer.feed(lines.as_bytes());
+    analyzer.finish()
 }
 
-/// A sentence that says that pushes work.
+/// Finds a sentence in the diagnosis that says that pushes work.
 fn find_reassurance(diagnosis: &ClusterDiagnosis) -> Option<&str> {
     let texts = diagnosis.findings.iter().flat_map(|finding| [finding.what.as_str(), finding.why.as_str()]);
     let sentences = texts.flat_map(|text| text.split(". "));
@@ -85,17 +85,17 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
         simulation.run_until(Instant::START + Duration::from_secs(STARTUP_SECS));
         let before = query_pods(&mut simulation, |_| true);
         let mut pods: Vec<_> = (0..simulation.pods.len() as u32).collect();
-        let logger = pods.swap_remove(prng.index(pods.len()));
+        let logging_pod = pods.swap_remove(prng.index(pods.len()));
         while pods.len() > 1 {
             let dead = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
             simulation.apply(Command::Kill { pod: dead, dark: false }).unwrap();
-            let mut future = simulation.clone();
-            future.run_until(future.now() + Duration::from_secs(COPY_DELAY_SECS));
-            let lines = last_lines(&future, logger);
-            let survivors = query_pods(&mut future, |pod| pod == logger || pods.contains(&pod));
-            let name = future.pods[logger as usize].name.to_string();
+            let mut forked = simulation.clone();
+            forked.run_until(forked.now() + Duration::from_secs(COPY_DELAY_SECS));
+            let lines = last_lines(&forked, logging_pod);
+            let survivors = query_pods(&mut forked, |pod| pod == logging_pod || pods.contains(&pod));
+            let name = forked.pods[logging_pod as usize].name.to_string();
             let shows_failure = lines.lines().last().is_some_and(|line| line.contains("/push (500)"));
-            if !shows_failure || observe_requests(&mut future).persistent_error(|via| via == name).is_none() {
+            if !shows_failure || observe_requests(&mut forked).persistent_error(|via| via == name).is_none() {
                 continue;
             }
             // Either the rings of all pods are from just before the failure, or only the survivors were
@@ -105,7 +105,7 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
                     let diagnosis = diagnose_all(
                         processes,
                         &assumptions_for(&scenario),
-                        Some(&decode_log(file, &lines)),
+                        Some(&analyze_log(file, &lines)),
                         &[],
                     );
                     *verdict_counts.entry(diagnosis.verdict.key()).or_default() += 1;

@@ -1,4 +1,5 @@
-//! Helpers that fetch the pages of a simulated cluster, as a user would, and observe how its requests fare.
+//! Helpers that query the endpoints of a simulated cluster, as a user would, and record whether its requests
+//! succeed.
 
 mod fault_kinds;
 pub(super) mod harmless_advice;
@@ -14,7 +15,7 @@ use crate::dskit::ring::RingConfig;
 use crate::sim::{self, JournalEvent, Scenario, Simulation};
 
 /// Requests only count as failing if they fail for this long. A shorter failure may come from a process that
-/// starts or stops, which no page has shown yet.
+/// is starting or stopping, which no response shows yet.
 pub(super) const OBSERVATION_SECS: u64 = 5;
 
 /// Fetches `/ring`, `/memberlist` and `/ready` from the selected pods.
@@ -33,9 +34,9 @@ pub(super) fn query_pods(
                 (0, false) => "502 connection refused".to_owned(),
                 (status, _) => format!("{status} x"),
             };
-            let head =
+            let headers =
                 format!("### request\nGET {path} HTTP/1.1\nHost: {name}\n### response\nHTTP/1.1 {status}");
-            gather::add_pages(&mut processes, &name, &format!("{head}\n\n{}", response.body));
+            gather::add_pages(&mut processes, &name, &format!("{headers}\n\n{}", response.body));
         }
     }
     processes
@@ -65,14 +66,14 @@ pub(super) struct RequestResults {
 
 #[derive(Debug, Default)]
 struct SecondResults {
-    pushes: Counts,
-    queries: Counts,
+    pushes: RequestCounts,
+    queries: RequestCounts,
     /// One error for each process through which requests failed.
     errors: BTreeMap<String, String>,
 }
 
 /// The numbers of successful and of failed requests, by the process that they went through.
-type Counts = BTreeMap<String, (u32, u32)>;
+type RequestCounts = BTreeMap<String, (u32, u32)>;
 
 impl RequestResults {
     /// An error, if requests through the included processes failed in every second.
@@ -92,13 +93,13 @@ impl RequestResults {
     }
 
     /// Whether any push through the included processes succeeded.
-    pub(super) fn takes_pushes(&self, is_included: impl Fn(&str) -> bool) -> bool {
+    pub(super) fn any_push_succeeded(&self, is_included: impl Fn(&str) -> bool) -> bool {
         self.seconds.iter().any(|second| sum(&second.pushes, &is_included).0 > 0)
     }
 
     fn all_succeed(
         &self,
-        counts: impl Fn(&SecondResults) -> &Counts,
+        counts: impl Fn(&SecondResults) -> &RequestCounts,
         is_included: impl Fn(&str) -> bool,
     ) -> bool {
         let seconds: Vec<_> = self.seconds.iter().map(|second| sum(counts(second), &is_included)).collect();
@@ -106,7 +107,7 @@ impl RequestResults {
     }
 }
 
-fn sum(counts: &Counts, is_included: impl Fn(&str) -> bool) -> (u32, u32) {
+fn sum(counts: &RequestCounts, is_included: impl Fn(&str) -> bool) -> (u32, u32) {
     let included = counts.iter().filter(|(via, _)| is_included(via));
     included.fold((0, 0), |total, (_, count)| (total.0 + count.0, total.1 + count.1))
 }

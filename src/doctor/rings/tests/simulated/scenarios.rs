@@ -9,7 +9,8 @@ use crate::doctor::rings::diagnose;
 use crate::sim::Simulation;
 use crate::sim::experiment::catalog;
 
-/// This finding needs pages from several points in time, which show two processes writing one entry in turn.
+/// The key of the finding that needs responses from several points in time, which show two processes writing
+/// one entry in turn.
 const NEEDS_HISTORY: &str = "duplicate-id";
 
 /// Whether the scenario produces a finding with this key that links back to it, when all pods or a single pod
@@ -17,8 +18,8 @@ const NEEDS_HISTORY: &str = "duplicate-id";
 fn produces_finding(key: &str, name: &str) -> bool {
     let scenario = catalog::find(name).unwrap();
     let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-    (15..=scenario.until.0.as_secs()).step_by(15).any(|at| {
-        simulation.run_until(Instant::START + Duration::from_secs(at));
+    (15..=scenario.until.0.as_secs()).step_by(15).any(|second| {
+        simulation.run_until(Instant::START + Duration::from_secs(second));
         let last = simulation.pods.len() as u32 - 1;
         let samples = [0..=last, 0..=0, last..=last]
             .map(|range| query_pods(&mut simulation, |pod| range.contains(&pod)));
@@ -29,7 +30,7 @@ fn produces_finding(key: &str, name: &str) -> bool {
 }
 
 #[test]
-fn a_finding_names_a_scenario_in_which_it_is_found() {
+fn each_linked_scenario_produces_its_finding() {
     for (key, verdict, _, name) in FINDING_SCENARIOS {
         assert!(catalog::find(name).is_some(), "{name}");
         assert!(*key == NEEDS_HISTORY || produces_finding(key, name), "{key} {}: {name}", verdict.key());

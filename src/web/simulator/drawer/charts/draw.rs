@@ -14,7 +14,7 @@ use crate::draw::timeline::TimeWindow;
 use crate::simulator::view::chart::{ChartLine, Marker, TimeChart};
 use crate::web::canvas2d::FONT_FAMILY;
 
-/// The data for one painting of a chart.
+/// The data needed to paint a chart once.
 pub(super) struct ChartFrame {
     pub(super) chart: TimeChart,
     pub(super) cursor: Instant,
@@ -27,7 +27,7 @@ pub(super) struct ChartFrame {
 pub(super) struct ChartPainter {
     colours: Vec<RGBColor>,
     /// Screen pixels per CSS pixel of the canvas.
-    ratio: f64,
+    pixel_ratio: f64,
 }
 
 type Area = DrawingArea<CanvasBackend, Shift>;
@@ -80,7 +80,7 @@ impl ChartPainter {
     pub(super) fn new(colours: &[String]) -> Self {
         let parse = |text: &String| Rgb::parse(text).unwrap_or(Rgb([128; 3]));
         let colours = colours.iter().map(parse).map(|Rgb([red, green, blue])| RGBColor(red, green, blue));
-        Self { colours: colours.collect(), ratio: 1.0 }
+        Self { colours: colours.collect(), pixel_ratio: 1.0 }
     }
 
     /// The instant at `x`, in CSS pixels, in a chart that ends at `until`.
@@ -102,10 +102,10 @@ impl ChartPainter {
         &mut self,
         canvas: HtmlCanvasElement,
         frame: &ChartFrame,
-        (width, ratio): (f64, f64),
+        (width, pixel_ratio): (f64, f64),
         is_export: bool,
     ) {
-        self.ratio = ratio;
+        self.pixel_ratio = pixel_ratio;
         let context = canvas.get_context("2d").ok().flatten();
         let Some(context) = context.and_then(|context| context.dyn_into::<Context>().ok()) else { return };
         // A mitred corner would reach far below the axis.
@@ -126,18 +126,18 @@ impl ChartPainter {
         let colour = |role| self.colour(role);
         root.fill(&colour(Role::Surface))?;
         let text_style = |role: Role| (FONT_FAMILY, self.px(FONT_SIZE)).into_font().color(&colour(role));
-        let (until, top) = (chart.window.to.nanos() as f64 / 1e9, chart.top());
-        let times =
+        let (until, top) = (chart.window.to.nanos() as f64 / 1e9, chart.axis_max());
+        let time_axis =
             TickAxis { max: until, ticks: chart.time_ticks((width - MARGIN_LEFT - MARGIN_RIGHT) / 76.0) };
         let labelled_tick = |value: &f64| (*value, chart.subject.format_tick(*value));
-        let values = TickAxis { max: top, ticks: chart.scale.iter().map(labelled_tick).collect() };
+        let value_axis = TickAxis { max: top, ticks: chart.scale.iter().map(labelled_tick).collect() };
         let top_margin = if is_export { MARGIN_TOP + TITLE_HEIGHT } else { MARGIN_TOP };
         let mut plot = ChartBuilder::on(root)
             .margin_top(self.px(top_margin))
             .margin_right(self.px(MARGIN_RIGHT))
             .x_label_area_size(self.px(MARGIN_BOTTOM))
             .y_label_area_size(self.px(MARGIN_LEFT))
-            .build_cartesian_2d(times, values)?;
+            .build_cartesian_2d(time_axis, value_axis)?;
         plot.configure_mesh()
             .max_light_lines(0)
             .bold_line_style(colour(Role::Line).stroke_width(self.stroke_px(1.0)))
@@ -145,7 +145,7 @@ impl ChartPainter {
             .set_all_tick_mark_size(self.px(3.0))
             .label_style(text_style(Role::InkSoft))
             .draw()?;
-        let outline = chart.disagreement();
+        let outline = chart.disagreement_outline();
         if outline.len() > 2 {
             plot.draw_series([Polygon::new(outline, colour(Role::Bad).mix(0.35))])?;
         }
@@ -185,7 +185,7 @@ impl ChartPainter {
 
     /// CSS pixels to screen pixels.
     fn px(&self, length: f64) -> i32 {
-        (length * self.ratio).round().max(1.0) as i32
+        (length * self.pixel_ratio).round().max(1.0) as i32
     }
 
     /// Converts a stroke width from CSS pixels to screen pixels.
@@ -254,21 +254,21 @@ impl ChartPainter {
 
     /// A red triangle on the axis with a faint line above it.
     fn draw_fault(&self, root: &Area, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
-        let bad = self.colour(Role::Bad);
-        let line_style = ShapeStyle { color: bad.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
+        let colour = self.colour(Role::Bad);
+        let line_style = ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
         root.draw(&PathElement::new([(x, y), top], line_style))?;
         let (half_width, height) = (self.px(4.5), self.px(8.0));
-        root.draw(&Polygon::new([(x, y - height), (x + half_width, y), (x - half_width, y)], bad))
+        root.draw(&Polygon::new([(x, y - height), (x + half_width, y), (x - half_width, y)], colour))
     }
 
     /// Draws the title, and a legend with each line's marker and name.
     fn draw_title(&self, root: &Area, context: &Context, frame: &ChartFrame) -> PaintResult {
         let ink = self.colour(Role::Ink);
         let left = self.px(MARGIN_LEFT);
-        let title = (FONT_FAMILY, self.px(16.0)).into_font().color(&ink);
-        root.draw_text(frame.chart.subject.title(), &title, (left, self.px(12.0)))?;
-        let small = (FONT_FAMILY, self.px(12.0)).into_font().color(&ink);
-        let legend_style = small.pos(Pos::new(HPos::Left, VPos::Center));
+        let title_font = (FONT_FAMILY, self.px(16.0)).into_font().color(&ink);
+        root.draw_text(frame.chart.subject.title(), &title_font, (left, self.px(12.0)))?;
+        let legend_font = (FONT_FAMILY, self.px(12.0)).into_font().color(&ink);
+        let legend_style = legend_font.pos(Pos::new(HPos::Left, VPos::Center));
         let (mut x, y) = (left + self.px(6.0), self.px(50.0));
         for line in frame.chart.lines.iter().filter(|line| !line.is_other) {
             self.draw_marker(root, line, (x, y))?;

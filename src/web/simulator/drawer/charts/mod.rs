@@ -25,7 +25,7 @@ pub(crate) fn Charts() -> impl IntoView {
     // The instant under the pointer in any chart.
     let hovered_at = RwSignal::new(None::<Instant>);
     let compared_name = Memo::new(move |_| {
-        session.edits.track();
+        session.edit_count.track();
         session.with(|state| state.simulator.compared().map(|branch| branch.name.to_string())).flatten()
     });
     let export = move |extension: &'static str| {
@@ -43,7 +43,7 @@ pub(crate) fn Charts() -> impl IntoView {
     };
     let interval = move || {
         session
-            .read(|state| crate::sim::Span(state.simulator.current().record().series.interval()).to_string())
+            .read(|state| crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string())
             .unwrap_or_default()
     };
     view! {
@@ -154,11 +154,11 @@ fn paint_while_visible(
     let painter = StoredValue::new_local(None::<ChartPainter>);
     node.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
     Effect::new(move || {
-        session.dark.track();
+        session.is_dark.track();
         painter.set_value(None);
     });
     Effect::new(move || {
-        session.dark.track();
+        session.is_dark.track();
         resize_count.track();
         compared_name.track();
         if !is_visible.get() {
@@ -190,19 +190,19 @@ fn ReadoutTable(
     let values = Memo::new(move |_| {
         is_visible
             .get()
-            .then(|| session.read(|state| readout(state, subject, hovered_at.get())))
+            .then(|| session.read(|state| build_readout(state, subject, hovered_at.get())))
             .flatten()
             .unwrap_or_default()
     });
     let cell = move |is_compared: bool, line: usize| {
         move || values.with(|values| values.lines[usize::from(is_compared)].get(line).cloned())
     };
-    let rows = subject.line_styles().into_iter().enumerate().map(|(line, LineStyle { name, role, sign })| {
+    let rows = subject.line_styles().into_iter().enumerate().map(|(line, LineStyle { name, role, sign: marker })| {
         view! {
             <tr>
                 <th scope="row">
                     <span aria-hidden="true" class="lab-chart-sign" style:color=format!("var({})", role.css_property())>
-                        {sign.symbol()}
+                        {marker.symbol()}
                     </span>
                     {name}
                 </th>
@@ -232,10 +232,11 @@ fn ReadoutTable(
 struct ChartReadout {
     caption: String,
     run_name: String,
+    /// The formatted value of each line, for the current and for the compared run.
     lines: [Vec<String>; 2],
 }
 
-fn readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Option<Instant>) -> ChartReadout {
+fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Option<Instant>) -> ChartReadout {
     let at = hovered_at.unwrap_or(state.now());
     let format_values = |series: &Series| match subject.values_at(series, at) {
         Some(values) => values.into_iter().map(|value| subject.format_value(value)).collect(),
@@ -247,7 +248,7 @@ fn readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Option<Ins
         run_name: current.name.to_string(),
         lines: [
             format_values(&current.record().series),
-            state.simulator.compared().map(|other| format_values(&other.record().series)).unwrap_or_default(),
+            state.simulator.compared().map(|compared| format_values(&compared.record().series)).unwrap_or_default(),
         ],
     }
 }
@@ -276,17 +277,17 @@ fn chart_frame(state: &SimulatorState, subject: ChartSubject, width: f64) -> Cha
 fn explored_until(state: &SimulatorState) -> Instant {
     let explored = |branch: &Branch| branch.record().history.explored;
     let current = explored(state.simulator.current());
-    state.simulator.compared().map_or(current, |other| current.max(explored(other)))
+    state.simulator.compared().map_or(current, |compared| current.max(explored(compared)))
 }
 
 /// Matches the canvas to the screen's resolution. Returns its CSS width, or `None` if it is too small to
 /// paint.
-fn resize_canvas(canvas: &HtmlCanvasElement, ratio: f64) -> Option<f64> {
+fn resize_canvas(canvas: &HtmlCanvasElement, pixel_ratio: f64) -> Option<f64> {
     let (width, height) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
     if width < 80.0 || height < 60.0 {
         return None;
     }
-    let pixels = [width, height].map(|side| (side * ratio).round() as u32);
+    let pixels = [width, height].map(|side| (side * pixel_ratio).round() as u32);
     if [canvas.width(), canvas.height()] != pixels {
         canvas.set_width(pixels[0]);
         canvas.set_height(pixels[1]);

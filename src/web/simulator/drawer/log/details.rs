@@ -20,11 +20,11 @@ pub(super) fn LogLineDetails(
                 let text = line.text();
                 let select = move |_| session.select(MenuTarget::Node(pod));
                 let copy = move |_| session.copy(text.clone(), "Select the text and copy it.");
-                let fact = |label: String, value: String| view! {
+                let field_row = |label: String, value: String| view! {
                     <div><dt>{label}</dt><dd class="mono">{value}</dd></div>
                 };
                 let fields = line.line.context.iter().chain(&line.line.fields);
-                let fields = fields.map(|(key, value)| fact((*key).to_owned(), value.to_string())).collect::<Vec<_>>();
+                let fields = fields.map(|(key, value)| field_row((*key).to_owned(), value.to_string())).collect::<Vec<_>>();
                 view! {
                     <section class="lab-log-about outcome" class:warn=line.level() == crate::base::logfmt::Level::Warn
                         class:bad=line.level() == crate::base::logfmt::Level::Error data-testid="log-about">
@@ -36,12 +36,12 @@ pub(super) fn LogLineDetails(
                             </button>
                         </div>
                         <dl class="lab-log-fields">
-                            {fact("node".into(), name.clone())}
-                            {fact("part".into(), line.component().to_owned())}
-                            {fact("written at".into(), format!("{} of the run", line.at.format_stopwatch(3)))}
-                            {fact("its own clock".into(), line.clock.to_rfc3339())}
-                            {fact("level".into(), line.level().name().to_owned())}
-                            {fact("caller".into(), line.line.caller.to_owned())}
+                            {field_row("node".into(), name.clone())}
+                            {field_row("part".into(), line.component().to_owned())}
+                            {field_row("written at".into(), format!("{} of the run", line.at.format_stopwatch(3)))}
+                            {field_row("its own clock".into(), line.clock.to_rfc3339())}
+                            {field_row("level".into(), line.level().name().to_owned())}
+                            {field_row("caller".into(), line.line.caller.to_owned())}
                             {fields}
                         </dl>
                         <div class="row">

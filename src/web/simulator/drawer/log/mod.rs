@@ -34,17 +34,17 @@ enum PodFilter {
 
 /// The filters and the selection, which survive closing the panel.
 #[derive(Clone, Copy)]
-pub(crate) struct LogState {
+pub(crate) struct LogPanelState {
     level: RwSignal<Option<Level>>,
     pod_filter: RwSignal<PodFilter>,
     text: RwSignal<String>,
     /// Whether the list scrolls to keep the line at the simulation's current time in the middle.
     auto_scroll: RwSignal<bool>,
-    /// The selected line, with its number.
+    /// The selected line, with its sequence number.
     selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
 }
 
-impl LogState {
+impl LogPanelState {
     pub(crate) fn new() -> Self {
         Self {
             level: RwSignal::new(None),
@@ -70,7 +70,7 @@ struct LogExtent {
     dropped: u64,
     /// The first row after the current time.
     next_row: usize,
-    /// The line number of the row before `next_row`.
+    /// The sequence number of the line in the row before `next_row`.
     current_line: Option<u64>,
     now: Instant,
 }
@@ -83,23 +83,23 @@ fn log_extent(session: SimulatorSession, filter: &LogFilter) -> LogExtent {
     let extent = session.read(|state| {
         let now = state.now();
         let log = &state.simulator.current().record().log;
-        let (total, dropped) = (log.len(), log.dropped());
+        let (total, dropped) = (log.len(), log.dropped_count());
         let view = filtered_log(state, filter);
         let next_row = view.index_at(now);
-        let current_line = next_row.checked_sub(1).and_then(|row| view.number(row));
+        let current_line = next_row.checked_sub(1).and_then(|row| view.sequence_number(row));
         LogExtent { matching: view.len(), total, dropped, next_row, current_line, now }
     });
     extent.unwrap_or_default()
 }
 
 #[component]
-pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
+pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let LogState { level, pod_filter, text, auto_scroll, selected_line } = state;
+    let LogPanelState { level, pod_filter, text, auto_scroll, selected_line } = state;
     let filter = Memo::new(move |_| {
         let pod = match pod_filter.get() {
             PodFilter::All => None,
-            PodFilter::Selected => session.selection.get().node(),
+            PodFilter::Selected => session.selection.get().pod_index(),
             PodFilter::Pod(pod) => Some(pod),
         };
         LogFilter { level: level.get(), pod, text: text.get() }
@@ -118,8 +118,8 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
             let view = filtered_log(state, &filter);
             (window.first..window.end)
                 .filter_map(|row| {
-                    let (number, line) = (view.number(row)?, view.line(row)?);
-                    Some(LogRowData { number, text: filter.text.clone(), line: line.clone() })
+                    let (number, line) = (view.sequence_number(row)?, view.line(row)?);
+                    Some(LogRowData { number, search_text: filter.text.clone(), line: line.clone() })
                 })
                 .collect::<Vec<_>>()
         });
@@ -175,7 +175,7 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
 #[derive(Clone, Copy)]
 struct LogList {
     session: SimulatorSession,
-    state: LogState,
+    state: LogPanelState,
     filter: Memo<LogFilter>,
     extent: Memo<LogExtent>,
     scroller: Scroller,
@@ -202,7 +202,7 @@ impl LogList {
                 selected_number.and_then(|number| view.row_of(number)).map(|row| row as i64 + offset);
             let current_row = self.extent.with_untracked(|extent| extent.next_row) as i64 - 1;
             let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
-            Some((row, view.number(row)?, view.line(row)?.clone()))
+            Some((row, view.sequence_number(row)?, view.line(row)?.clone()))
         });
         let Some(Some((row, number, line))) = found else { return };
         self.select(number, line);
@@ -224,7 +224,7 @@ impl LogList {
                 self.scroller.scroll_to_row(0.0);
             }
             "PageUp" | "PageDown" => {
-                // Scrolls the list, not the time.
+                // Let the browser scroll the list, and keep the global shortcut from seeking.
                 event.stop_propagation();
                 return;
             }
@@ -238,13 +238,13 @@ impl LogList {
 /// The filters in one row, with buttons to copy and save.
 #[component]
 fn LogToolbar(
-    state: LogState,
+    state: LogPanelState,
     names: Memo<Vec<String>>,
     filter: Memo<LogFilter>,
     extent: Memo<LogExtent>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let LogState { level, pod_filter, text, auto_scroll, .. } = state;
+    let LogPanelState { level, pod_filter, text, auto_scroll, .. } = state;
     let choose_level = move |event: leptos::ev::Event| {
         level.set(match &*event_target_value(&event) {
             "debug" => Some(Level::Debug),
@@ -258,7 +258,7 @@ fn LogToolbar(
     let choose_node = move |event: leptos::ev::Event| {
         pod_filter.set(match &*event_target_value(&event) {
             "selected" => PodFilter::Selected,
-            number => number.parse().map_or(PodFilter::All, PodFilter::Pod),
+            index => index.parse().map_or(PodFilter::All, PodFilter::Pod),
         });
         auto_scroll.set(true);
     };
@@ -297,8 +297,8 @@ fn LogToolbar(
             }>
                 <option value="">"All nodes"</option>
                 <option value="selected">"The selected node"</option>
-                {move || names.get().into_iter().zip(0_u32..).map(|(name, number)| view! {
-                    <option value=number.to_string() selected=move || pod_filter.get() == PodFilter::Pod(number)>{name}</option>
+                {move || names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
+                    <option value=index.to_string() selected=move || pod_filter.get() == PodFilter::Pod(index)>{name}</option>
                 }).collect_view()}
             </select>
             <button type="button" class="chip" data-testid="log-follow" title="Keeps the present line in the middle"

@@ -1,3 +1,5 @@
+//! One row of the log panel.
+
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -10,14 +12,15 @@ use crate::web::simulator::inspector::level_class;
 #[derive(Debug, Clone)]
 pub(super) struct LogRowData {
     pub(super) number: u64,
-    pub(super) text: String,
+    pub(super) search_text: String,
     pub(super) line: StoredLogLine,
 }
 
 impl LogRowData {
-    /// Includes the line's address, because line numbers are reused when a run diverges.
+    /// The row's key in the list. It includes the line's address, because sequence numbers are reused when a
+    /// run diverges.
     pub(super) fn key(&self) -> (u64, usize, String) {
-        (self.number, Arc::as_ptr(&self.line.line) as usize, self.text.clone())
+        (self.number, Arc::as_ptr(&self.line.line) as usize, self.search_text.clone())
     }
 }
 
@@ -32,12 +35,14 @@ pub(super) fn LogRow(
     row: LogRowData,
     names: Memo<Vec<String>>,
     now: Memo<Instant>,
+    /// The sequence number of the last line at or before the current time.
     present: Memo<Option<u64>>,
+    /// Whether the log is filtered to one pod, in which case the pod's name is left out.
     is_single: Memo<bool>,
     selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
     on_click: Callback<(u64, StoredLogLine)>,
 ) -> impl IntoView {
-    let LogRowData { number, text, line } = row;
+    let LogRowData { number, search_text, line } = row;
     let (at, pod) = (line.at, line.pod);
     let is_future = Memo::new(move |_| now.get() < at);
     let is_current = Memo::new(move |_| present.get() == Some(number));
@@ -52,7 +57,7 @@ pub(super) fn LogRow(
         })
     };
     let tone = level_class(line.level());
-    let pieces = highlight(&line.message(), &text);
+    let pieces = highlight(&line.message(), &search_text);
     view! {
             <div class=format!("lab-log-row {tone}") class:to-come=move || is_future.get()
                 class:present=move || is_current.get() role="option"
