@@ -88,9 +88,15 @@ mod tests {
             (folder, referenced)
         };
         let ((old_dist, old_names), (new_dist, new_names)) = (build_release("one"), build_release("two"));
-        assert!(old_names.iter().all(|name| !new_names.contains(name)), "other content, other names: {old_names:?}, {new_names:?}");
+        assert!(
+            old_names.iter().all(|name| !new_names.contains(name)),
+            "other content, other names: {old_names:?}, {new_names:?}"
+        );
         keep_previous_release(&new_dist, &old_dist).unwrap();
-        assert!(old_names.iter().all(|name| new_dist.join(name).exists()), "an open old page still finds its files");
+        assert!(
+            old_names.iter().all(|name| new_dist.join(name).exists()),
+            "an open old page still finds its files"
+        );
         [old_dist, new_dist].iter().for_each(|folder| fs::remove_dir_all(folder).unwrap());
     }
 }

@@ -95,7 +95,8 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         for &ngram in &ngrams_by_function[next] {
             // Each n-gram counts once, from its latest occurrence, so only the weight that it has lost since
             // then is added. Rare n-grams count more.
-            let lost_weight = 1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
+            let lost_weight =
+                1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
             let gain = lost_weight * inverse_power(shared_ngrams[ngram].len(), 10);
             shared_ngrams[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }
@@ -181,7 +182,8 @@ mod tests {
             declarations.function(0);
             code.function(&body);
         }
-        let export_index = functions.iter().rposition(|(constant, _)| *constant == REPEATED_CONSTANT).unwrap();
+        let export_index =
+            functions.iter().rposition(|(constant, _)| *constant == REPEATED_CONSTANT).unwrap();
         exports.export("main", ExportKind::Func, 1 + export_index as u32);
         let mut module = Module::new();
         module.section(&types).section(&imports).section(&declarations).section(&exports).section(&code);

@@ -56,10 +56,13 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
         }
         _ => Err(PackageError::NoSiteUrl(script)),
     };
-    let (element_script, answer_script) = (read_with_site_url(ENTRY_SCRIPTS[0])?, read_with_site_url(ANSWER_SCRIPT)?);
+    let (element_script, answer_script) =
+        (read_with_site_url(ENTRY_SCRIPTS[0])?, read_with_site_url(ANSWER_SCRIPT)?);
     if out.exists() {
-        let package_name = |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
-        if package_name(&pack::read(&out.join("package.json")).unwrap_or_default()) == package_name(MANIFEST) {
+        let package_name =
+            |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
+        if package_name(&pack::read(&out.join("package.json")).unwrap_or_default()) == package_name(MANIFEST)
+        {
             fs::remove_dir_all(out).map_err(|source| PackError::Write { path: out.to_owned(), source })?;
         } else {
             return Err(PackageError::OutputExists(out.to_owned()));

@@ -43,8 +43,9 @@ fn draw_thumbnail(figure: &mut Figure, quote: Option<&str>) -> [String; 2] {
     const LINE_HEIGHT: f64 = 14.0;
     const MARGIN: f64 = 12.0;
 
-    let lines = quote
-        .map_or_else(Vec::new, |quote| wrap(quote, ((THUMBNAIL_SIZE.width - 2.0 * MARGIN) / CHAR_WIDTH) as usize));
+    let lines = quote.map_or_else(Vec::new, |quote| {
+        wrap(quote, ((THUMBNAIL_SIZE.width - 2.0 * MARGIN) / CHAR_WIDTH) as usize)
+    });
     let quote_height = lines.len() as f64 * LINE_HEIGHT + if lines.is_empty() { 0.0 } else { MARGIN };
     let mut scene = Scene::default();
     figure.paint(Size { height: THUMBNAIL_SIZE.height - quote_height, ..THUMBNAIL_SIZE }, &mut scene);
@@ -134,7 +135,10 @@ pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), Pre
         })?)?;
         figure.finish_pending_work();
         let quote = quote_words.as_ref().map(|search_text| {
-            let not_found_error = || PrerenderError::QuoteNotFound { scenario: scenario.clone(), search_text: search_text.clone() };
+            let not_found_error = || PrerenderError::QuoteNotFound {
+                scenario: scenario.clone(),
+                search_text: search_text.clone(),
+            };
             find_quote(&figure, search_text).ok_or_else(not_found_error)
         });
         let quote = quote.transpose()?.or_else(|| Some(format!("as {} sees it", observer.as_ref()?)));

@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn every_question_is_in_one_group() {
-        let mut grouped: Vec<_> = names().into_iter().collect();
+        let mut grouped: Vec<_> = names().collect();
         let mut all: Vec<_> = QUESTIONS.iter().map(|question| question.name).chain([plan::NAME]).collect();
         grouped.sort_unstable();
         all.sort_unstable();

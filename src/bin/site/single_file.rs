@@ -38,5 +38,9 @@ fn with_figure_assets(
     let [glue_path, wasm_path] = files(element_script).map(|file| dist.join(file));
     let gzip_path = append_extension(&wasm_path, "gz");
     let gzipped_wasm = fs::read(&gzip_path).map_err(|source| PackError::Read { path: gzip_path, source })?;
-    Ok(render(FigureAssets { element: element_script, glue: &pack::read(&glue_path)?, packed: &gzipped_wasm }))
+    Ok(render(FigureAssets {
+        element: element_script,
+        glue: &pack::read(&glue_path)?,
+        packed: &gzipped_wasm,
+    }))
 }

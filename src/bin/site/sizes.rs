@@ -22,7 +22,9 @@ impl Sizes {
     pub(crate) fn measure(dist: &Path) -> Result<Self, PackError> {
         let files = list_files(dist)?;
         let with_extension = |wanted_extension: &'static str| {
-            files.iter().filter(move |file| file.extension().is_some_and(|extension| extension == wanted_extension))
+            files
+                .iter()
+                .filter(move |file| file.extension().is_some_and(|extension| extension == wanted_extension))
         };
         let rows = EXTENSIONS.into_iter().flat_map(with_extension).map(|file| {
             Ok(SizeRow {

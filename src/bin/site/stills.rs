@@ -31,8 +31,9 @@ const FIGURE_SIZE: Size = Size { width: 640.0, height: 528.0 };
 
 /// Prerenders the figures of all HTML files in `dist`, in place.
 pub(crate) fn prerender_all(dist: &Path) -> Result<(), PrerenderError> {
-    for file in
-        pack::list_files(dist)?.iter().filter(|file| file.extension().is_some_and(|extension| extension == "html"))
+    for file in pack::list_files(dist)?
+        .iter()
+        .filter(|file| file.extension().is_some_and(|extension| extension == "html"))
     {
         pack::write(file, prerender_figures(&pack::read(file)?)?)?;
     }
@@ -90,8 +91,9 @@ mod tests {
 
     #[test]
     fn a_figure_that_cannot_run_is_an_error() {
-        let error =
-            prerender_figures("<ringside-figure scenario=\"nope\"></ringside-figure>").unwrap_err().to_string();
+        let error = prerender_figures("<ringside-figure scenario=\"nope\"></ringside-figure>")
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("there is no scenario \"nope\""), "{error}");
     }
 }

@@ -195,7 +195,8 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
 }
 
 fn settings_form(query: &WhatIfQuery) -> Markup {
-    let (folded, shown): (Vec<_>, Vec<_>) = query.settings().partition(|(parameter, _)| is_advanced(parameter));
+    let (folded, shown): (Vec<_>, Vec<_>) =
+        query.settings().partition(|(parameter, _)| is_advanced(parameter));
     html! {
         form id="knobs" class="knobs" {
             @for (parameter, value) in shown { (field(parameter, value)) }
@@ -319,7 +320,8 @@ mod tests {
 
     #[test]
     fn a_page_contains_its_answer_and_the_wasm_path() {
-        let index_html = "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
+        let index_html =
+            "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
         let layout = PageLayout::from_index(index_html, None, Section::WhatIf);
         let (page, _) = render_page(QUESTIONS[0], &layout, &WasmPaths::from_index(index_html)).unwrap();
         assert!(page.contains("1 stream in 15") && page.contains("data-wasm=\"../a-1_bg.wasm\""), "{page}");

@@ -96,7 +96,8 @@ impl ScenarioQuestion {
         let (name, at) = parts.ok_or_else(|| format!("`{line}` is not a `- scenario at 1m` line"))?;
         let found = catalog::find(name).zip(ending::for_scenario(name));
         let (scenario, ending) = found.ok_or_else(|| format!("there is no scenario `{name}`"))?;
-        let (at, quote) = at.split_once(": ").map_or((at, None), |(at, search_text)| (at, Some(search_text.to_owned())));
+        let (at, quote) =
+            at.split_once(": ").map_or((at, None), |(at, search_text)| (at, Some(search_text.to_owned())));
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
         let preview =
             ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search: quote };
@@ -131,14 +132,17 @@ mod tests {
     #[test]
     fn every_scenario_answers_one_question() {
         let gallery = gallery();
-        let mut listed: Vec<_> =
-            gallery.questions().map(|question| &*question.preview.scenario).into_iter().collect();
-        let mut all_names: Vec<_> = catalog::names().into_iter().collect();
+        let mut listed: Vec<_> = gallery.questions().map(|question| &*question.preview.scenario).collect();
+        let mut all_names: Vec<_> = catalog::names().collect();
         listed.sort_unstable();
         all_names.sort_unstable();
         assert_eq!(listed, all_names);
         assert!(gallery.questions().all(|question| question.text.ends_with('?')));
-        assert!(gallery.description.contains(&format!("{} questions", all_names.len())), "{}", gallery.description);
+        assert!(
+            gallery.description.contains(&format!("{} questions", all_names.len())),
+            "{}",
+            gallery.description
+        );
     }
 
     #[test]

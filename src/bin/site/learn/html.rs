@@ -41,7 +41,9 @@ impl ExplainedTerms {
     fn link_terms<'t>(&mut self, text: &str, glossary: &Glossary) -> Vec<Event<'t>> {
         let unexplained = glossary.keys().filter(|term| !self.0.contains(term));
         let first_match = unexplained.filter_map(|term| Some((find_whole_word(text, term)?, term))).min();
-        let Some((offset, term)) = first_match else { return vec![Event::Text(CowStr::from(text.to_owned()))] };
+        let Some((offset, term)) = first_match else {
+            return vec![Event::Text(CowStr::from(text.to_owned()))];
+        };
         self.0.push(term.clone());
         // A line may break next to a button, so a plural's "s" goes inside the button.
         let rest = text[offset + term.len()..].trim_start_matches('s');
@@ -100,7 +102,8 @@ mod tests {
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
         let render_glossary_page = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
         let mut explained = ExplainedTerms::default();
-        let html = render("`ring` [ring](a) strings, rings and ring", &render_glossary_page, &mut explained).0;
+        let html =
+            render("`ring` [ring](a) strings, rings and ring", &render_glossary_page, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
         assert!(explained.render_popovers(&render_glossary_page).0.contains("id=\"word-ring\""));

@@ -245,8 +245,7 @@ impl Prediction {
         };
         let total_wait =
             actions("wait").iter().filter_map(|wait| duration::parse(wait).ok()).sum::<std::time::Duration>();
-        let plan =
-            json!({ "ask": self.probe, "do": actions("do"), "wait": total_wait.as_secs_f64(), "claims": claims });
+        let plan = json!({ "ask": self.probe, "do": actions("do"), "wait": total_wait.as_secs_f64(), "claims": claims });
         Ok(plan.to_string())
     }
 }
@@ -270,8 +269,9 @@ pub(super) fn render_log(lines: &[String]) -> Result<Markup, String> {
         return Err(format!("{pod} logs nothing with {filters:?}"));
     }
     let mut catalogue_indices = vec![None; matching.len()];
-    let mut analyzer =
-        LogAnalyzer::with_observer(|line_match| catalogue_indices[line_match.line as usize - 1] = line_match.entry);
+    let mut analyzer = LogAnalyzer::with_observer(|line_match| {
+        catalogue_indices[line_match.line as usize - 1] = line_match.entry
+    });
     matching.iter().for_each(|(_, text)| analyzer.feed(format!("{text}\n").as_bytes()));
     analyzer.finish();
     Ok(html! {

@@ -189,8 +189,10 @@ mod tests {
 
     #[test]
     fn the_sitemap_lists_only_pages() {
-        let xml =
-            render_sitemap("https://x.example/", ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter());
+        let xml = render_sitemap(
+            "https://x.example/",
+            ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter(),
+        );
         assert!(xml.contains("<loc>https://x.example/learn/a.html</loc>") && !xml.contains("svg"), "{xml}");
     }
 }

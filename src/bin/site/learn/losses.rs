@@ -14,7 +14,8 @@ const LOSSES: RangeInclusive<usize> = 1..=6;
 /// Renders the sliders, a placeholder for their result, and the table in which `lesson.js` looks the result
 /// up.
 pub(super) fn render() -> Markup {
-    let share = |ingesters, lost| format_percent(failed_push_fraction(ingesters, lost, REPLICATION_FACTOR) * 100.0);
+    let share =
+        |ingesters, lost| format_percent(failed_push_fraction(ingesters, lost, REPLICATION_FACTOR) * 100.0);
     html! {
         form class="losses" {
             (slider("ingesters", "Ingesters", RING_SIZES, 6))

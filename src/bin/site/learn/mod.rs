@@ -83,14 +83,17 @@ fn build_pages(
     layout: &PageLayout,
     gallery: &Gallery,
 ) -> Result<Vec<OutputFile>, LearnError> {
-    let render_glossary_page = parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
+    let render_glossary_page =
+        parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
     let mut lessons = pack::list_files(&content_dir.join("lessons"))?;
     lessons.sort_by_key(|path| lesson_number(path));
     // Each lesson runs about a dozen simulations, so they are built in parallel.
     let lessons = thread::scope(|scope| {
         let render_glossary_page = &render_glossary_page;
         let handles = lessons.iter().map(|path| {
-            scope.spawn(move || parse_file(path, |name, source| Lesson::build(name, &source, render_glossary_page)))
+            scope.spawn(move || {
+                parse_file(path, |name, source| Lesson::build(name, &source, render_glossary_page))
+            })
         });
         let handles: Vec<_> = handles.into_iter().collect();
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
@@ -126,7 +129,9 @@ fn lesson_number(path: &Path) -> Option<u32> {
 /// The terms of `content/words.md`, each with its definition.
 fn parse_glossary(source: &LessonSource) -> Glossary {
     let definition = |parts| {
-        let html: String = source::texts(parts).map(|render_definition| html::render_plain(render_definition).into_string()).collect();
+        let html: String = source::texts(parts)
+            .map(|render_definition| html::render_plain(render_definition).into_string())
+            .collect();
         PreEscaped(html.trim().to_owned())
     };
     source.steps.iter().map(|step| (step.heading.clone(), definition(&step.parts))).collect()
@@ -157,8 +162,8 @@ mod tests {
         let content_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
         let gallery =
             parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
-        let pages =
-            build_pages(&content_dir, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery).unwrap();
+        let pages = build_pages(&content_dir, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery)
+            .unwrap();
         let mut targets = BTreeSet::new();
         for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
             targets.insert(page.name.clone());

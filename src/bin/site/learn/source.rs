@@ -51,7 +51,8 @@ impl LessonSource {
         let mut lines = (1..).zip(text.lines()).peekable();
         if lines.next_if(|(_, line)| *line == "---").is_some() {
             loop {
-                let (line_number, line) = lines.next().ok_or("the head has no end: a second line with ---")?;
+                let (line_number, line) =
+                    lines.next().ok_or("the head has no end: a second line with ---")?;
                 if line == "---" {
                     break;
                 }
@@ -64,8 +65,9 @@ impl LessonSource {
         let mut in_code_block = false;
         while let Some((line_number, line)) = lines.next() {
             let fence = line.strip_prefix("```");
-            if let Some(kind) =
-                fence.filter(|_| !in_code_block).and_then(|info| BLOCK_KINDS.iter().find(|kind| **kind == info))
+            if let Some(kind) = fence
+                .filter(|_| !in_code_block)
+                .and_then(|info| BLOCK_KINDS.iter().find(|kind| **kind == info))
             {
                 let mut block = Vec::new();
                 loop {
