@@ -254,7 +254,7 @@ fn source(row: &PlanRow) -> Markup {
     let cause = match row.line {
         Some(line) => line_number(line, Some(&row.because)),
         // The key of a setting is too long for a column.
-        None if row.is_default => html! { span title=(row.because) { "default" } },
+        None if row.names_default() => html! { span title=(row.because) { "default" } },
         None => html! { (row.because) },
     };
     html! {
@@ -324,7 +324,6 @@ mod tests {
             is_worse: true,
             line: Some(7),
             because: "enabled: false".into(),
-            is_default: false,
             watch: Some("s=abc".into()),
         };
         let noticed = PlanRow {
@@ -335,7 +334,6 @@ mod tests {
             is_worse: false,
             line: None,
             because: "heartbeat_timeout: 1m0s, by default".into(),
-            is_default: true,
             watch: None,
         };
         vec![failing, noticed]

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::format::describe_share;
 use crate::base::text::format_whole_percent;
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
+use crate::doctor::config::{ConfigValue, EffectiveValue};
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY,
@@ -33,14 +33,16 @@ pub struct PlanRow {
     pub line: Option<usize>,
     /// The cause of the value: the setting on `line`, or the default that applies.
     pub because: String,
-    /// Whether `because` names a default.
-    #[serde(skip)]
-    pub(crate) is_default: bool,
     /// The query string of a link to a simulation that demonstrates the row.
     pub watch: Option<String>,
 }
 
 impl PlanRow {
+    /// The released struct can't gain a field for this, since programs may build it as a literal.
+    pub(super) fn names_default(&self) -> bool {
+        self.because.ends_with("default")
+    }
+
     /// Whether the change leaves this property as it is.
     pub(crate) fn is_unchanged(&self) -> bool {
         let nothing_moves = self.key == "moved" && self.after.as_deref() == Some("none");
@@ -69,12 +71,12 @@ fn format_tolerance(spare: Option<usize>, cluster: &DeployedCluster, request_kin
 }
 
 /// Describes what fails: `all queries, half of the streams`. `None` if nothing does.
-pub(crate) fn describe_loss(
-    LossImpact { unwritable_share: unwritable_share, queries_fail: queries_fail }: LossImpact,
-) -> Option<String> {
+pub(crate) fn describe_loss(LossImpact { unwritable_share, queries_fail }: LossImpact) -> Option<String> {
     let queries_text = queries_fail.then(|| "all queries".to_owned());
-    let parts: Vec<_> =
-        queries_text.into_iter().chain((unwritable_share > 0.0).then(|| describe_share(unwritable_share, "streams"))).collect();
+    let parts: Vec<_> = queries_text
+        .into_iter()
+        .chain((unwritable_share > 0.0).then(|| describe_share(unwritable_share, "streams")))
+        .collect();
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
@@ -102,9 +104,8 @@ fn new_row(
     cause: Option<&EffectiveValue>,
 ) -> PlanRow {
     let (line, cause_text) = cause.map(describe_origin).unwrap_or_default();
-    let is_default = cause.is_some_and(|cause| cause.origin == ValueOrigin::Default);
     let (now, after) = values;
-    PlanRow { key, what: label, now, after, is_worse: false, line, because: cause_text, is_default, watch: None }
+    PlanRow { key, what: label, now, after, is_worse: false, line, because: cause_text, watch: None }
 }
 
 /// A suffix for failures that are caused by the stale entries of removed ingesters.
@@ -144,8 +145,8 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         comparison.old.as_ref().map(|old| describe_zone_loss(&comparison.rings_before, old)),
         Some(describe_zone_loss(comparison.rings_right_after(), new)),
     );
-    let is_worse =
-        survives_zone_loss(&comparison.rings_before, current) && !survives_zone_loss(comparison.rings_right_after(), new);
+    let is_worse = survives_zone_loss(&comparison.rings_before, current)
+        && !survives_zone_loss(comparison.rings_right_after(), new);
     vec![
         tolerance_row("lose_pushes", "Ingesters you may lose for pushes", "pushes", Rings::push_tolerance),
         tolerance_row(
@@ -289,7 +290,6 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         && comparison.upgrade.ingester_counts.0 == comparison.upgrade.ingester_counts.1
     {
         (moved_row.line, moved_row.because) = (None, "new tokens after the restart".to_owned());
-        moved_row.is_default = false;
     }
     vec![
         moved_row,
