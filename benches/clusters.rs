@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ringside::base::time::Instant;
-use ringside::sim::{Options, PodGroup, Simulation, GoDuration, Target};
+use ringside::sim::{GoDuration, Options, PodGroup, Simulation, Target};
 
 /// Options for `nodes` ingesters that all join through the first three.
 pub(crate) fn options(nodes: usize) -> Options {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use clusters::{options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
-use ringside::sim::{Options, Scenario, Simulation, GoDuration, Timeline};
+use ringside::sim::{GoDuration, Options, Scenario, Simulation, Timeline};
 
 fn run(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");

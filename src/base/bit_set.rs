@@ -63,7 +63,8 @@ impl BitSet {
             index -= 1;
             let number = numbers[index];
             result[write_index] = number;
-            write_index = write_index.wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
+            write_index = write_index
+                .wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
         }
         result.split_at_mut(write_index.wrapping_add(1)).1
     }

@@ -43,7 +43,7 @@ fn path_at(text: &str, line: usize, column: usize, reason: &str) -> String {
     let bytes = text.as_bytes();
     while offset < end {
         let byte = bytes[offset];
-        if let Some(OpenContainer::Array { has_items: has_items, .. }) = stack.last_mut()
+        if let Some(OpenContainer::Array { has_items, .. }) = stack.last_mut()
             && !byte.is_ascii_whitespace()
             && byte != b']'
         {

@@ -42,7 +42,6 @@ fn fence(text: &str, min_len: usize) -> String {
     "`".repeat(min_len.max(longest_run + 1))
 }
 
-
 /// A run of plain text or of code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextSpan<'a> {

@@ -72,7 +72,7 @@ mod tests {
         let pairs = [("a", "1m0s, b"), ("b", "ü&=%+?#/"), ("c", "")];
         let query = encode(pairs);
         assert_eq!(query, "a=1m0s,%20b&b=%C3%BC%26%3D%25%2B%3F%23%2F&c=");
-        let decoded: Vec<_> = decode(&query).into_iter().collect();
+        let decoded: Vec<_> = decode(&query).collect();
         assert_eq!(decoded, pairs.map(|(name, value)| (name, Some(value.to_owned()))));
     }
 
@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn an_invalid_escape_yields_no_value_and_segments_without_equals_are_skipped() {
-        let decoded: Vec<_> = decode("a=%zz&b=%e4&c&&d=%2&e=+").into_iter().collect();
+        let decoded: Vec<_> = decode("a=%zz&b=%e4&c&&d=%2&e=+").collect();
         let values = decoded.iter().map(|(name, value)| (*name, value.as_deref()));
         assert_eq!(
             values.into_iter().collect::<Vec<_>>(),

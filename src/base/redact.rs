@@ -85,11 +85,17 @@ fn mask_secret_parameters(text: &str) -> Option<String> {
     let (mut redacted, mut copied_up_to) = (String::new(), 0);
     let query_start = text.find('?')?;
     for (offset, _) in text.match_indices('=').filter(|(offset, _)| *offset > query_start) {
-        let before = text[..offset].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        let before =
+            text[..offset].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || "-_.".contains(c));
         // Go’s JSON encoder writes `&` as `\u0026`.
-        let name_after_escape = text[before.len()..offset].strip_prefix("u0026").filter(|_| before.ends_with('\\'));
-        let is_parameter = name_after_escape.is_some() || before.ends_with(['?', '&']) || before.ends_with("&amp;");
-        if offset < copied_up_to || !is_parameter || !is_secret(name_after_escape.unwrap_or(&text[before.len()..offset])) {
+        let name_after_escape =
+            text[before.len()..offset].strip_prefix("u0026").filter(|_| before.ends_with('\\'));
+        let is_parameter =
+            name_after_escape.is_some() || before.ends_with(['?', '&']) || before.ends_with("&amp;");
+        if offset < copied_up_to
+            || !is_parameter
+            || !is_secret(name_after_escape.unwrap_or(&text[before.len()..offset]))
+        {
             continue;
         }
         let value = &text[offset + 1..];
@@ -111,7 +117,8 @@ fn value_length(text: &str) -> usize {
 
 /// Whether a query parameter's name suggests a secret. Loki’s own `tokens` and `viewKey` are not secret.
 fn is_secret(parameter: &str) -> bool {
-    const SECRET_LAST_WORDS: [&str; 8] = ["auth", "authorization", "code", "jwt", "key", "pass", "pwd", "sig"];
+    const SECRET_LAST_WORDS: [&str; 8] =
+        ["auth", "authorization", "code", "jwt", "key", "pass", "pwd", "sig"];
     const SECRET_SUBSTRINGS: [&str; 9] = [
         "accessid",
         "accesskey",

@@ -100,7 +100,11 @@ pub(crate) fn parse_number(text: &str) -> Option<f64> {
     // JSON requires a digit before the point and forbids extra leading zeros.
     let digits = digits.trim_start_matches('0');
     let leading_zero = if digits.starts_with(|first: char| first.is_ascii_digit()) { "" } else { "0" };
-    Some(sign * serde_json::from_str::<serde_json::Value>(&format!("{leading_zero}{digits}")).ok()?.as_f64()?)
+    Some(
+        sign * serde_json::from_str::<serde_json::Value>(&format!("{leading_zero}{digits}"))
+            .ok()?
+            .as_f64()?,
+    )
 }
 
 /// Joins sentences with spaces, skipping empty ones.

@@ -33,7 +33,8 @@ impl NewestEntry {
     /// means that the copy was fetched later.
     pub fn agrees_with(&self, displayed_state: DisplayedState, heartbeat: i64) -> bool {
         displayed_state == self.state
-            || heartbeat == self.heartbeat && [displayed_state, self.state].contains(&DisplayedState::Unhealthy)
+            || heartbeat == self.heartbeat
+                && [displayed_state, self.state].contains(&DisplayedState::Unhealthy)
     }
 }
 
@@ -101,7 +102,8 @@ pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
         for (source, frame) in frames.iter().enumerate() {
             let Some(frame) = frame else { continue };
             for difference in entry_differences(frame, &newest, tokens) {
-                let existing = disagreements[instance_start..].iter_mut().find(|other| other.difference == difference);
+                let existing =
+                    disagreements[instance_start..].iter_mut().find(|other| other.difference == difference);
                 match existing {
                     Some(existing) => existing.sources.push(source),
                     None => disagreements.push(Disagreement {

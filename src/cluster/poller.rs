@@ -172,7 +172,11 @@ mod tests {
         assert_eq!(poller.next_action(at_secs(9)), PollAction::Rest);
         assert_eq!(poller.refresh(at_secs(9)), PollAction::Rest);
         poller.on_success();
-        assert_eq!(poller.next_action(at_secs(9)), PollAction::Fetch, "it was due while the answer took its time");
+        assert_eq!(
+            poller.next_action(at_secs(9)),
+            PollAction::Fetch,
+            "it was due while the answer took its time"
+        );
     }
 
     #[test]

@@ -165,13 +165,18 @@ pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSour
     if file.sources.len() > MAX_SOURCES {
         return Err(RecordingError::Sources(file.sources.len()));
     }
-    file.sources.into_iter().enumerate().map(|(index, source)| parse_source(index, source, max_heartbeat_gap)).collect()
+    file.sources
+        .into_iter()
+        .enumerate()
+        .map(|(index, source)| parse_source(index, source, max_heartbeat_gap))
+        .collect()
 }
 
 /// Removes passwords from a source's name and address. Older recordings may contain them.
 fn without_password(name: &str, address: &str) -> (String, String) {
     let redacted = redact(address);
-    let name = if redacted == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
+    let name =
+        if redacted == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
     (name, redacted.into_owned())
 }
 
@@ -242,8 +247,11 @@ fn parse_source(
     let rosters: Vec<_> = source.rosters.into_iter().map(build_roster).collect();
     let mut frames: Vec<RingFrame> = Vec::with_capacity(source.frames.len());
     for (frame_index, frame) in source.frames.into_iter().enumerate() {
-        let invalid =
-            |message: String| RecordingError::Frame { source_place: source_index, frame: frame_index, what: message };
+        let invalid = |message: String| RecordingError::Frame {
+            source_place: source_index,
+            frame: frame_index,
+            what: message,
+        };
         let parse_time =
             |text: &str| WallTime::parse_rfc3339(text).map_err(|error| invalid(error.to_string()));
         let at = parse_time(&frame.at)?;
@@ -319,7 +327,11 @@ mod tests {
                 r#"{{"shards":[{{"id":"a","state":"ACTIVE","timestamp":{second},"tokens":[3,1,2],"zone":"z"}},
                 {{"id":"b","state":"{state}","address":"10.0.0.1:9095","timestamp":900,"tokens":[9]}}],"now":{second}}}"#
             );
-            history.record(WallTime::from_unix_secs(second + 1), &ring::parse(&text).unwrap(), MAX_HEARTBEAT_GAP);
+            history.record(
+                WallTime::from_unix_secs(second + 1),
+                &ring::parse(&text).unwrap(),
+                MAX_HEARTBEAT_GAP,
+            );
         }
         history.record_failure(WallTime::from_unix_secs(1020), "no answer");
         history.record_failure(WallTime::from_unix_secs(1025), "no answer");

@@ -118,12 +118,12 @@ mod tests {
     #[test]
     fn a_range_is_clipped_to_a_span_that_wraps_around() {
         let visible = KeySpan { from: -10.0, len: 30.0 };
-        let parts = |from, len| visible.clip(from, len).into_iter().collect::<Vec<_>>();
+        let parts = |from, len| visible.clip(from, len).collect::<Vec<_>>();
         assert_eq!(parts(KEY_COUNT - 20.0, 25.0), [(-10.0, 5.0)]);
         assert_eq!(parts(15.0, KEY_COUNT - 20.0), [(-10.0, -5.0), (15.0, 20.0)]);
         assert_eq!(parts(40.0, 5.0), []);
         assert_eq!(
-            KeySpan::ALL.clip(KEY_COUNT - 5.0, 10.0).into_iter().collect::<Vec<_>>(),
+            KeySpan::ALL.clip(KEY_COUNT - 5.0, 10.0).collect::<Vec<_>>(),
             [(KEY_COUNT - 5.0, KEY_COUNT + 5.0)]
         );
     }

@@ -166,9 +166,10 @@ pub fn tints_to_rgba(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
     let colour_of =
         |role: Role| colours.get(role.index()).and_then(|text| Rgb::parse(text)).unwrap_or(Rgb([128; 3]));
     let blend = |tint: &Tint| {
-        let Rgb([red, green, blue]) = tint.0.iter().fold(colour_of(Role::Surface), |base, &(role, opacity)| {
-            base.mix(colour_of(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
-        });
+        let Rgb([red, green, blue]) =
+            tint.0.iter().fold(colour_of(Role::Surface), |base, &(role, opacity)| {
+                base.mix(colour_of(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
+            });
         [red, green, blue, 255]
     };
     tints.iter().map(blend).collect()
@@ -312,7 +313,8 @@ mod tests {
                     for b in 0..a {
                         let [first, second] =
                             [a, b].map(|hue| oklab(simulate_dichromacy(colour(&owner_property(hue)), kind)));
-                        let squared_distance: f64 = first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
+                        let squared_distance: f64 =
+                            first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
                         let distance = squared_distance.sqrt();
                         assert!(
                             distance >= 0.11,

@@ -19,7 +19,8 @@ impl Bookmark {
         let answer = match parts.next() {
             None => None,
             Some(label) => {
-                let assessment = Assessment::ALL.into_iter().find(|assessment| assessment.label() == label)?;
+                let assessment =
+                    Assessment::ALL.into_iter().find(|assessment| assessment.label() == label)?;
                 Some((assessment, parts.next()?.parse().ok()?))
             }
         };

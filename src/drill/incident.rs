@@ -6,7 +6,7 @@ use super::incident_builder::IncidentBuilder;
 use super::incident_kinds;
 use super::link::Difficulty;
 use crate::base::prng::Prng;
-use crate::sim::{Scenario, GoDuration};
+use crate::sim::{GoDuration, Scenario};
 
 #[derive(Debug, Clone)]
 pub(super) struct DrillIncident {
@@ -28,7 +28,7 @@ pub(super) fn generate(level: Difficulty, seed: u64) -> DrillIncident {
     let pod_age = Duration::from_secs(86_400 * (3 + prng.below(40)));
     let mut builder = IncidentBuilder::new(level, prng);
     generators[(index % count) as usize](&mut builder);
-    let IncidentBuilder { options, steps, title, description, alert_secs: alert_secs, .. } = builder;
+    let IncidentBuilder { options, steps, title, description, alert_secs, .. } = builder;
     let scenario = Scenario {
         name: format!("drill-{level}-{seed}"),
         title,

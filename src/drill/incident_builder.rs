@@ -2,7 +2,7 @@
 
 use super::link::Difficulty;
 use crate::base::prng::Prng;
-use crate::sim::{Command, Options, PodGroup, GoDuration, TimedCommand};
+use crate::sim::{Command, GoDuration, Options, PodGroup, TimedCommand};
 
 /// The parts of an incident's scenario, and the time of its alert.
 pub(super) struct IncidentBuilder {

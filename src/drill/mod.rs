@@ -57,13 +57,13 @@ impl Drill {
     }
 
     fn from_incident(level: Difficulty, seed: u64, incident: DrillIncident) -> Result<Self, SimulationError> {
-        let DrillIncident { scenario, alert_after: alert_after, pod_age: pod_age } = incident;
+        let DrillIncident { scenario, alert_after, pod_age } = incident;
         let mut simulation = Simulation::from_scenario(&scenario)?;
         let alert_at = Instant::START + alert_after;
         simulation.run_until(alert_at.saturating_sub(ALERT_WINDOW));
         let window_start_totals = simulation.world.ledger.tally;
         simulation.run_until(alert_at);
-        Ok(Self { level, seed, scenario, simulation, window_start_totals, pod_age: pod_age })
+        Ok(Self { level, seed, scenario, simulation, window_start_totals, pod_age })
     }
 
     /// The events that led to the alert, each as a time of day and a sentence.

@@ -18,7 +18,7 @@ fn drill_with(alert_secs: u64, steps: &str) -> Drill {
     Drill::from_incident(
         Difficulty::One,
         1,
-        DrillIncident { scenario: Scenario::parse(&scenario).unwrap(), alert_after: alert_after, pod_age: pod_age },
+        DrillIncident { scenario: Scenario::parse(&scenario).unwrap(), alert_after, pod_age },
     )
     .unwrap()
 }
@@ -73,7 +73,7 @@ fn incidents_of_existing_links_never_change() {
     let mut summary = String::new();
     for (level, seed) in Difficulty::ALL.into_iter().flat_map(|level| (1..=10).map(move |seed| (level, seed)))
     {
-        let DrillIncident { scenario, alert_after: alert_after, .. } = incident::generate(level, seed);
+        let DrillIncident { scenario, alert_after, .. } = incident::generate(level, seed);
         let steps = scenario.steps.iter().map(|step| (step.at, &step.command));
         let steps = serde_json::to_string(&steps.into_iter().collect::<Vec<_>>()).unwrap();
         summary += &format!("{level} {seed} {alert_after:?} {} {steps}\n", scenario.options.groups[0].count);

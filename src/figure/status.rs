@@ -47,7 +47,9 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
             },
             why: match &push.error {
                 Some(error) => format!("Loki answers: {error}."),
-                None => format!("{accepting_replicas} of the {replica_count} ingesters that this stream belongs to take it."),
+                None => format!(
+                    "{accepting_replicas} of the {replica_count} ingesters that this stream belongs to take it."
+                ),
             },
         },
         StatusBadge {
@@ -73,10 +75,14 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
             partial_failure_badge("pushes", "Pushes of this stream work, but those of others fail.".into());
     }
     for cut_off in figure.service_statuses().flat_map(|status| &status.cut_off) {
-        for ((badge, request_kind), fails) in badges.iter_mut().zip(["pushes", "queries"]).zip(cut_off.fails()) {
+        for ((badge, request_kind), fails) in
+            badges.iter_mut().zip(["pushes", "queries"]).zip(cut_off.fails())
+        {
             if fails && badge.service != Availability::Fails {
-                *badge =
-                    partial_failure_badge(request_kind, format!("{}.", cut_off.describe(figure.simulation())));
+                *badge = partial_failure_badge(
+                    request_kind,
+                    format!("{}.", cut_off.describe(figure.simulation())),
+                );
             }
         }
     }

@@ -132,8 +132,12 @@ fn unquote(token: &str) -> Vec<u8> {
         match escape {
             '0'..='7' => out.push(((escape as u32 - '0' as u32) * 64 + read_code(2, 8)) as u8),
             'x' => out.push(read_code(2, 16) as u8),
-            'u' => push_utf8(&mut out, char::from_u32(read_code(4, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
-            'U' => push_utf8(&mut out, char::from_u32(read_code(8, 16)).unwrap_or(char::REPLACEMENT_CHARACTER)),
+            'u' => {
+                push_utf8(&mut out, char::from_u32(read_code(4, 16)).unwrap_or(char::REPLACEMENT_CHARACTER))
+            }
+            'U' => {
+                push_utf8(&mut out, char::from_u32(read_code(8, 16)).unwrap_or(char::REPLACEMENT_CHARACTER))
+            }
             'a' => out.push(0x07),
             'b' => out.push(0x08),
             'f' => out.push(0x0c),

@@ -219,7 +219,10 @@ mod tests {
     #[test]
     fn hashing_without_labels_also_leaves_out_the_metric_name() {
         let all_labels = labels_from(&[("__name__", "m"), ("__stream_shard__", "3"), ("a", "1")]);
-        assert_eq!(all_labels.hash_without_labels(&["__stream_shard__"]), labels_from(&[("a", "1")]).stable_hash());
+        assert_eq!(
+            all_labels.hash_without_labels(&["__stream_shard__"]),
+            labels_from(&[("a", "1")]).stable_hash()
+        );
         let without_name = labels_from(&[("__stream_shard__", "3"), ("a", "1")]);
         assert_eq!(all_labels.hash_without_labels(&[]), without_name.stable_hash());
         assert_ne!(all_labels.stable_hash(), without_name.stable_hash());

@@ -6,7 +6,12 @@ use crate::dskit::ring::push_quorum;
 /// are down. This is the mean over all choices of the lost ingesters, for a ring with random tokens. A push
 /// needs a majority of the stream's replicas.
 pub fn failed_push_fraction(ingester_count: usize, lost_count: usize, replication_factor: usize) -> f64 {
-    failed_fraction_with_replicas(ingester_count, lost_count, replication_factor.min(ingester_count), replication_factor)
+    failed_fraction_with_replicas(
+        ingester_count,
+        lost_count,
+        replication_factor.min(ingester_count),
+        replication_factor,
+    )
 }
 
 /// Like [`failed_push_fraction`], for streams that have only `replicas` replicas because there are fewer
@@ -19,7 +24,8 @@ pub fn failed_fraction_with_replicas(
 ) -> f64 {
     let tolerated_losses = replicas as i64 - push_quorum(replication_factor) as i64;
     let set_count = |lost_replicas: usize| {
-        binomial(lost_count, lost_replicas) * binomial(ingester_count.saturating_sub(lost_count), replicas - lost_replicas)
+        binomial(lost_count, lost_replicas)
+            * binomial(ingester_count.saturating_sub(lost_count), replicas - lost_replicas)
     };
     let failing_sets: f64 =
         (0..=replicas).filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses).map(set_count).sum();
@@ -54,11 +60,12 @@ mod tests {
 
     #[test]
     fn the_formula_matches_brute_force() {
-        for (ingesters, replication_factor) in
-            (1..=12).flat_map(|ingesters| (1..=7).map(move |replication_factor| (ingesters, replication_factor)))
+        for (ingesters, replication_factor) in (1..=12)
+            .flat_map(|ingesters| (1..=7).map(move |replication_factor| (ingesters, replication_factor)))
         {
             for lost in 0..=ingesters {
-                let actual = failed_push_fraction(ingesters as usize, lost as usize, replication_factor as usize);
+                let actual =
+                    failed_push_fraction(ingesters as usize, lost as usize, replication_factor as usize);
                 let expected = brute_force(ingesters, lost, replication_factor);
                 assert!(
                     (actual - expected).abs() < 1e-9,

@@ -105,7 +105,10 @@ pub fn trace_partition(
 }
 
 /// The owners of a partition, and whether queriers use them.
-pub fn partition_readers(partition: &Partition, ingesters: Option<IngesterRingAt<'_>>) -> Vec<PartitionReader> {
+pub fn partition_readers(
+    partition: &Partition,
+    ingesters: Option<IngesterRingAt<'_>>,
+) -> Vec<PartitionReader> {
     let to_reader = |id: &String| PartitionReader {
         id: id.clone(),
         health: ingesters.map(|(ring, now)| {

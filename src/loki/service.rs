@@ -55,7 +55,12 @@ pub struct RequestPrediction {
 
 /// Predicts the result of a push of the stream with this key. `is_responding` says whether an instance's
 /// process accepts requests.
-pub fn predict_push(ring: &Ring, key: u32, now: WallTime, is_responding: impl Fn(u32) -> bool) -> RequestPrediction {
+pub fn predict_push(
+    ring: &Ring,
+    key: u32,
+    now: WallTime,
+    is_responding: impl Fn(u32) -> bool,
+) -> RequestPrediction {
     let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
     let is_available =
         |candidate: &super::trace::Candidate| candidate.health.is_ok() && is_responding(candidate.instance);
@@ -67,8 +72,9 @@ pub fn predict_push(ring: &Ring, key: u32, now: WallTime, is_responding: impl Fn
 /// Predicts the result of a query of recent logs, which goes to all ingesters.
 pub fn predict_query(ring: &Ring, now: WallTime, is_responding: impl Fn(u32) -> bool) -> RequestPrediction {
     let health = ring.health_at(now);
-    let is_available =
-        |instance: u32| ring.instance(instance).is_healthy(Operation::READ, health) && is_responding(instance);
+    let is_available = |instance: u32| {
+        ring.instance(instance).is_healthy(Operation::READ, health) && is_responding(instance)
+    };
     let ingesters =
         (0..ring.instances().len() as u32).map(|instance| (instance, is_available(instance))).collect();
     build_prediction(ring, trace_read(ring, now).outcome, ingesters, is_responding)
@@ -82,12 +88,15 @@ fn build_prediction(
 ) -> RequestPrediction {
     let replicas = match outcome {
         Ok(replicas) => replicas,
-        Err(error) => return RequestPrediction { service: Availability::Fails, ingesters, error: Some(error) },
+        Err(error) => {
+            return RequestPrediction { service: Availability::Fails, ingesters, error: Some(error) };
+        }
     };
     let unresponsive = replicas.instances.iter().filter(|instance| !is_responding(**instance));
     let (failures, max_failures) = match replicas.max_unavailable_zones {
         Some(max_zones) => {
-            let mut failed_zones: Vec<_> = unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
+            let mut failed_zones: Vec<_> =
+                unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
             failed_zones.sort_unstable();
             failed_zones.dedup();
             (failed_zones.len(), max_zones)

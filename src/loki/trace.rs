@@ -168,7 +168,9 @@ fn explain_write_quorum(ring: &Ring, candidates: &[Candidate]) -> String {
     );
     let rule = match ring.config().strategy {
         ReplicationStrategy::Default => {
-            format!("{intro} ⌊max({replication_factor}, {candidate_count}) / 2⌋ + 1 = {required} must be healthy")
+            format!(
+                "{intro} ⌊max({replication_factor}, {candidate_count}) / 2⌋ + 1 = {required} must be healthy"
+            )
         }
         ReplicationStrategy::IgnoreUnhealthy => {
             format!("{intro} 1 healthy one is enough")

@@ -53,7 +53,8 @@ impl ClusterComparison {
         if old_version.is_some() && old_version != new_version {
             changes.insert(0, Change { key: "chart".into(), was: old_version, is: new_version, line: None });
         }
-        let unanalyzed_change = old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
+        let unanalyzed_change =
+            old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
         let upgrade = Upgrade::between(old.as_ref(), &new, &changes);
         let current = old.as_ref().unwrap_or(&new);
         let real_members = ring_page.as_ref().map(members_from_page);
@@ -140,7 +141,8 @@ impl ClusterComparison {
             restarts::effect_on_component(self.new.component(), [*change]) > RestartEffect::Nothing
         });
         let keys: Vec<_> = effective_changes.map(|change| change.key.as_str()).collect();
-        let restarts_pods = matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+        let restarts_pods =
+            matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         match keys.first() {
             Some(key) if restarts_pods && keys.iter().all(|key| restarts::is_configuration(key)) => {
                 format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
@@ -197,8 +199,11 @@ impl ClusterComparison {
             "ingester.lifecycler.ring.kvstore.store",
         ];
         let loki_values = keys.iter().filter_map(|key| self.new.get(key));
-        let chart_values =
-            self.new.rollout_settings().into_iter().flat_map(|rollout| [&rollout.strategy, &rollout.operator]);
+        let chart_values = self
+            .new
+            .rollout_settings()
+            .into_iter()
+            .flat_map(|rollout| [&rollout.strategy, &rollout.operator]);
         let values = loki_values.chain(chart_values);
         values
             .filter(|effective| effective.value == ConfigValue::Unknown)

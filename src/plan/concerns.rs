@@ -123,7 +123,8 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         None => return None,
     };
     let field = if change.is_some() { "the volumes" } else { "the service" };
-    let sets = new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
+    let sets =
+        new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
     let delete = format!("Run kubectl delete statefulset --cascade=orphan {sets}: the pods keep running.");
     let concern =
         regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
@@ -345,8 +346,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             RolloutStrategy::Rolling | RolloutStrategy::Operator
         ) =>
         {
-            let LossImpact { unwritable_share: unwritable_share, queries_fail: queries_fail } =
-                comparison.worst_loss_during(new);
+            let LossImpact { unwritable_share, queries_fail } = comparison.worst_loss_during(new);
             ((f64::from(u8::from(queries_fail)), 0), (unwritable_share, 0))
         }
         None => return None,
@@ -359,11 +359,16 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
         seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
     let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
-    let is_total_outage = query_failures.0 >= 0.99 && stream_failures.0 >= 0.99 && query_failures.1.abs_diff(stream_failures.1) <= 5;
+    let is_total_outage = query_failures.0 >= 0.99
+        && stream_failures.0 >= 0.99
+        && query_failures.1.abs_diff(stream_failures.1) <= 5;
     // Queries are named first, unless pushes fail for more than twice as long.
     let (summary, extra_note) = if query_failures.0 > 0.0 && query_failures.1 * 2 >= stream_failures.1 {
         if is_total_outage {
-            (format!("all pushes and queries{}", duration_phrase(query_failures.1.max(stream_failures.1))), String::new())
+            (
+                format!("all pushes and queries{}", duration_phrase(query_failures.1.max(stream_failures.1))),
+                String::new(),
+            )
         } else if stream_failures.0 > 0.0 {
             let extra_note = match stream_failures.0 {
                 0.99.. => format!(" No stream can be written{}.", duration_phrase(stream_failures.1)),
@@ -375,13 +380,29 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
                     format!(" {portion} can’t be written{}{push_note}.", duration_phrase(stream_failures.1))
                 }
             };
-            (format!("{}{}", describe_share(query_failures.0, "queries"), duration_phrase(query_failures.1)), extra_note)
+            (
+                format!(
+                    "{}{}",
+                    describe_share(query_failures.0, "queries"),
+                    duration_phrase(query_failures.1)
+                ),
+                extra_note,
+            )
         } else {
-            (format!("{}{}", describe_share(query_failures.0, "queries"), duration_phrase(query_failures.1)), String::new())
+            (
+                format!(
+                    "{}{}",
+                    describe_share(query_failures.0, "queries"),
+                    duration_phrase(query_failures.1)
+                ),
+                String::new(),
+            )
         }
     } else {
-        let pushes =
-            describe_failing_requests(LossImpact { unwritable_share: stream_failures.0, queries_fail: false });
+        let pushes = describe_failing_requests(LossImpact {
+            unwritable_share: stream_failures.0,
+            queries_fail: false,
+        });
         let extra_note = if query_failures.0 > 0.0 {
             format!(
                 " {} fail{}.",
@@ -468,7 +489,8 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     {
         return None;
     }
-    let lost_share = comparison.rings_before.share_only_on(|name| removed.iter().any(|removed| *removed == name));
+    let lost_share =
+        comparison.rings_before.share_only_on(|name| removed.iter().any(|removed| *removed == name));
     let names = format_short_list(&removed, 3);
     let (explanation, flush_effect) = match removed.len() {
         1 => ("goes away without flushing its logs", "it then flushes its logs when it stops"),

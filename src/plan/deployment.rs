@@ -221,9 +221,8 @@ pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
 /// Scales the members from `from` to `to` ingesters, evenly across StatefulSets. The highest ordinals are
 /// removed first.
 pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> Vec<RingMember> {
-    let set_name = |name: &str| {
-        name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned())
-    };
+    let set_name =
+        |name: &str| name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned());
     let mut sets = std::collections::BTreeMap::<String, Vec<&RingMember>>::new();
     members.iter().for_each(|member| sets.entry(set_name(&member.name)).or_default().push(member));
     let set_count = sets.len().max(1);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::deployment::{DeployedCluster, request_path_groups};
 use crate::base::time::Instant;
-use crate::sim::{Command, Options, Scenario, GoDuration, TimedCommand, WorkloadChange};
+use crate::sim::{Command, GoDuration, Options, Scenario, TimedCommand, WorkloadChange};
 use crate::simulator::share::Permalink;
 
 /// Larger clusters get no link, because they simulate too slowly to watch.

@@ -151,7 +151,10 @@ impl PlanRequest {
         let (old_report, new_report) = align_chart_versions(&old, old_report, &new, new_report);
         reject_other_products(&new_report)?;
         if old_report.flavour != new_report.flavour {
-            return Err(PlanError::Kinds { old: old_report.flavour.title(), new: new_report.flavour.title() });
+            return Err(PlanError::Kinds {
+                old: old_report.flavour.title(),
+                new: new_report.flavour.title(),
+            });
         }
         let old = DeployedCluster::new(&old_name, old, old_report, ingesters)?;
         let new = DeployedCluster::new(&new_name, new, new_report, ingesters)?;
@@ -175,7 +178,9 @@ fn align_chart_versions(
 ) -> (ConfigReport, ConfigReport) {
     let rollout_settings_of =
         |report: &ConfigReport| report.topology.as_ref().map(|topology| topology.updates.clone());
-    let (Some(old_rollout), Some(new_rollout)) = (rollout_settings_of(&old_report), rollout_settings_of(&new_report)) else {
+    let (Some(old_rollout), Some(new_rollout)) =
+        (rollout_settings_of(&old_report), rollout_settings_of(&new_report))
+    else {
         return (old_report, new_report);
     };
     let common_version = match (old_rollout.is_named, new_rollout.is_named) {

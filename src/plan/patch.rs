@@ -132,12 +132,14 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
     let line_ending = if file.contains("\r\n") { "\r\n" } else { "\n" };
     let mut output = String::with_capacity(file.len() + 80);
     let mut next_line = 0;
-    for Hunk { ranges: ranges, lines: hunk_lines } in hunks {
+    for Hunk { ranges, lines: hunk_lines } in hunks {
         let (first, count) = ranges[side];
         // An empty range is numbered by the line before it.
         let start = if count == 0 { first } else { first.saturating_sub(1) };
-        let mismatch =
-            |line: usize| PatchError::Differs { at: hunk_lines.first().map_or(1, |hunk_line| hunk_line.0), line };
+        let mismatch = |line: usize| PatchError::Differs {
+            at: hunk_lines.first().map_or(1, |hunk_line| hunk_line.0),
+            line,
+        };
         let unchanged = lines.get(next_line..start).ok_or_else(|| mismatch(start + 1))?;
         output.extend(unchanged.iter().copied());
         next_line = start;

@@ -54,9 +54,13 @@ fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
         && !comparison.new.has_set_per_zone()
     {
         // Removing ingesters one at a time leaves enough replicas.
-        return config::build_setting_fix(&comparison.new.text, comparison.replicas_key(), &(from - 1).to_string())
-            .into_iter()
-            .collect();
+        return config::build_setting_fix(
+            &comparison.new.text,
+            comparison.replicas_key(),
+            &(from - 1).to_string(),
+        )
+        .into_iter()
+        .collect();
     }
     let is_helpful =
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
@@ -74,7 +78,8 @@ fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
             _ => HEARTBEAT_TIMEOUT_KEY,
         };
         fixes.extend(
-            config::build_setting_fix(&comparison.new.text, key, &timeout_value).filter(|_| !timeout_value.is_empty()),
+            config::build_setting_fix(&comparison.new.text, key, &timeout_value)
+                .filter(|_| !timeout_value.is_empty()),
         );
     }
     let findings = comparison.new.report.findings.iter().filter(is_helpful);

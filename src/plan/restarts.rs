@@ -1,7 +1,7 @@
 //! Determines from the changed keys which pods a Helm upgrade restarts. This follows the chart's templates: a
 //! value restarts a pod only if it ends up in the pod's spec or in Loki's configuration.
 
-use crate::doctor::config::{Change, kind_of_pods};
+use crate::doctor::config::{Change, known_component};
 
 /// What a changed value does to running pods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -84,7 +84,7 @@ pub(super) fn effect_of_key(key: &str) -> RestartEffect {
     let mut path = key.split('.');
     let (first, second, third) =
         (path.next().unwrap_or_default(), path.next().unwrap_or_default(), path.next().unwrap_or_default());
-    if let Some(component) = kind_of_pods(first) {
+    if let Some(component) = known_component(first) {
         return match (second, third) {
             // Distributors and queriers get this as a command-line argument.
             ("zoneAwareReplication", "enabled") => RestartEffect::Restarts("distributor"),
@@ -139,10 +139,11 @@ pub(super) fn effect_on_component<'a>(
     component: &str,
     changes: impl IntoIterator<Item = &'a Change>,
 ) -> RestartEffect {
-    let effects = changes.into_iter().map(|change| effect_of_key(&change.key)).filter(|effect| match effect {
-        RestartEffect::Restarts(other) | RestartEffect::Rejected(other) => *other == component,
-        RestartEffect::Nothing | RestartEffect::RestartsAll => true,
-    });
+    let effects =
+        changes.into_iter().map(|change| effect_of_key(&change.key)).filter(|effect| match effect {
+            RestartEffect::Restarts(other) | RestartEffect::Rejected(other) => *other == component,
+            RestartEffect::Nothing | RestartEffect::RestartsAll => true,
+        });
     effects.max().unwrap_or(RestartEffect::Nothing)
 }
 

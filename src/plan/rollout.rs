@@ -10,7 +10,7 @@ use super::settings::PlanSettings;
 use crate::base::time::Instant;
 use crate::doctor::config::{Change, ConfigFlavour, ConfigValue};
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome, RolloutRun};
-use crate::sim::{Command, Options, PodGroup, Scenario, GoDuration, TimedCommand, WorkloadChange};
+use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand, WorkloadChange};
 use crate::simulator::share::Permalink;
 
 /// When the upgrade starts in the simulation.
@@ -60,13 +60,15 @@ impl Upgrade {
             (None, _) => true,
             // The chart version is a label on every pod.
             (Some(_), ConfigFlavour::Helm) => {
-                chart_changed || restarts::effect_on_component(new.component(), changes) > RestartEffect::Nothing
+                chart_changed
+                    || restarts::effect_on_component(new.component(), changes) > RestartEffect::Nothing
             }
             (Some(_), _) => !changes.is_empty(),
         };
         let is_text =
             |value: &ConfigValue, text: &str| matches!(value, ConfigValue::Text(actual) if actual == text);
-        let is_on_delete = new.rollout_settings().is_some_and(|rollout| is_text(&rollout.strategy.value, "OnDelete"));
+        let is_on_delete =
+            new.rollout_settings().is_some_and(|rollout| is_text(&rollout.strategy.value, "OnDelete"));
         let has_operator =
             new.rollout_settings().is_some_and(|rollout| rollout.operator.value == ConfigValue::Bool(true));
         let strategy = if is_replaced {
@@ -133,7 +135,8 @@ impl Upgrade {
             |count: usize| if largest > max_pods { (count * max_pods).div_ceil(largest) } else { count };
         let mut commands = Vec::new();
         for (set, old_set) in new.stateful_sets().zip(old.stateful_sets()) {
-            let (group, old_count, count) = (set.name.clone(), scale_down(old_set.count), scale_down(set.count));
+            let (group, old_count, count) =
+                (set.name.clone(), scale_down(old_set.count), scale_down(set.count));
             options.groups.push(PodGroup { count: old_count, ..set.clone() });
             if old_count != count {
                 commands.push(Command::Scale { group, count });

@@ -558,7 +558,10 @@ fn comments_layout_and_chart_version_changes_are_safe() {
         (format!("{release}---\n{secret}"), format!("---\n{reordered}---\n{release}---\n")),
         (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
         (release, flux_release("loki", "6.55.0")),
-        (terraform_release(), edited(&terraform_release(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
+        (
+            terraform_release(),
+            edited(&terraform_release(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")]),
+        ),
         (terraform_release(), edited(&terraform_release(), &[("6.54.0", "6.55.0")])),
     ] {
         let plan = plan_request(&old, &new).preliminary_plan().unwrap();
@@ -572,8 +575,10 @@ fn loki_values_are_found_among_those_of_other_charts() {
         .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
     let compactor =
         edited(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
-    for old in [format!("{tempo}---\n{}", flux_release("loki", "6.55.0")), compactor + "compactor: {enabled: true}\n"]
-    {
+    for old in [
+        format!("{tempo}---\n{}", flux_release("loki", "6.55.0")),
+        compactor + "compactor: {enabled: true}\n",
+    ] {
         let plan = plan_request(&old, &edited(&old, &[("  replicas: 3", "  replicas: 1")]))
             .preliminary_plan()
             .unwrap();

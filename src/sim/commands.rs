@@ -10,7 +10,7 @@ use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver;
-use super::{Command, CommandError, Options, Simulation, GoDuration, TimedCommand};
+use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
 use crate::base::prng::Ratio;
 use crate::base::sort;
 use crate::loki::Labels;

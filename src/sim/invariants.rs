@@ -128,7 +128,8 @@ impl Checker {
             let timeout = simulation.world.options.memberlist.left_ingesters_timeout.0;
             let wall_time = process.wall_time(&simulation.world);
             for (id, summary) in summaries.iter().filter(|(id, _)| !desc.ingesters.contains_key(id)) {
-                let age = wall_time.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
+                let age =
+                    wall_time.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
                 if age <= timeout {
                     let detail = format!("{} dropped {id}, {} of {age:?} ago", pod.name, summary.state);
                     return Err(("only what is older than a tombstone's time is dropped", detail));
@@ -207,7 +208,9 @@ impl Simulation {
             for other in component {
                 let Some(peer) = self.pods[*other as usize].process.as_ref() else { continue };
                 if let (Some(own_memberlist), Some(peer_memberlist)) = (&process.swim, &peer.swim)
-                    && own_memberlist.member(peer_memberlist.name()).is_none_or(|member| member.dead_or_left())
+                    && own_memberlist
+                        .member(peer_memberlist.name())
+                        .is_none_or(|member| member.dead_or_left())
                 {
                     return Err(format!("{} does not know {}", name(process.pod), name(*other)));
                 }
@@ -215,7 +218,8 @@ impl Simulation {
                 if self.is_active(*other)
                     && let Some(entry) = entry
                     && let wall_time = peer.wall_time(&self.world)
-                    && let age = wall_time.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
+                    && let age =
+                        wall_time.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
                     && age > MAX_HEARTBEAT_AGE
                 {
                     let (reader, writer) = (name(process.pod), name(*other));
@@ -282,7 +286,9 @@ impl Simulation {
             let memberlist_of =
                 |pod: u32| self.pods[pod as usize].process.as_ref().and_then(|process| process.swim.as_ref());
             memberlist_of(a).zip(memberlist_of(b)).is_some_and(|(memberlist_a, memberlist_b)| {
-                memberlist_a.member(memberlist_b.name()).is_some_and(|member| member.state == MemberState::Alive)
+                memberlist_a
+                    .member(memberlist_b.name())
+                    .is_some_and(|member| member.state == MemberState::Alive)
             })
         };
         sees_alive(a, b) || sees_alive(b, a)

@@ -518,8 +518,12 @@ impl super::process::Process {
                 });
             }
             EventKind::Cas { run: cas_id } => self.retry_cas(cas_id, pod, world),
-            EventKind::CentralRead { run: cas_id, answer: response } => self.on_central_read(cas_id, response, pod, world),
-            EventKind::CentralWritten { run: cas_id, written } => self.on_central_written(cas_id, written, pod, world),
+            EventKind::CentralRead { run: cas_id, answer: response } => {
+                self.on_central_read(cas_id, response, pod, world)
+            }
+            EventKind::CentralWritten { run: cas_id, written } => {
+                self.on_central_written(cas_id, written, pod, world)
+            }
             EventKind::CentralNotice { ring, desc } => self.on_central_change(ring, desc, world),
             EventKind::Join { token } => {
                 self.with_joiner(pod, world, |joiner, ctx| joiner.resume(token, ctx))

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::commands::execution_order;
 use super::{
-    AdvanceResult, Command, CommandError, Scenario, Simulation, SimulationError, GoDuration, TimedCommand,
+    AdvanceResult, Command, CommandError, GoDuration, Scenario, Simulation, SimulationError, TimedCommand,
 };
 use crate::base::time::Instant;
 
@@ -97,7 +97,8 @@ impl Timeline {
         loop {
             let checkpoint_due_at = self.next_checkpoint_work();
             let before = self.simulation.work();
-            let result = self.simulation.advance(until, remaining.min(checkpoint_due_at.saturating_sub(before)));
+            let result =
+                self.simulation.advance(until, remaining.min(checkpoint_due_at.saturating_sub(before)));
             remaining -= (self.simulation.work() - before).min(remaining);
             if self.next_checkpoint_work() <= self.simulation.work() {
                 self.save_checkpoint();
@@ -196,7 +197,8 @@ impl Timeline {
         let checkpoints: Vec<_> =
             self.checkpoints.iter().filter(|checkpoint| is_still_valid(checkpoint)).map(Arc::clone).collect();
         let latest_checkpoint = checkpoints.last().map_or(&self.simulation, |checkpoint| &**checkpoint);
-        let mut simulation = if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
+        let mut simulation =
+            if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
         simulation.replace_commands(&scenario.steps);
         simulation.world.copy_viewer_settings(&self.simulation.world);
         Ok(Self { scenario, simulation, checkpoints, ..*self })
@@ -227,7 +229,9 @@ impl Timeline {
 
     /// The number of checkpoints at or before the current position.
     fn past_checkpoint_count(&self) -> usize {
-        self.checkpoints.partition_point(|checkpoint| checkpoint.event_count() <= self.simulation.event_count()).max(1)
+        self.checkpoints
+            .partition_point(|checkpoint| checkpoint.event_count() <= self.simulation.event_count())
+            .max(1)
     }
 
     /// Saves a checkpoint unless there is a recent one, for a user who is about to move back and forth.

@@ -120,8 +120,10 @@ impl PlaybackClock {
     /// Records how much virtual time a frame simulated.
     pub fn record_frame(&mut self, real_time: Duration, simulated: Duration) {
         let add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
-        self.recent_nanos =
-            (add(self.recent_nanos.0, simulated), add(self.recent_nanos.1, Self::clamp_frame_time(real_time)));
+        self.recent_nanos = (
+            add(self.recent_nanos.0, simulated),
+            add(self.recent_nanos.1, Self::clamp_frame_time(real_time)),
+        );
     }
 
     /// Forgets earlier frames.
@@ -151,7 +153,7 @@ mod tests {
 
     #[test]
     fn speeds_go_from_a_hundredth_to_a_thousand() {
-        let all: Vec<_> = Speed::all().map(|speed| speed.to_string()).into_iter().collect();
+        let all: Vec<_> = Speed::all().map(|speed| speed.to_string()).collect();
         assert_eq!(
             all.join(" "),
             "1/100× 1/50× 1/20× 1/10× 1/5× 1/2× 1× 2× 5× 10× 20× 50× 100× 200× 500× 1000×"

@@ -68,8 +68,8 @@ pub fn install_panic_hook(event_name: &'static str) {
     // page's JavaScript detects the exception, and requests the links with the event `<event_name>?`.
     if let Some(window) = browser::window() {
         let on_request = Closure::<dyn Fn()>::new(move || emit_links(event_name));
-        let _ =
-            window.add_event_listener_with_callback(&format!("{event_name}?"), on_request.as_ref().unchecked_ref());
+        let _ = window
+            .add_event_listener_with_callback(&format!("{event_name}?"), on_request.as_ref().unchecked_ref());
         on_request.forget();
     }
 }

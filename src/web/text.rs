@@ -16,7 +16,9 @@ pub(super) fn prose_nowrap(text: &str) -> impl IntoView + use<> {
         }
     };
     let render_span = |span: TextSpan<'_>| match span {
-        TextSpan::Words(plain_text) => plain_text.split_inclusive(' ').map(render_word).collect_view().into_any(),
+        TextSpan::Words(plain_text) => {
+            plain_text.split_inclusive(' ').map(render_word).collect_view().into_any()
+        }
         TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     };
     parse_spans(text).into_iter().map(render_span).collect_view()

@@ -337,7 +337,9 @@ impl WhatIfJob {
     pub fn run(&self, seed: u64, run_indices: Range<u32>) -> Result<Samples, WhatifError> {
         let run = |run_index: u32| match &self.kind {
             JobKind::Scenario(job) => job.run(seed, run_index),
-            JobKind::RollingRestart(rollout) => questions::restart::simulate_rollout(rollout, seed, run_index),
+            JobKind::RollingRestart(rollout) => {
+                questions::restart::simulate_rollout(rollout, seed, run_index)
+            }
             JobKind::GossipSpread { nodes } => {
                 Ok(questions::timing::measure_gossip_spread(*nodes, seed, run_index))
             }

@@ -194,7 +194,9 @@ mod tests {
             samples.into_iter().collect::<Vec<_>>()
         };
         let all_samples = |boundaries: &[u64]| {
-            (0..job_list["jobs"].as_u64().unwrap()).map(|index| job_samples(index, boundaries)).collect::<Vec<_>>()
+            (0..job_list["jobs"].as_u64().unwrap())
+                .map(|index| job_samples(index, boundaries))
+                .collect::<Vec<_>>()
         };
         let (one_worker, three_workers) = (
             send_with(json!({ "samples": all_samples(&[0, 6]) })),
@@ -214,10 +216,7 @@ mod tests {
         let both = send(both);
         let ticks = |svg: &Value| {
             let labels = svg.as_str().unwrap().split("text-anchor=\"end\"").skip(1);
-            labels
-                .map(|label| label.split(['>', '<']).nth(1).unwrap().to_owned())
-                .into_iter()
-                .collect::<Vec<_>>()
+            labels.map(|label| label.split(['>', '<']).nth(1).unwrap().to_owned()).collect::<Vec<_>>()
         };
         assert_eq!(ticks(&both["svg"]), ticks(&both["beside"]));
         assert_ne!(ticks(&alone["svg"]), ticks(&both["beside"]));

@@ -11,8 +11,8 @@ use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState};
 use ringside::sim::{
-    Command, JournalEntry, JournalEvent, Options, Pod, Process, RequestTotals, Response, Scenario,
-    Simulation, GoDuration, http_get,
+    Command, GoDuration, JournalEntry, JournalEvent, Options, Pod, Process, RequestTotals, Response,
+    Scenario, Simulation, http_get,
 };
 
 /// A simulated cluster that a test drives.

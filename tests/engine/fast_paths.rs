@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::sim::experiment::swarm;
-use ringside::sim::{JournalEntry, Options, PodGroup, Scenario, Simulation, GoDuration, StoreKind, Target};
+use ringside::sim::{GoDuration, JournalEntry, Options, PodGroup, Scenario, Simulation, StoreKind, Target};
 
 /// Runs a scenario, and returns its journal, each process's final KV state, and the fingerprint.
 fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {

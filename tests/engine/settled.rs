@@ -12,7 +12,7 @@ use ringside::dskit::memberlist::{MemberState, MemberlistTimer};
 use ringside::sim::experiment::convergence::Comparison;
 use ringside::sim::experiment::swarm;
 use ringside::sim::{
-    Command, EventKind, JournalEvent, Options, PodGroup, Process, Simulation, GoDuration, StoreKind, Target,
+    Command, EventKind, GoDuration, JournalEvent, Options, PodGroup, Process, Simulation, StoreKind, Target,
     http_get,
 };
 

@@ -121,7 +121,9 @@ fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(St
             JournalEvent::Log { line, .. } => format!("log {} {}", line.level.name(), line.message),
             JournalEvent::Fault { text, .. } => format!("fault {text}"),
             JournalEvent::Exited { reason } => format!("exit {}", format!("{reason:?}").to_lowercase()),
-            JournalEvent::Member { state, .. } => format!("member {}", ringside::sim::member_state_label(*state)),
+            JournalEvent::Member { state, .. } => {
+                format!("member {}", ringside::sim::member_state_label(*state))
+            }
             JournalEvent::Instance { state, .. } => format!("instance {state}"),
             JournalEvent::Push { error: Some(error), .. } => format!("push failed: {error}"),
             JournalEvent::Push { .. } => "push ok".into(),

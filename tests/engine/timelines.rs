@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::InstanceState::{Active, Joining, Leaving, Left, Pending};
-use ringside::sim::{Command, JournalEvent, GoDuration, Target};
+use ringside::sim::{Command, GoDuration, JournalEvent, Target};
 use serde_json::Value;
 
 use super::cluster::{Cluster, each_seed, median_and_max, ms, secs};
@@ -44,7 +44,8 @@ fn an_instance_writes_one_second_after_registering_and_heartbeats_after_five() {
 
 #[test]
 fn an_instance_that_comes_back_to_its_joining_entry_gives_up_after_nine_seconds() {
-    let mut cluster = Cluster::new(3).with(|options| options.lifecycler.observe_period = GoDuration::secs(30));
+    let mut cluster =
+        Cluster::new(3).with(|options| options.lifecycler.observe_period = GoDuration::secs(30));
     cluster.run(secs(20));
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().state, Joining);
     cluster.kill("loki-2").start("loki-2").run(secs(20));
@@ -271,7 +272,8 @@ fn a_node_that_missed_a_whole_tombstone_brings_the_dead_entry_back() {
 
 #[test]
 fn a_live_tombstone_keeps_the_dead_entry_from_coming_back() {
-    let mut cluster = Cluster::new(4).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(20));
+    let mut cluster =
+        Cluster::new(4).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(20));
     cluster.run(secs(60)).kill("loki-3").run(secs(70));
     cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-3").run(secs(20));
     assert_eq!(cluster.displayed_state("loki-2", "loki-3"), "UNHEALTHY");

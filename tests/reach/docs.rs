@@ -30,7 +30,8 @@ fn config_blocks() -> Vec<String> {
 #[test]
 fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
     let (origin, upstream) = example_origins();
-    let snippets = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm_snippet(&origin, true)]);
+    let snippets =
+        cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm_snippet(&origin, true)]);
     let expected: Vec<_> =
         snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)).collect();
     let blocks = config_blocks();

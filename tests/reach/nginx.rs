@@ -31,7 +31,8 @@ fn origin(text: &str) -> Origin {
 
 /// Starts the chart's gateway with the snippet's values, assembled as the chart's template does.
 fn start_chart_gateway(test: &str, upstream: &FakeLoki, with_auth: bool) -> Proxy {
-    let values: Value = serde_saphyr::from_str(&cors::helm_snippet(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
+    let values: Value =
+        serde_saphyr::from_str(&cors::helm_snippet(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
     let value = |name: &str| values["gateway"]["nginxConfig"][name].as_str().unwrap().to_owned();
     let mut text = format!("{}\nserver {{\nlisten {LISTEN_ADDRESS};\n", value("httpSnippet"));
     if with_auth {
@@ -170,8 +171,10 @@ fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
 #[test]
 fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a_body() {
     let upstream = FakeLoki::start();
-    let proxy =
-        Proxy::nginx("query", &cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text);
+    let proxy = Proxy::nginx(
+        "query",
+        &cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text,
+    );
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
     let form = [("Host", "localhost"), ("Content-Length", "8"), ("Connection", "close\r\n\r\nforget=a")];
     assert_eq!(send_request(&proxy.address, target, &form).status, 200);

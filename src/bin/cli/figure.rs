@@ -9,7 +9,7 @@ use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::{Figure as Running, FigureOptions};
+use ringside::figure::{Figure, FigureOptions};
 use ringside::loki::Labels;
 use ringside::simulator::share::Permalink;
 
@@ -63,11 +63,11 @@ impl FigureCommand {
             follow: self.follow,
             ..FigureOptions::from_permalink(permalink, |_| None).map_err(InputError::scenario)?
         };
-        let mut figure = Running::new(options).map_err(InputError::scenario)?;
+        let mut figure = Figure::new(options).map_err(InputError::scenario)?;
         figure.finish_pending_work();
         if let Some(target_count) = self.heard {
             figure.set_playing(true);
-            let received_count = |figure: &Running| {
+            let received_count = |figure: &Figure| {
                 figure.view().followed.as_ref().map_or(usize::MAX, |followed| followed.received_count())
             };
             let deadline = at + Duration::from_secs(60);

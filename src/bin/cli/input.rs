@@ -54,7 +54,7 @@ pub(crate) enum InputError {
     Unusable { path: String, error: UnusableInput },
     #[error("{path}: this is an archive: `ringside check` reads everything in it")]
     Archive { path: String },
-    #[error("{path}: {what}")]
+    #[error("{path}: {hint}")]
     WrongCommand { path: String, hint: String },
     #[error("{path}: {error}")]
     InvalidSamples { path: String, error: ReferenceError },
@@ -150,7 +150,8 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     }
 
     let mut files = Vec::new();
-    collect_files(folder, 1, &mut files).map_err(|error| InputError::unusable(display_name(folder), error))?;
+    collect_files(folder, 1, &mut files)
+        .map_err(|error| InputError::unusable(display_name(folder), error))?;
     Ok(files)
 }
 

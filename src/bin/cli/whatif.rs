@@ -55,7 +55,13 @@ impl WhatifCommand {
             let format_question = |question: &&ringside::whatif::Question| {
                 let defaults: Vec<_> =
                     question.knobs.iter().map(|knob| format!("{}={}", knob.name, knob.default)).collect();
-                format!("{:20} What if {}\n{:20}   {}\n", question.name, question.title, "", defaults.join(" "))
+                format!(
+                    "{:20} What if {}\n{:20}   {}\n",
+                    question.name,
+                    question.title,
+                    "",
+                    defaults.join(" ")
+                )
             };
             return Ok((QUESTIONS.iter().map(format_question).collect(), CommandOutcome::Healthy));
         };
@@ -127,10 +133,12 @@ impl WhatifCommand {
                 };
                 let run = (index % runs_per_job) as u32;
                 let sample = job.run(query.seed, run..run + 1)?.pop().unwrap_or_default();
-                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run as usize] = sample;
+                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run as usize] =
+                    sample;
                 if shows_progress {
                     // Failing to write the progress must not stop the computation.
-                    let _ = write!(std::io::stderr(), "\r{} of {total_runs} runs", (index + 1).min(total_runs));
+                    let _ =
+                        write!(std::io::stderr(), "\r{} of {total_runs} runs", (index + 1).min(total_runs));
                 }
             }
         };

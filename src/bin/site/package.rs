@@ -73,7 +73,9 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
     pack::write(&out.join(ENTRY_SCRIPTS[0]), &element_script)?;
     pack::write(&out.join(ANSWER_SCRIPT), answer_script)?;
-    for file in single_file::files(&element_script).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES) {
+    for file in
+        single_file::asset_file_names(&element_script).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES)
+    {
         let path = dist.join(file);
         let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
         pack::write(&out.join(file), content)?;

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-pub(crate) use ringside::simulator::share::asset_file_names as files;
+pub(crate) use ringside::simulator::share::asset_file_names;
 use ringside::simulator::share::{FigureAssets, standalone_html};
 
 use crate::pack::{self, PackError, append_extension};
@@ -35,7 +35,7 @@ fn with_figure_assets(
     element_script: &str,
     render: impl FnOnce(FigureAssets<'_>) -> String,
 ) -> Result<String, PackError> {
-    let [glue_path, wasm_path] = files(element_script).map(|file| dist.join(file));
+    let [glue_path, wasm_path] = asset_file_names(element_script).map(|file| dist.join(file));
     let gzip_path = append_extension(&wasm_path, "gz");
     let gzipped_wasm = fs::read(&gzip_path).map_err(|source| PackError::Read { path: gzip_path, source })?;
     Ok(render(FigureAssets {

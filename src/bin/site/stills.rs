@@ -20,7 +20,7 @@ pub(crate) enum PrerenderError {
     Simulator(#[from] SimulatorError),
     #[error(transparent)]
     File(#[from] PackError),
-    #[error("nothing in {scenario} says {words:?} by then")]
+    #[error("nothing in {scenario} says {search_text:?} by then")]
     QuoteNotFound { scenario: String, search_text: String },
 }
 

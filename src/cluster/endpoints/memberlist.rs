@@ -161,7 +161,9 @@ mod tests {
 
     #[test]
     fn detects_a_process_without_memberlist() {
-        assert!(is_memberlist_unused("This instance doesn't use memberlist.\n") && !is_memberlist_unused(PAGE));
+        assert!(
+            is_memberlist_unused("This instance doesn't use memberlist.\n") && !is_memberlist_unused(PAGE)
+        );
     }
 
     #[test]

@@ -65,8 +65,11 @@ pub const RING_PATHS: &[RingPath] = &[
 ];
 
 /// The memberlist endpoint, which every process serves.
-pub const MEMBERLIST: RingPath =
-    endpoint("/memberlist", "all", "the members; with viewKey also the raw value of a key, including tombstones");
+pub const MEMBERLIST: RingPath = endpoint(
+    "/memberlist",
+    "all",
+    "the members; with viewKey also the raw value of a key, including tombstones",
+);
 
 /// Other endpoints about the state of a process.
 pub const PROCESS_PATHS: &[RingPath] = &[
@@ -162,7 +165,7 @@ mod tests {
 
     #[test]
     fn no_path_is_listed_twice_and_none_needs_quoting() {
-        let paths: Vec<_> = all().map(|endpoint| endpoint.path).into_iter().collect();
+        let paths: Vec<_> = all().map(|endpoint| endpoint.path).collect();
         for (index, path) in paths.iter().enumerate() {
             assert!(!paths[..index].contains(path), "{path}");
             assert!(path.starts_with('/') && path.bytes().all(|b| matches!(b, b'a'..=b'z' | b'/' | b'-')));

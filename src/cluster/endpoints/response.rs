@@ -166,13 +166,9 @@ mod tests {
         assert_eq!(count(&with_request.repeat(3)), 3);
         let curl = "HTTP/1.1 200 OK\r\nDate: x\r\n\r\n{\"a\":{\"b\":1}}";
         let ready = "HTTP/1.1 503 Service Unavailable\r\n\r\nIngester not ready: x\n";
-        assert_eq!(
-            split_responses(&format!("{curl}{ready}{curl}")).into_iter().collect::<Vec<_>>(),
-            [curl, ready, curl]
-        );
+        assert_eq!(split_responses(&format!("{curl}{ready}{curl}")).collect::<Vec<_>>(), [curl, ready, curl]);
         assert_eq!(
             split_responses("{\"a\":[{},{}]}\n{\"b\":1}# HELP x\nx{a=\"b\"} 1\n# HELP y\n")
-                .into_iter()
                 .collect::<Vec<_>>()
                 .len(),
             3
@@ -203,8 +199,7 @@ mod tests {
         assert_eq!((named.name, named.body, named.is_ok()), (Some("loki-1"), "{\"a\":1}", true));
         for heading in ["== loki-1 ==", "# loki-1", "loki-1:", "--- loki-1"] {
             let pages = format!("{heading}\n{{\"a\":1}}{heading}\n{{\"a\":2}}\n");
-            let names: Vec<_> =
-                split_responses(&pages).map(|page| SavedResponse::parse(page).name).into_iter().collect();
+            let names: Vec<_> = split_responses(&pages).map(|page| SavedResponse::parse(page).name).collect();
             assert_eq!(names, [Some("loki-1"); 2], "{heading}");
         }
         let failed = SavedResponse::parse(

@@ -54,7 +54,8 @@ impl SourceHistory {
     pub fn record(&mut self, at: WallTime, page: &RingPage, max_heartbeat_gap: Duration) -> usize {
         let at = self.frames.back().map_or(at, |last| at.max(last.at));
         let frame = RingFrame::new(at, page, self.frames.back().map(|last| &last.roster));
-        let changes = self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, max_heartbeat_gap));
+        let changes =
+            self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, max_heartbeat_gap));
         let count = changes.len();
         self.changes.extend(changes);
         self.frames.push_back(frame);
@@ -165,7 +166,11 @@ impl SourceHistory {
     }
 
     /// Rebuilds a history from stored parts, for recordings.
-    pub(super) fn from_frames(frames: Vec<RingFrame>, failures: Vec<FailedPoll>, max_heartbeat_gap: Duration) -> Self {
+    pub(super) fn from_frames(
+        frames: Vec<RingFrame>,
+        failures: Vec<FailedPoll>,
+        max_heartbeat_gap: Duration,
+    ) -> Self {
         let mut history =
             Self { recorded_count: frames.len() as u64, failures: failures.into(), ..Self::default() };
         for pair in frames.windows(2) {

@@ -32,8 +32,16 @@ fn joins_changes_and_departures_are_recorded_in_order() {
         0,
         "the first is no change"
     );
-    history.record(at_secs(105), &ring_page(105, &[("a", "ACTIVE", 104, &[1]), ("b", "JOINING", 105, &[2])]), MAX_HEARTBEAT_GAP);
-    history.record(at_secs(110), &ring_page(110, &[("a", "LEAVING", 109, &[1]), ("b", "ACTIVE", 110, &[2, 3])]), MAX_HEARTBEAT_GAP);
+    history.record(
+        at_secs(105),
+        &ring_page(105, &[("a", "ACTIVE", 104, &[1]), ("b", "JOINING", 105, &[2])]),
+        MAX_HEARTBEAT_GAP,
+    );
+    history.record(
+        at_secs(110),
+        &ring_page(110, &[("a", "LEAVING", 109, &[1]), ("b", "ACTIVE", 110, &[2, 3])]),
+        MAX_HEARTBEAT_GAP,
+    );
     history.record(at_secs(115), &ring_page(115, &[("b", "ACTIVE", 110, &[2, 3])]), MAX_HEARTBEAT_GAP);
     assert_eq!(
         changes(&history),
@@ -114,7 +122,11 @@ fn downsampling_keeps_the_first_and_last_frame() {
     // Every page has different tokens, so that nothing is shared.
     for second in 0..2_000_i64 {
         let tokens: Vec<u32> = (0..20_000).map(|token| token * 7 + second as u32).collect();
-        history.record(at_secs(second), &ring_page(second, &[("a", "ACTIVE", second, &tokens)]), MAX_HEARTBEAT_GAP);
+        history.record(
+            at_secs(second),
+            &ring_page(second, &[("a", "ACTIVE", second, &tokens)]),
+            MAX_HEARTBEAT_GAP,
+        );
     }
     assert!(history.memory_bytes() <= MAX_BYTES + 16 * 100_000, "{}", history.memory_bytes());
     assert_eq!(history.frames().next().unwrap().at, at_secs(0));
@@ -130,8 +142,14 @@ fn a_repeated_failure_counts_once_until_a_page_arrives() {
     history.record_failure(at_secs(3), "404");
     history.record(at_secs(4), &ring_page(4, &[]), MAX_HEARTBEAT_GAP);
     history.record_failure(at_secs(5), "404");
-    assert_eq!(history.failures().map(|failure| failure.at).collect::<Vec<_>>(), [at_secs(1), at_secs(3), at_secs(5)]);
+    assert_eq!(
+        history.failures().map(|failure| failure.at).collect::<Vec<_>>(),
+        [at_secs(1), at_secs(3), at_secs(5)]
+    );
     assert_eq!(history.failures().next().map(|failure| failure.until), Some(at_secs(2)));
     let failure_start = |second| history.failure_at(at_secs(second)).map(|failure| failure.at);
-    assert_eq!([0, 2, 3, 4, 5].map(failure_start), [None, Some(at_secs(1)), Some(at_secs(3)), None, Some(at_secs(5))]);
+    assert_eq!(
+        [0, 2, 3, 4, 5].map(failure_start),
+        [None, Some(at_secs(1)), Some(at_secs(3)), None, Some(at_secs(5))]
+    );
 }

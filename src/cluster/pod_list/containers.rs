@@ -14,8 +14,9 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     let mut preamble_lines = 0;
     let headers = loop {
-        let line =
-            lines.next().filter(|line| preamble_lines < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
+        let line = lines
+            .next()
+            .filter(|line| preamble_lines < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
         let headers = split_cells(line);
         if headers.contains(&"IMAGE") && headers.contains(&"STATUS") {
             break headers;

@@ -87,7 +87,10 @@ fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<
         name: name.strip_prefix("pod/").unwrap_or(name).to_owned(),
         is_down: is_down.then(|| status.to_owned()),
         is_unready: !is_down && ready < total,
-        restarted: cells.get(columns.ready + 3).and_then(|cell| recent_restart_age(cell)).filter(|_| !is_down),
+        restarted: cells
+            .get(columns.ready + 3)
+            .and_then(|cell| recent_restart_age(cell))
+            .filter(|_| !is_down),
         // RESTARTS may be one word or several, so the columns after it can't be found by index.
         ip: cells.iter().find(|cell| cell.parse::<IpAddr>().is_ok()).map(|ip| (*ip).to_owned()),
         place: Platform {

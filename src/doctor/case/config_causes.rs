@@ -58,8 +58,10 @@ fn explain_in_memory_ring(
             .filter(|store| store.value == ConfigValue::Text("inmemory".into()))
             .map(|store| store.line())
     };
-    let (name, line) =
-        configs.iter().find_map(|(name, config)| Some((*name, in_memory_store_line(config)?))).filter(|_| is_ring_empty)?;
+    let (name, line) = configs
+        .iter()
+        .find_map(|(name, config)| Some((*name, in_memory_store_line(config)?)))
+        .filter(|_| is_ring_empty)?;
     let location = line.map_or_else(String::new, |line| format!(" at line {line}"));
     Some(ConfigExplanation {
         cause: format!("The rings are in memory ({name}{location}), so each process has its own ring."),

@@ -60,11 +60,15 @@ const MAX_CONFIGS: usize = 16;
 /// The configs to compare with rings and logs. Loki's configs are preferred, because related products such as
 /// Mimir have rings of their own.
 pub(crate) fn comparable_configs(configs: &[NamedConfigReport]) -> Vec<NamedConfig<'_>> {
-    let is_other_product = |config: &NamedConfigReport| matches!(config.examined.flavour, ConfigFlavour::Sibling(_));
+    let is_other_product =
+        |config: &NamedConfigReport| matches!(config.examined.flavour, ConfigFlavour::Sibling(_));
     let has_only_other_products = configs.iter().all(is_other_product);
     let relevant = configs.iter().filter(|config| has_only_other_products || !is_other_product(config));
     let relevant: Vec<_> = relevant.take(MAX_CONFIGS).collect();
-    relevant.iter().map(|config| (&config.examined, (relevant.len() > 1).then_some(config.name.as_str()))).collect()
+    relevant
+        .iter()
+        .map(|config| (&config.examined, (relevant.len() > 1).then_some(config.name.as_str())))
+        .collect()
 }
 
 /// Cross-checks one config, ring and log. Returns the most severe findings first.
@@ -86,8 +90,13 @@ pub(crate) fn compare_with_ring(
     ring: RingObservation<'_>,
     log: Option<&LogFacts>,
 ) -> Vec<ConfigFinding> {
-    const RULES: [fn(NamedConfig<'_>, RingObservation<'_>) -> Option<ConfigFinding>; 5] =
-        [check_replication_factor, check_ingester_count, check_zones, check_heartbeat_period, check_token_count];
+    const RULES: [fn(NamedConfig<'_>, RingObservation<'_>) -> Option<ConfigFinding>; 5] = [
+        check_replication_factor,
+        check_ingester_count,
+        check_zones,
+        check_heartbeat_period,
+        check_token_count,
+    ];
     let config_findings =
         RULES.iter().filter_map(|rule| configs.iter().find_map(|config| rule(*config, ring)));
     let log_findings = log
@@ -120,7 +129,8 @@ fn check_replication_factor(
         return None;
     }
     // With an even replication factor, a query needs one ingester fewer than a push.
-    let requests = if query_quorum(instance_count, factor) == required { "Pushes and queries" } else { "Pushes" };
+    let requests =
+        if query_quorum(instance_count, factor) == required { "Pushes and queries" } else { "Pushes" };
     let (severity, consequence) = match instance_count.checked_sub(required) {
         None => (Severity::Act, "so they fail".to_owned()),
         Some(0) => (Severity::Look, "so one more loss breaks them".to_owned()),
@@ -157,7 +167,11 @@ fn check_ingester_count(
     let subject_and_verb =
         named_config.1.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
     let deployed_text = plain_plural(deployed, "ingester");
-    Some(build_finding(rule, None, &[("who", &subject_and_verb), ("wanted", &deployed_text), ("found", &instance_count)]))
+    Some(build_finding(
+        rule,
+        None,
+        &[("who", &subject_and_verb), ("wanted", &deployed_text), ("found", &instance_count)],
+    ))
 }
 
 fn check_zones(
@@ -177,8 +191,9 @@ fn check_zones(
         }
         ConfigValue::Bool(true) => {
             let factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
-            (zones.len() < factor)
-                .then(|| build_finding("RING-ZONES/few", None, &[("factor", &factor), ("zones", &zone_count_text)]))
+            (zones.len() < factor).then(|| {
+                build_finding("RING-ZONES/few", None, &[("factor", &factor), ("zones", &zone_count_text)])
+            })
         }
         ConfigValue::Bool(false) if zones.len() > 1 => {
             let config_name = name.unwrap_or("the configuration");
@@ -208,7 +223,11 @@ fn check_heartbeat_period(
     }
     let rule = if *youngest > period + slack { "RING-HEARTBEAT" } else { "RING-HEARTBEAT/some" };
     let (period, age) = (duration::format(period), format_age(*oldest));
-    Some(build_finding(rule, None, &[("who", &config_subject(named_config)), ("period", &period), ("age", &age)]))
+    Some(build_finding(
+        rule,
+        None,
+        &[("who", &config_subject(named_config)), ("period", &period), ("age", &age)],
+    ))
 }
 
 fn check_token_count(
@@ -268,7 +287,11 @@ pub(crate) fn check_cluster_label(named_config: NamedConfig<'_>, log: &LogFacts)
     let is_verification_disabled =
         config.get("memberlist.cluster_label_verification_disabled").map(|setting| &setting.value)
             == Some(&ConfigValue::Bool(true));
-    Some(if is_verification_disabled { ConfigFinding { severity: Severity::Note, ..mismatch } } else { mismatch })
+    Some(if is_verification_disabled {
+        ConfigFinding { severity: Severity::Note, ..mismatch }
+    } else {
+        mismatch
+    })
 }
 
 #[cfg(test)]
@@ -333,7 +356,10 @@ mod tests {
             (finding.severity, finding.why.contains("queries"))
         };
         assert_eq!(
-            [severity_and_mentions_queries(3, SINGLE_INGESTER), severity_and_mentions_queries(2, SINGLE_INGESTER)],
+            [
+                severity_and_mentions_queries(3, SINGLE_INGESTER),
+                severity_and_mentions_queries(2, SINGLE_INGESTER)
+            ],
             [(Severity::Act, true), (Severity::Act, false)]
         );
         assert_eq!(
@@ -385,7 +411,10 @@ mod tests {
                     for ConfigFinding { rule, severity, what: title, why: explanation, advice, .. } in
                         compare(Some(&config), Some(ring), log)
                     {
-                        let line = format!("{name} [{rule}] {}: {title}\n  {explanation} {advice}\n", severity.name());
+                        let line = format!(
+                            "{name} [{rule}] {}: {title}\n  {explanation} {advice}\n",
+                            severity.name()
+                        );
                         if !snapshot.contains(&line) {
                             snapshot.push_str(&line);
                         }
@@ -414,7 +443,8 @@ mod tests {
     #[test]
     fn heartbeats_much_older_than_their_period_are_reported() {
         let heartbeat_finding = ("RING-HEARTBEAT", Severity::Look);
-        let short_period_config = "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
+        let short_period_config =
+            "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
         assert!(triggered_rules(short_period_config, Some(RESTARTED), None).contains(&heartbeat_finding));
         let long_period_config =
             "common: {ring: {heartbeat_period: 1m, heartbeat_timeout: 5m, kvstore: {store: memberlist}}}\n";
@@ -432,7 +462,10 @@ mod tests {
     fn logged_error_counts_as_past_if_the_ring_is_healthy() {
         let config = "common: {ring: {kvstore: {store: memberlist}}}\n";
         let expected = [("LOG-PAST", Severity::Note)];
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&log_with_line("err=\"empty ring\""))), expected);
+        assert_eq!(
+            triggered_rules(config, Some(HEALTHY), Some(&log_with_line("err=\"empty ring\""))),
+            expected
+        );
         let fast_join_log = log_with_line("msg=\"fast-joining node failed\"");
         assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&fast_join_log)), expected);
         assert_eq!(triggered_rules(config, None, Some(&fast_join_log)), []);
@@ -471,7 +504,8 @@ mod tests {
     fn different_cluster_labels_are_reported() {
         let facts = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
         assert_eq!(triggered_rules(MEMBERLIST, None, Some(&facts)), [("LOG-LABEL", Severity::Act)]);
-        let unverified_config = "memberlist: {cluster_label: prod, cluster_label_verification_disabled: true}\n";
+        let unverified_config =
+            "memberlist: {cluster_label: prod, cluster_label_verification_disabled: true}\n";
         assert_eq!(triggered_rules(unverified_config, None, Some(&facts)), [("LOG-LABEL", Severity::Note)]);
     }
 }

@@ -31,13 +31,17 @@ pub(crate) fn check_all(
     now: WallTime,
 ) -> CheckResult {
     let ring_diagnosis = RingDiagnosis::new(processes, assumptions, log);
-    let (is_all_clear, log_facts, comparable_configs) =
-        (ring_diagnosis.is_all_clear(), log.map(LogFacts::from_report), cross_check::comparable_configs(configs));
+    let (is_all_clear, log_facts, comparable_configs) = (
+        ring_diagnosis.is_all_clear(),
+        log.map(LogFacts::from_report),
+        cross_check::comparable_configs(configs),
+    );
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions with
     // a ring or a log don't, because the ring's own findings already use these configs, and a log may predate
     // a change of `cluster_label`.
-    let named_configs: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
+    let named_configs: Vec<_> =
+        configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
     // If configs are the only input, findings of severity `Look` also affect the verdict.
     let min_severity = if processes.is_empty() && log.is_none() { Severity::Look } else { Severity::Act };
@@ -49,7 +53,9 @@ pub(crate) fn check_all(
     );
     let diagnosis = ring_diagnosis.conclude(configs.len(), verdict_findings);
     contradictions.extend(
-        comparable_configs.iter().filter_map(|config| cross_check::check_cluster_label(*config, log_facts.as_ref()?)),
+        comparable_configs
+            .iter()
+            .filter_map(|config| cross_check::check_cluster_label(*config, log_facts.as_ref()?)),
     );
 
     let responses = processes.iter().filter_map(|process| process.answer.as_ref().ok());
@@ -63,7 +69,8 @@ pub(crate) fn check_all(
         }
     }
     // Drop LOG-PAST if the diagnosis already reports that the log's errors are over.
-    let is_past_log_finding = |finding: &Finding| finding.key == "log" && finding.verdict >= Verdict::Harmless;
+    let is_past_log_finding =
+        |finding: &Finding| finding.key == "log" && finding.verdict >= Verdict::Harmless;
     let is_already_reported = diagnosis.findings.iter().any(is_past_log_finding);
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     contradictions.sort_by_key(|finding| Reverse(finding.severity));

@@ -41,9 +41,7 @@ pub enum DetectedInput {
     /// A single file of this kind.
     One(InputKind),
     /// An archive. `passed_over` lists the files in it that were skipped because they aren't usable inputs.
-    Archive {
-        passed_over: Vec<String>,
-    },
+    Archive { passed_over: Vec<String> },
 }
 
 /// Inputs can only be added if nothing is borrowed, because a borrowed log report can't be extended.
@@ -132,8 +130,9 @@ impl<'a> ClusterInputs<'a> {
     /// Diagnoses the cluster with settings that the user has corrected. Unlike `diagnose`, it doesn't fill in
     /// the missing timestamps of responses.
     pub fn diagnose_with(self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
-        let Self { witnesses: processes, configs, log_analyzer: log_analyzer, log_report: log_report } = self;
-        let new_log_report = log_analyzer.map(|analyzer| report::link_to_configs(analyzer.finish(), &configs));
+        let Self { witnesses: processes, configs, log_analyzer, log_report } = self;
+        let new_log_report =
+            log_analyzer.map(|analyzer| report::link_to_configs(analyzer.finish(), &configs));
         diagnosis::check_all(&processes, assumptions, new_log_report.as_ref().or(log_report), &configs, now)
     }
 }

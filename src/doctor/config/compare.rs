@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::rules::{ConfigRule, cross_file_rules, build_finding};
+use super::rules::{ConfigRule, build_finding, cross_file_rules};
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
 use crate::doctor::finding::templates::TemplateArgs;
 
@@ -149,9 +149,9 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
 /// timeout within one file are checked separately.
 fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let duration_setting = |file: &ConfigReport, key: &str| file.get(key)?.value.as_duration();
-    let timings = files
-        .iter()
-        .filter_map(|(name, file)| Some((name, duration_setting(file, PERIOD_KEY), duration_setting(file, TIMEOUT_KEY)?)));
+    let timings = files.iter().filter_map(|(name, file)| {
+        Some((name, duration_setting(file, PERIOD_KEY), duration_setting(file, TIMEOUT_KEY)?))
+    });
     let timings: Vec<_> = timings.into_iter().collect();
     // Compares the longest period with the shortest timeout. If both come from one file, uses the second
     // shortest timeout.
@@ -207,13 +207,18 @@ mod tests {
         ] {
             assert_eq!(triggered_rules(&[BASE_CONFIG, &second_config.replace(change.0, change.1)]), [rule]);
         }
-        let slow_heartbeat_config = second_config.replace("ring: {", "ring: {heartbeat_period: 2m, heartbeat_timeout: 10m, ");
-        assert_eq!(triggered_rules(&[BASE_CONFIG, &slow_heartbeat_config]), ["FILES-HEARTBEAT", "FILES-TIMEOUT"]);
+        let slow_heartbeat_config =
+            second_config.replace("ring: {", "ring: {heartbeat_period: 2m, heartbeat_timeout: 10m, ");
+        assert_eq!(
+            triggered_rules(&[BASE_CONFIG, &slow_heartbeat_config]),
+            ["FILES-HEARTBEAT", "FILES-TIMEOUT"]
+        );
     }
 
     #[test]
     fn processes_on_one_machine_differ_by_their_ports() {
-        let second_config = format!("{BASE_CONFIG}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
+        let second_config =
+            format!("{BASE_CONFIG}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
         assert_eq!(triggered_rules(&[BASE_CONFIG, &second_config]), [""; 0]);
     }
 }

@@ -7,7 +7,9 @@ use super::helm::versions;
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
 use super::{ConfigFlavour, EffectiveValue, ValueOrigin, helm, keys};
-use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind};
+use crate::dskit::settings::{
+    COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind,
+};
 
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]
@@ -67,14 +69,9 @@ fn display_rank(key: &str) -> usize {
 /// The source of settings for rings without their own.
 enum RingSettingsSource {
     /// `common.ring` applies, because the key `from` is set.
-    Common {
-        from: String,
-        line: Option<usize>,
-    },
+    Common { from: String, line: Option<usize> },
     /// Memberlist is the store, because `memberlist.join_members` is set.
-    Memberlist {
-        line: Option<usize>,
-    },
+    Memberlist { line: Option<usize> },
     /// Rings that have no settings of their own copy those of the ingester ring.
     Ingester,
 }
@@ -268,18 +265,14 @@ impl Resolver<'_, '_> {
     }
 
     fn resolve_ring(&mut self, ring: &RingSection, source: &RingSettingsSource) {
-        let settings = ring
-            .settings()
-            .map(|setting| (format!("{}.{}", ring.path, setting.name), setting));
+        let settings = ring.settings().map(|setting| (format!("{}.{}", ring.path, setting.name), setting));
         let settings: Vec<_> =
             settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)).collect();
         let is_unconfigured = settings.iter().all(|(explicit, ..)| explicit.is_none());
         for (explicit, key, setting) in settings {
             let fixed_value = FIXED_RING_VALUES.iter().find(|(fixed_key, _)| *fixed_key == key);
             let default = match (setting.name, fixed_value) {
-                ("heartbeat_period", _) => {
-                    ConfigValue::Span(ring.kind.preset(false).heartbeat_period)
-                }
+                ("heartbeat_period", _) => ConfigValue::Span(ring.kind.preset(false).heartbeat_period),
                 (_, Some((_, number))) => ConfigValue::Int(*number),
                 _ => ConfigValue::from_default(setting),
             };
@@ -376,8 +369,8 @@ impl Resolver<'_, '_> {
         };
         let is_zone_aware =
             topology.updates.migration.is_none_or(|migration| migration.pushes && migration.queries);
-        let line =
-            helm::get_scalar(self.file.values(), "ingester.zoneAwareReplication.enabled").map(|node| node.line);
+        let line = helm::get_scalar(self.file.values(), "ingester.zoneAwareReplication.enabled")
+            .map(|node| node.line);
         let flags = [
             // This is the value that distributors and queriers get. It is the one that matters, because they
             // look up the replicas.

@@ -144,7 +144,8 @@ fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) 
     let (assumed_version, assumed_rules) = (file.chart_version, actionable_rules(report));
     let mut next_newer_version = None;
     for chart_version in versions::versions_with_changes() {
-        let covers_assumed = chart_version <= assumed_version && next_newer_version.is_none_or(|newer_version| assumed_version < newer_version);
+        let covers_assumed = chart_version <= assumed_version
+            && next_newer_version.is_none_or(|newer_version| assumed_version < newer_version);
         if !covers_assumed {
             file.set_chart_version(chart_version);
             let other_report = examine_file(file);

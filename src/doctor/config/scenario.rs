@@ -12,7 +12,9 @@ use super::value::{ConfigValue, display_value};
 use super::{ConfigReport, Topology};
 use crate::base::text::format_list;
 use crate::dskit::settings::{MEMBERLIST, RingSection};
-use crate::sim::{LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, GoDuration, StoreKind, Target};
+use crate::sim::{
+    GoDuration, LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, StoreKind, Target,
+};
 
 /// A scenario built from a configuration, with notes on where it may differ from the real cluster.
 #[derive(Debug, Clone, PartialEq)]
@@ -293,10 +295,12 @@ impl<'a> ScenarioBuilder<'a> {
             }
         };
         let rings = self.rings();
-        let other_rings = rings.iter().filter(|ring| self.value(&ring.key_path("kvstore.store")).as_text() != store);
+        let other_rings =
+            rings.iter().filter(|ring| self.value(&ring.key_path("kvstore.store")).as_text() != store);
         let other_ring_names = other_rings.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !other_ring_names.is_empty() {
-            self.omissions.push(format!("Rings in other stores ({other_ring_names}): all use the ingesters’ store."));
+            self.omissions
+                .push(format!("Rings in other stores ({other_ring_names}): all use the ingesters’ store."));
         }
     }
 
@@ -341,8 +345,8 @@ impl<'a> ScenarioBuilder<'a> {
         options.ingester.flush_on_shutdown = self.is_true("ingester.wal.flush_on_shutdown");
         let rollout = self.report.topology.as_ref().map(|topology| &topology.updates);
         let grace = rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
-        options.deployment.termination_grace_period =
-            grace.map_or(options.deployment.termination_grace_period, |grace| GoDuration::secs(grace.min(86_400)));
+        options.deployment.termination_grace_period = grace
+            .map_or(options.deployment.termination_grace_period, |grace| GoDuration::secs(grace.min(86_400)));
     }
 
     /// Records an omission for heartbeat periods that can't be modelled. The simulator has one period for all
@@ -351,14 +355,17 @@ impl<'a> ScenarioBuilder<'a> {
         let period = options.lifecycler.heartbeat_period;
         let differs = |ring: &&&RingSection| {
             let simulated = match period {
-                LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => GoDuration(ring.kind.preset(false).heartbeat_period),
+                LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => {
+                    GoDuration(ring.kind.preset(false).heartbeat_period)
+                }
                 _ => period,
             };
             let configured = self.value(&ring.key_path("heartbeat_period"));
             configured.as_duration().is_some_and(|configured| GoDuration(configured) != simulated)
         };
         let rings = self.rings();
-        let differing_rings = rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
+        let differing_rings =
+            rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !differing_rings.is_empty() {
             self.omissions.push(format!("Different heartbeat periods ({differing_rings})."));
         }

@@ -289,7 +289,7 @@ impl Finding {
         explanation: impl Into<String>,
         next_step: NextStep,
     ) -> Self {
-        let Headline { text: text, summary_len: summary_len, brief, quote } = headline.into();
+        let Headline { text, summary_len, brief, quote } = headline.into();
         Self {
             key,
             verdict,

@@ -42,7 +42,10 @@ const DUMP_MARKER: &str = "\"kind\": \"NodeList\"";
 
 /// Whether an input that starts with these bytes contains other files.
 pub fn is_archive(prefix: &[u8]) -> bool {
-    prefix.starts_with(ZIP_MAGIC) || is_tar(prefix) || is_tar(&gunzip_first_block(prefix)) || is_kubectl_dump(prefix)
+    prefix.starts_with(ZIP_MAGIC)
+        || is_tar(prefix)
+        || is_tar(&gunzip_first_block(prefix))
+        || is_kubectl_dump(prefix)
 }
 
 fn is_tar(prefix: &[u8]) -> bool {

@@ -106,7 +106,9 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
         Err(UnsupportedInput::Nothing) => return None,
         Err(unsupported_input) => return Some(unsupported_input.to_string()),
         Ok(InputKind::Config) => ("a configuration", "config"),
-        Ok(InputKind::Page) if recording::looks_like_recording(sample) => ("a recording of a cluster", "check"),
+        Ok(InputKind::Page) if recording::looks_like_recording(sample) => {
+            ("a recording of a cluster", "check")
+        }
         Ok(InputKind::Page) if is_page(sample) => ("a page of a process", "check"),
         Ok(InputKind::Log) if has_log_line(sample) => ("a log", "decode"),
         // A text that isn't recognised counts as a log.

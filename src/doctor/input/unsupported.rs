@@ -72,7 +72,8 @@ const SAMPLE_BYTES: usize = 4 << 10;
 /// Identifies an input that is already unpacked and decoded. `None` if it may be a log, a config or a page.
 /// `is_whole` means that `text` is the complete input.
 pub fn detect(text: &[u8], is_whole: bool) -> Option<UnsupportedInput> {
-    let (start, is_whole) = (&text[..text.len().min(MAX_SNIFF_BYTES)], is_whole && text.len() <= MAX_SNIFF_BYTES);
+    let (start, is_whole) =
+        (&text[..text.len().min(MAX_SNIFF_BYTES)], is_whole && text.len() <= MAX_SNIFF_BYTES);
     if let Some((_, description)) = MAGIC_NUMBERS.iter().find(|(magic, _)| start.starts_with(magic)) {
         return Some(UnsupportedInput::Binary(description));
     }
@@ -204,7 +205,9 @@ mod tests {
     #[test]
     fn accents_colour_codes_and_leading_zeros_are_still_text() {
         let zero_padded_log = [&[0; 9_000][..], b"level=info msg=x\n"].concat();
-        for text in [&zero_padded_log[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "bürgerbüro".as_bytes()] {
+        for text in
+            [&zero_padded_log[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "bürgerbüro".as_bytes()]
+        {
             assert_eq!(detect_whole(text), None);
         }
         assert_eq!(detect_whole("# Act on this: now\n"), None);

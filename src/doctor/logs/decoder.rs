@@ -91,9 +91,9 @@ impl<'o> LogAnalyzer<'o> {
     /// Like `finish`, but also returns the verdicts for the observed lines.
     pub fn finish_with_verdicts(mut self) -> (LogReport, LineVerdicts) {
         self.end_file();
-        let LogSummary { report: report, verdicts } = incidents::summarize(self.analysis);
+        let LogSummary { report, verdicts } = incidents::summarize(self.analysis);
         let by_group = verdicts.iter().map(|(group, _, verdict)| (*group, *verdict)).collect();
         let by_catalogue_entry = verdicts.iter().map(|(_, entry, verdict)| (*entry, *verdict)).collect();
-        (report, LineVerdicts { by_group: by_group, by_catalogue_entry: by_catalogue_entry })
+        (report, LineVerdicts { by_group, by_catalogue_entry })
     }
 }

@@ -296,7 +296,8 @@ pub struct Omissions {
 impl Omissions {
     /// Returns a sentence for each kind of omission.
     pub fn notes(&self) -> Vec<String> {
-        let until = self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
+        let until =
+            self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
         let notes = [
             (self.repeated > 0).then(|| match self.repeated {
                 1 => "1 line was given more than once and counts once.".to_owned(),

@@ -44,7 +44,8 @@ pub(super) fn add_log_finding(
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
     }
-    let needs_rings = top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
+    let needs_rings =
+        top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
     // The fix depends on the rings, so ask for them first.
     let awaiting_rings = needs_rings.filter(|_| evidence.views.is_empty());
     if needs_rings.is_some() && awaiting_rings.is_none() && has_urgent_finding {
@@ -78,7 +79,10 @@ pub(super) fn add_log_finding(
         Some(_) => fetch_all_rings_step(),
         // A problem that is over needs no next step.
         None if past_verdict.is_some() => NextStep::default(),
-        None => NextStep { what: top_incident.map(|top_incident| top_incident.check.clone()).unwrap_or_default(), command: None },
+        None => NextStep {
+            what: top_incident.map(|top_incident| top_incident.check.clone()).unwrap_or_default(),
+            command: None,
+        },
     };
     if awaiting_rings.is_none() && verdict < Verdict::Harmless {
         included_sections.push(IncidentSection::Check);
@@ -120,7 +124,8 @@ fn verdict_if_past(
         .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
     // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
     // until then.
-    let is_about_joining = top_incident.is_some_and(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings)
+    let is_about_joining = top_incident
+        .is_some_and(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings)
         || has_role(top_incident, EntryRole::UntilJoined);
     let is_past = is_healthy
         && (is_about_joining || have_recovered)
@@ -140,8 +145,12 @@ fn log_headline(
     is_past: bool,
 ) -> Headline {
     // Logs refer to instances by address, and rings by name.
-    let peers =
-        report.incidents.first().into_iter().flat_map(|top_incident| &top_incident.peers).map(|peer| peer.name.as_str());
+    let peers = report
+        .incidents
+        .first()
+        .into_iter()
+        .flat_map(|top_incident| &top_incident.peers)
+        .map(|peer| peer.name.as_str());
     let address_note = PodNames::new(evidence).explain(peers);
     let (summary, consequence) = match report.headline_parts() {
         // The Harmless verdict already says that no problem persists.
@@ -181,13 +190,19 @@ fn sections_in_explanation(verdict: Urgency) -> Vec<IncidentSection> {
 
 /// Whether the findings from the rings already report this incident for the same instances. If so, details
 /// that only the log has are added to that finding.
-fn merge_if_covered(top_incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &mut [Finding]) -> bool {
+fn merge_if_covered(
+    top_incident: &Incident,
+    evidence: &ClusterEvidence<'_>,
+    findings: &mut [Finding],
+) -> bool {
     if !is_request_failure(top_incident) && !VISIBLE_IN_RINGS.contains(&top_incident.id.as_str()) {
         return false;
     }
     // A closed gossip port is the cause of the split that the rings show.
     let is_split = |finding: &Finding| ["split", "unheard"].contains(&finding.key);
-    if is_request_failure(top_incident) && findings.iter().any(is_split) && evidence.blocked_gossip_port().is_some()
+    if is_request_failure(top_incident)
+        && findings.iter().any(is_split)
+        && evidence.blocked_gossip_port().is_some()
     {
         return true;
     }
@@ -201,7 +216,10 @@ fn merge_if_covered(top_incident: &Incident, evidence: &ClusterEvidence<'_>, fin
     };
     let Some(loss) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
     // If requests fail although the lost ingesters don't explain it, there is another cause.
-    if is_request_failure(top_incident) && loss.verdict != Verdict::Act && evidence.log_failures.do_requests_fail() {
+    if is_request_failure(top_incident)
+        && loss.verdict != Verdict::Act
+        && evidence.log_failures.do_requests_fail()
+    {
         return false;
     }
     // A log that only has the ingesters' addresses knows no more about them than the ring does.

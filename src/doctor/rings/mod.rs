@@ -261,7 +261,9 @@ fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     if evidence.views.is_empty() && !auxiliary.is_empty() {
         return auxiliary;
     }
-    if let Some(finding) = membership::structure::check_empty_or_stale_ring(&evidence.views, evidence.assumptions) {
+    if let Some(finding) =
+        membership::structure::check_empty_or_stale_ring(&evidence.views, evidence.assumptions)
+    {
         return std::iter::once(finding).chain(auxiliary).collect();
     }
     let mut findings = Vec::<Finding>::new();

@@ -64,8 +64,8 @@ pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
             let now = other.page.now.or(pages.at)?.unix_secs() - skew_secs;
             let now = WallTime::from_unix_secs(now);
             let view = AuxiliaryRingView::new(process, other, now, evidence);
-            let read_only =
-                read_only::check_read_only(&other.page, other.kind, now).map(|finding| (finding.key, finding));
+            let read_only = read_only::check_read_only(&other.page, other.kind, now)
+                .map(|finding| (finding.key, finding));
             Some(std::iter::once((view.key(), view.diagnose(evidence.processes))).chain(read_only))
         });
         for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
@@ -139,9 +139,19 @@ impl<'w> AuxiliaryRingView<'w> {
     }
 
     fn diagnose(&self, processes: &[ProcessEvidence]) -> Finding {
-        let RingPurpose { one: singular, many: plural, loss: impact_text, spared: unaffected_text, empty: empty_explanation, .. } = self.purpose;
+        let RingPurpose {
+            one: singular,
+            many: plural,
+            loss: impact_text,
+            spared: unaffected_text,
+            empty: empty_explanation,
+            ..
+        } = self.purpose;
         // While requests fail, don't reassure the user about what keeps working.
-        let impact_text = join_sentences([impact_text.as_str(), if self.do_requests_fail { "" } else { unaffected_text.as_str() }]);
+        let impact_text = join_sentences([
+            impact_text.as_str(),
+            if self.do_requests_fail { "" } else { unaffected_text.as_str() },
+        ]);
         let (healthy, unhealthy) = (self.member_ids(true), self.member_ids(false));
         let next_step = match unhealthy.first() {
             Some(id) => {
@@ -193,7 +203,8 @@ impl<'w> AuxiliaryRingView<'w> {
                 return new_finding(verdict, headline, format!("{impact_text} {}", self.recovery_note()));
             }
             None if !unhealthy.is_empty() => {
-                let others = if healthy.len() == 1 { format!("{singular} is") } else { format!("{plural} are") };
+                let others =
+                    if healthy.len() == 1 { format!("{singular} is") } else { format!("{plural} are") };
                 let headline = format!("{unhealthy_text}, but the other {others} enough.");
                 return new_finding(
                     Verdict::Harmless,
@@ -257,7 +268,8 @@ impl<'w> AuxiliaryRingView<'w> {
         match self.kind? {
             RingKind::Compactor => elected.is_err().then(|| {
                 let subject = if down_count > 1 { "One of them" } else { "It" };
-                let message = format!("{subject} was the active compactor, and no other one has taken over yet.");
+                let message =
+                    format!("{subject} was the active compactor, and no other one has taken over yet.");
                 (Verdict::Wait, message)
             }),
             RingKind::Scheduler => match elected {
@@ -413,7 +425,11 @@ mod tests {
         for processes in [merged, separate] {
             let diagnosis = diagnose(&processes, &RingAssumptions::default());
             let top_finding = &diagnosis.findings[0];
-            assert_eq!((top_finding.key, &*top_finding.about), ("clock", &["loki-2".to_owned()][..]), "{diagnosis:#?}");
+            assert_eq!(
+                (top_finding.key, &*top_finding.about),
+                ("clock", &["loki-2".to_owned()][..]),
+                "{diagnosis:#?}"
+            );
             let is_pattern_finding = |finding: &&Finding| finding.key == RingKind::PatternIngester.name();
             assert_eq!(diagnosis.findings.iter().find(is_pattern_finding), None, "{diagnosis:#?}");
         }
@@ -421,11 +437,16 @@ mod tests {
 
     #[test]
     fn most_urgent_finding_wins_if_processes_disagree() {
-        let compactor_ring =
-            |host: &str, age: i64| ring_response(host, "/compactor/ring", NOW, &[("c-0", 5, age), ("c-1", 9, 4)]);
+        let compactor_ring = |host: &str, age: i64| {
+            ring_response(host, "/compactor/ring", NOW, &[("c-0", 5, age), ("c-1", 9, 4)])
+        };
         for ages in [[3, 300], [300, 3]] {
             let mut processes = Vec::new();
-            assert!(gather::add_pages(&mut processes, "pasted", &(compactor_ring("a", ages[0]) + &compactor_ring("b", ages[1]))));
+            assert!(gather::add_pages(
+                &mut processes,
+                "pasted",
+                &(compactor_ring("a", ages[0]) + &compactor_ring("b", ages[1]))
+            ));
             assert_eq!(diagnose(&processes, &RingAssumptions::default()).verdict, Verdict::Wait);
         }
     }

@@ -12,8 +12,8 @@ use super::membership::transient::LEAVING_EXPLANATION;
 use super::pods::next_step::step_for_lost_instance;
 use super::requests::service::{FORGET_WARNING, are_all_stopping};
 use super::wording::{
-    all_instances_subject, describe_requests, fetch_all_rings_step, fetch_endpoint_command, format_names, not_responding_text,
-    staleness_caveat,
+    all_instances_subject, describe_requests, fetch_all_rings_step, fetch_endpoint_command, format_names,
+    not_responding_text, staleness_caveat,
 };
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, join_sentences};
@@ -48,8 +48,9 @@ impl ClusterEvidence<'_> {
         let differing_outcomes = |is_lost: fn(&InstanceEvidence) -> bool| {
             let outcome_with = |zone_awareness_enabled: bool| {
                 let config = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
-                let worst = self
-                    .worst_outcome(|view| process_outcome::outcome_if_down(view, &config, &self.instances, is_lost));
+                let worst = self.worst_outcome(|view| {
+                    process_outcome::outcome_if_down(view, &config, &self.instances, is_lost)
+                });
                 worst.map(|worst| worst.outcome)
             };
             let (aware, unaware) = (outcome_with(true)?, outcome_with(false)?);
@@ -163,14 +164,17 @@ impl ClusterEvidence<'_> {
             None if worst_case != Availability::Fails => {
                 let headline = Headline::new(
                     "Pushes and queries work.",
-                    &format!("{no_response_text}. If {subject_and_verb} down, one more loss breaks pushes and queries."),
+                    &format!(
+                        "{no_response_text}. If {subject_and_verb} down, one more loss breaks pushes and queries."
+                    ),
                 );
                 (Verdict::CantTell, headline, fetch_all_rings_step())
             }
             None => {
                 // If most ingesters responded, name those that weren't queried.
                 let are_few_unverified = unverified.len() * 2 < self.instances.len();
-                let unqueried_note = are_few_unverified.then(|| format!("{no_response_text}, which may be down."));
+                let unqueried_note =
+                    are_few_unverified.then(|| format!("{no_response_text}, which may be down."));
                 let rest = [alive_text, staleness_caveat(others.len(), "ingester")];
                 (
                     Verdict::CantTell,

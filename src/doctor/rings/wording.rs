@@ -127,7 +127,9 @@ pub fn fetch_all_rings_step() -> NextStep {
 pub(super) fn all_pods_command(before: &str, endpoint: &str, after: &str) -> String {
     let loop_header = "ns=loki; for pod in $(kubectl -n $ns get pods -o name)";
     let proxy = "/api/v1/namespaces/$ns/${pod/pod/pods}:3100/proxy";
-    format!("{loop_header}; do {before}kubectl get --request-timeout=5s --raw {proxy}/{endpoint} 2>&1{after}; done")
+    format!(
+        "{loop_header}; do {before}kubectl get --request-timeout=5s --raw {proxy}/{endpoint} 2>&1{after}; done"
+    )
 }
 
 /// A subject such as `The only ingester`, `Both ingesters` or `All 3 ingesters`.

@@ -49,7 +49,9 @@ impl BeliefMatrix {
                 self.paint_empty_row(snapshot, observer.unwrap_or(0), hatch_layer, scene);
                 continue;
             };
-            for (subject, (&belief, &true_state)) in (0..node_count).zip(row.iter().zip(beliefs.true_states())) {
+            for (subject, (&belief, &true_state)) in
+                (0..node_count).zip(row.iter().zip(beliefs.true_states()))
+            {
                 let (origin, size) = self.cell_bounds(BeliefCell { observer, subject });
                 let (width, height) = (size.width - 1.5, size.height - 1.5);
                 let rect = CellRect { origin, width, height };
@@ -88,7 +90,9 @@ impl BeliefMatrix {
         let mut outlines_left = MAX_OUTLINED_CELLS;
         for observer in 0..self.grid.row_count {
             let Some(row) = beliefs.row(observer) else { continue };
-            for (subject, (&belief, &true_state)) in (0..self.grid.node_count).zip(row.iter().zip(beliefs.true_states())) {
+            for (subject, (&belief, &true_state)) in
+                (0..self.grid.node_count).zip(row.iter().zip(beliefs.true_states()))
+            {
                 if outlines_left > 0 && !belief.agrees_with(true_state) {
                     let (origin, size) = self.cell_bounds(BeliefCell { observer: Some(observer), subject });
                     scene.layer_at(layer).rect(
@@ -142,7 +146,7 @@ impl BeliefMatrix {
     }
 
     fn label_cell(&self, belief: Belief, tints: [u8; 2], rect: &CellRect, scene: &mut Scene) {
-        let CellRect { origin: origin, width, height } = *rect;
+        let CellRect { origin, width, height } = *rect;
         let has_room_for_text = width >= MIN_SIZE_FOR_TEXT.0 && height >= MIN_SIZE_FOR_TEXT.1;
         let text_role = |tint_index: u8| if is_highlighted(tint_index) { Role::Surface } else { Role::Ink };
         if has_room_for_text {

@@ -153,7 +153,12 @@ impl BeliefMatrix {
         let label_right = grid.origin.x - 7.0;
         let top_row_label_pos = Point::new(label_right, grid.origin.y + grid.top_row_height / 2.0);
         scene
-            .label(top_row_label_pos, Role::Ink, Anchor::End, format_args!("{}", snapshot.beliefs.top_row_label()))
+            .label(
+                top_row_label_pos,
+                Role::Ink,
+                Anchor::End,
+                format_args!("{}", snapshot.beliefs.top_row_label()),
+            )
             .strong = true;
         for node in 0..grid.node_count {
             let name = self.labels.get(node);
@@ -163,14 +168,18 @@ impl BeliefMatrix {
             let is_selected = is_this_node(interaction.node);
             if node < grid.row_count && (has_row_labels || row_hovered || is_selected) {
                 let cell_origin = grid.cell_origin(Some(node), 0);
-                let y = (cell_origin.y + grid.cell_height / 2.0).clamp(MARGIN, (size.height - MARGIN).max(MARGIN));
+                let y = (cell_origin.y + grid.cell_height / 2.0)
+                    .clamp(MARGIN, (size.height - MARGIN).max(MARGIN));
                 let position = Point::new(label_right, y);
                 let has_view = snapshot.beliefs.row(node).is_some();
                 let role = if has_view || row_hovered { Role::Ink } else { Role::InkSoft };
                 // If there is no room to the left, the name is drawn over the cells.
                 let fits = text_width <= label_right;
-                let (position, anchor) =
-                    if fits { (position, Anchor::End) } else { (Point::new(MARGIN, position.y), Anchor::Start) };
+                let (position, anchor) = if fits {
+                    (position, Anchor::End)
+                } else {
+                    (Point::new(MARGIN, position.y), Anchor::Start)
+                };
                 let label = scene.label(position, role, anchor, format_args!("{name}"));
                 (label.strong, label.halo) = (row_hovered || is_selected, !fits || !has_row_labels);
             }
@@ -245,7 +254,8 @@ impl Grid {
         }
         let (left, top) = if has_labels { (left, top) } else { (top_label_width + 14.0, 24.0) };
         let top_row_height = height.max(MIN_TOP_ROW_HEIGHT);
-        let total_size = (width * f64::from(node_count), top_row_height + gap + height * f64::from(row_count));
+        let total_size =
+            (width * f64::from(node_count), top_row_height + gap + height * f64::from(row_count));
         let centered_start = |available: f64, used: f64, margin: f64| {
             margin + ((available - margin - MARGIN - used) / 2.0).max(0.0)
         };

@@ -58,7 +58,8 @@ impl BeliefMatrix {
             if computed_range != Some((first_row, end_row)) {
                 computed_range = Some((first_row, end_row));
                 self.row_tints.clear();
-                let rows = (first_row..end_row).filter_map(|observer| Some((observer, beliefs.row(observer)?)));
+                let rows =
+                    (first_row..end_row).filter_map(|observer| Some((observer, beliefs.row(observer)?)));
                 self.compute_row_tints(rows, true_states);
             }
             if self.row_tints.is_empty() {
@@ -73,7 +74,11 @@ impl BeliefMatrix {
     /// Fills `row_tints` with the tints of a row of cells. If several rows share a line of pixels, the tint
     /// with the highest priority wins in each column. Also records the observers and subjects of wrong
     /// beliefs.
-    fn compute_row_tints<'b>(&mut self, rows: impl Iterator<Item = (u32, &'b [Belief])>, true_states: &[Belief]) {
+    fn compute_row_tints<'b>(
+        &mut self,
+        rows: impl Iterator<Item = (u32, &'b [Belief])>,
+        true_states: &[Belief],
+    ) {
         self.row_tints.clear();
         self.row_tints.resize(true_states.len(), [BACKGROUND; 2]);
         let [observers, subjects] = &mut self.mismatches;

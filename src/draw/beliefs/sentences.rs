@@ -24,11 +24,13 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> 
     let mut sentences = Vec::new();
     for (subject, (node, &true_state)) in snapshot.nodes.iter().zip(beliefs.true_states()).enumerate() {
         let mut groups: Vec<(WrongBelief, Vec<u32>)> = Vec::new();
-        let mut record =
-            |wrong_belief: WrongBelief, observer: u32| match groups.iter_mut().find(|(other, _)| *other == wrong_belief) {
-                Some((_, observers)) => observers.push(observer),
-                None => groups.push((wrong_belief, vec![observer])),
-            };
+        let mut record = |wrong_belief: WrongBelief, observer: u32| match groups
+            .iter_mut()
+            .find(|(other, _)| *other == wrong_belief)
+        {
+            Some((_, observers)) => observers.push(observer),
+            None => groups.push((wrong_belief, vec![observer])),
+        };
         for observer in 0..snapshot.nodes.len() as u32 {
             let Some(&belief) = beliefs.row(observer).and_then(|row| row.get(subject)) else { continue };
             if !belief.ring_agrees_with(true_state) {
@@ -102,7 +104,10 @@ pub fn describe_cell(snapshot: &Snapshot, cell: BeliefCell) -> String {
         // In a real cluster only the ring is known, because no process was asked for its memberlist view.
         None if snapshot.beliefs.only_newest => format!("{observer_name} {ring_clause}"),
         None => format!("{observer_name} {ring_clause} and does not know it as a member"),
-        Some(state) => format!("{observer_name} {ring_clause} and sees it as {} in memberlist", member_state_label(state)),
+        Some(state) => format!(
+            "{observer_name} {ring_clause} and sees it as {} in memberlist",
+            member_state_label(state)
+        ),
     }
 }
 

@@ -51,7 +51,11 @@ pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
         Some(MemberState::Suspect) => 3,
         Some(MemberState::Dead) => 4,
     };
-    [ring_tint, member_rank + if belief.member_agrees_with(true_state) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE }]
+    [
+        ring_tint,
+        member_rank
+            + if belief.member_agrees_with(true_state) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE },
+    ]
 }
 
 /// The colour for a tint index.
@@ -61,7 +65,8 @@ pub(super) fn tint(index: u8) -> Tint {
         BACKGROUND => plain(Role::Surface, 1.0),
         HATCH => plain(Role::LineStrong, 0.55),
         index if index < MUTED_MEMBER_BASE => {
-            let (ring_rank, age) = ((index - MUTED_RING_BASE) / AGE_STEP_COUNT, (index - MUTED_RING_BASE) % AGE_STEP_COUNT);
+            let (ring_rank, age) =
+                ((index - MUTED_RING_BASE) / AGE_STEP_COUNT, (index - MUTED_RING_BASE) % AGE_STEP_COUNT);
             let (role, opacity) = muted(ring_role(ring_rank));
             Tint([(role, opacity), (Role::LineStrong, f64::from(age) / 8.0 * 0.6)])
         }

@@ -65,14 +65,14 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
     };
     let mut true_states = vec![Belief::default(); snapshot.nodes.len()];
     for newest_entry in &newest_entries {
-        let entry = frames
-            .iter()
-            .flatten()
-            .find_map(|frame| frame.roster.index_of(&newest_entry.id).map(|index| &frame.roster.entries()[index]));
+        let entry = frames.iter().flatten().find_map(|frame| {
+            frame.roster.index_of(&newest_entry.id).map(|index| &frame.roster.entries()[index])
+        });
         let Some(index) = index_of(&newest_entry.id) else { continue };
         let age = at.since(WallTime::from_unix_secs(newest_entry.heartbeat));
         let addr = entry.map_or("", |entry| &*entry.addr);
-        true_states[index] = to_belief(newest_entry.state, age, heartbeat_timeout, member_state(&newest_entry.id, addr));
+        true_states[index] =
+            to_belief(newest_entry.state, age, heartbeat_timeout, member_state(&newest_entry.id, addr));
     }
     for (observer, (source, frame)) in sources.iter().zip(&frames).enumerate() {
         let Some(frame) = frame else {
@@ -94,8 +94,9 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
                 Some(memberlist) => memberlist.member_of(&entry.id, &entry.addr).map(|_| MemberState::Alive),
             };
             let (shown_state, heartbeat) = (frame.state(entry_index), frame.heartbeat(entry_index));
-            let newest_entry =
-                newest_entries.binary_search_by(|candidate| candidate.id.cmp(&entry.id)).map(|index| &newest_entries[index]);
+            let newest_entry = newest_entries
+                .binary_search_by(|candidate| candidate.id.cmp(&entry.id))
+                .map(|index| &newest_entries[index]);
             let state = match newest_entry {
                 Ok(newest_entry) if newest_entry.agrees_with(shown_state, heartbeat) => newest_entry.state,
                 _ => shown_state,
@@ -191,7 +192,8 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
     }
     // The last state is still current, so the lanes extend a little beyond the last response.
     let last_response_at = history.explored;
-    history.explored = last_response_at + (last_response_at.since(Instant::START) / 40).max(Duration::from_millis(500));
+    history.explored =
+        last_response_at + (last_response_at.since(Instant::START) / 40).max(Duration::from_millis(500));
     if snapshot.now >= last_response_at {
         snapshot.now = history.explored;
     }
@@ -282,8 +284,10 @@ mod tests {
 
     #[test]
     fn an_older_response_does_not_contradict_a_newer_one_on_health() {
-        let sources =
-            [source_with("a", &[(100, &[("x", "ACTIVE", 50)])]), source_with("b", &[(115, &[("x", "UNHEALTHY", 50)])])];
+        let sources = [
+            source_with("a", &[(100, &[("x", "ACTIVE", 50)])]),
+            source_with("b", &[(115, &[("x", "UNHEALTHY", 50)])]),
+        ];
         let mut snapshot = Snapshot::default();
         fill_beliefs(
             &sources.iter().collect::<Vec<_>>(),

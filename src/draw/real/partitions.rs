@@ -73,7 +73,9 @@ impl PartitionsView {
                 format!("{count_text}. Each Active one has an owner.")
             }
             0 => format!("{count_text}. Each one that queries ask for has a healthy owner."),
-            1 => format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable[0]),
+            1 => {
+                format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable[0])
+            }
             _ => format!(
                 "{count_text}. Queries fail: no healthy ingester reads partitions {}.",
                 format_short_list(&unreadable, 5)
@@ -93,7 +95,8 @@ impl PartitionsView {
             format!("Partition {} is {}; {owners_text}.", segment.id, segment.state)
         };
         let stream = self.stream.as_ref();
-        let stream_sentence = stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
+        let stream_sentence =
+            stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
         self.segments.iter().map(describe).chain(stream_sentence).collect()
     }
 
@@ -327,7 +330,10 @@ mod tests {
             descriptions[0],
             "Partition 0 is Active; its owners are ingester-zone-a-0 and ingester-zone-b-0."
         );
-        assert!(descriptions[2].contains("ingester-zone-a-2 (last heartbeat 1m30s ago, limit 1m0s)"), "{descriptions:?}");
+        assert!(
+            descriptions[2].contains("ingester-zone-a-2 (last heartbeat 1m30s ago, limit 1m0s)"),
+            "{descriptions:?}"
+        );
     }
 
     #[test]

@@ -291,10 +291,15 @@ mod tests {
     /// multiplicative hash.
     fn test_diagram(count: u32, tokens_per_instance: u32, zone_count: u32) -> RealRingDiagram {
         let instance = |index: u32| {
-            let tokens = (0..tokens_per_instance).map(|i| (index * tokens_per_instance + i).wrapping_mul(2_654_435_761));
+            let tokens = (0..tokens_per_instance)
+                .map(|i| (index * tokens_per_instance + i).wrapping_mul(2_654_435_761));
             let desc = InstanceDesc {
                 addr: Arc::from(format!("10.0.0.{index}:9095")),
-                zone: Arc::from(if zone_count > 1 { format!("zone-{}", index % zone_count) } else { String::new() }),
+                zone: Arc::from(if zone_count > 1 {
+                    format!("zone-{}", index % zone_count)
+                } else {
+                    String::new()
+                }),
                 state: InstanceState::Active,
                 timestamp: 1_000,
                 tokens: tokens.into_iter().collect::<Vec<_>>().into(),

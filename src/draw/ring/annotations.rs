@@ -87,7 +87,12 @@ fn stack_lines<'l, 't>(
 }
 
 /// Labels each slice that is wide enough with its owner and its token.
-pub(super) fn label_slices(view: &RingView, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+pub(super) fn label_slices(
+    view: &RingView,
+    layout: &RingLayout,
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) {
     /// The minimum width of a labelled slice, in pixels. The visible slices must also be this wide on
     /// average.
     const MIN_SLICE_WIDTH: f64 = 24.0;
@@ -136,14 +141,17 @@ pub(super) fn label_stream(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    let line =
-        [TextLine { text: &stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
+    let line = [TextLine { text: &stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
     let width = line[0].width();
     let (top, bottom) = (occupancy.frame.from.y + 11.0, occupancy.frame.to.y - 11.0);
     let y = marker_end.y.clamp(top.min(bottom), bottom);
-    let beside = [(Point::new(marker_end.x + 11.0, y), Anchor::Start), (Point::new(marker_end.x - 11.0, y), Anchor::End)];
+    let beside = [
+        (Point::new(marker_end.x + 11.0, y), Anchor::Start),
+        (Point::new(marker_end.x - 11.0, y), Anchor::End),
+    ];
     // If the ring leaves no room beside the marker, try above and below it, nearest first.
-    let (min_x, max_x) = (occupancy.frame.from.x + 4.0 + width / 2.0, occupancy.frame.to.x - 4.0 - width / 2.0);
+    let (min_x, max_x) =
+        (occupancy.frame.from.x + 4.0 + width / 2.0, occupancy.frame.to.x - 4.0 - width / 2.0);
     let x = marker_end.x.clamp(min_x.min(max_x), max_x);
     let offset = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|offset| [offset, -offset]);
     // There is more room near the side of the diagram, because the ring curves away from it.
@@ -211,7 +219,8 @@ pub(super) fn label_process_counts(
     let candidates =
         [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.6, 0.0), (0.6, 0.0), (0.0, -1.0), (0.0, 1.0), (-1.0, 0.4)];
     if !lines.is_empty() {
-        let to_point = |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
+        let to_point =
+            |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
         let _ = candidates
             .into_iter()
             .any(|candidate| try_draw_lines(&lines, to_point(candidate), Anchor::Middle, occupancy, scene));

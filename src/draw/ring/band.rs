@@ -182,7 +182,7 @@ fn slice_at(view: &RingView, index: usize) -> Option<Slice> {
     let (previous_token, _) = view.tokens[(index + token_count - 1) % token_count];
     let (token, owner) = view.tokens[index];
     let key_count = if token_count == 1 { KEY_COUNT } else { f64::from(token.wrapping_sub(previous_token)) };
-    Some(Slice { from: f64::from(previous_token), key_count: key_count, owner, token_index: index })
+    Some(Slice { from: f64::from(previous_token), key_count, owner, token_index: index })
 }
 
 fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
@@ -195,8 +195,9 @@ pub(super) fn visible_tokens(view: &RingView, layout: &RingLayout) -> (usize, us
     if token_count == 0 || layout.seen.is_all() {
         return (0, token_count);
     }
-    let index_at =
-        |key: f64| slice_containing(view, key.rem_euclid(KEY_COUNT) as u32).map_or(0, |slice| slice.token_index);
+    let index_at = |key: f64| {
+        slice_containing(view, key.rem_euclid(KEY_COUNT) as u32).map_or(0, |slice| slice.token_index)
+    };
     let (first, last) = (index_at(layout.seen.from), index_at(layout.seen.end()));
     match (last + token_count - first) % token_count + 1 {
         // The visible span starts and ends in the same slice, and covers the rest of the ring.

@@ -47,7 +47,9 @@ pub(super) fn paint(
         match ingester.process {
             ProcessState::Up | ProcessState::Paused => match first_shared_layer {
                 Some(mute_layer) if role == Role::Mute => scene.layer_at(mute_layer).disc(center, radius),
-                Some(mute_layer) if role == received_role => scene.layer_at(mute_layer + 1).disc(center, radius),
+                Some(mute_layer) if role == received_role => {
+                    scene.layer_at(mute_layer + 1).disc(center, radius)
+                }
                 _ => scene.layer(role, Style::Fill).disc(center, radius),
             },
             ProcessState::Waiting => {
@@ -144,7 +146,8 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
     scene.layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
     scene.layer(role, Style::Fill).disc(badge_center, badge_radius);
     let symbol_radius = badge_radius * 0.42;
-    let symbol_point = |x: f64, y: f64| Point::new(badge_center.x + x * symbol_radius, badge_center.y + y * symbol_radius);
+    let symbol_point =
+        |x: f64, y: f64| Point::new(badge_center.x + x * symbol_radius, badge_center.y + y * symbol_radius);
     let symbol_layer = scene.layer(Role::Ground, Style::Stroke((badge_radius * 0.28).max(1.6)));
     match ingester.process {
         ProcessState::Down => symbol_layer.cross(badge_center, symbol_radius),

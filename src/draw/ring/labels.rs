@@ -45,7 +45,8 @@ pub(super) fn paint(
         let try_adjacent = |lines| Some((lines, place_adjacent(lines, layout, occupancy, index)?));
         let try_with_leader = || Some((&lines[..], place_with_leader(&lines, layout, occupancy, index)?));
         // If space is tight, drop the status and keep the name: a status alone could belong to any ingester.
-        let placement = try_adjacent(&lines[..]).or_else(try_with_leader).or_else(|| try_adjacent(&lines[..1]));
+        let placement =
+            try_adjacent(&lines[..]).or_else(try_with_leader).or_else(|| try_adjacent(&lines[..1]));
         let Some((lines, callout)) = placement else { continue };
         if let [from, .., to] = callout.line[..] {
             scene.layer(Role::LineStrong, Style::Stroke(1.0)).line(from, to);

@@ -153,7 +153,8 @@ impl RingLayout {
 
     fn place_discs(&mut self, view: &RingView) {
         let groups = group_by_zone(view);
-        let gap_slots = if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
+        let gap_slots =
+            if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
         let slot_count = view.ingesters.len() as f64 + gap_slots * groups.len() as f64;
         let mut row_radius = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
         if self.scale == DetailLevel::Few {
@@ -193,8 +194,9 @@ impl RingLayout {
     /// Fills a sector row by row from the outside. Returns the distance of the last row from the centre.
     fn place_rows(&mut self, indices: &[usize], start_angle: f64, end_angle: f64, row_radius: f64) -> f64 {
         let mut spacing = DOT_SPACING;
-        let row_capacity =
-            |spacing: f64, row: usize| (((end_angle - start_angle) * (row_radius - row as f64 * spacing) / spacing) as usize).max(1);
+        let row_capacity = |spacing: f64, row: usize| {
+            (((end_angle - start_angle) * (row_radius - row as f64 * spacing) / spacing) as usize).max(1)
+        };
         // Keep the centre free for text.
         while spacing > 2.0 && {
             let row_count = (row_radius * 0.55 / spacing) as usize;
@@ -209,7 +211,8 @@ impl RingLayout {
             let (in_row, rest) = remaining.split_at(row_capacity(spacing, row).min(remaining.len()));
             let distance = row_radius - row as f64 * spacing;
             for (position, &index) in in_row.iter().enumerate() {
-                let angle = start_angle + (position as f64 + 0.5) / in_row.len() as f64 * (end_angle - start_angle);
+                let angle =
+                    start_angle + (position as f64 + 0.5) / in_row.len() as f64 * (end_angle - start_angle);
                 self.discs[index] = polar(self.center, angle, distance);
             }
             (remaining, row) = (rest, row + 1);

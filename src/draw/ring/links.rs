@@ -53,7 +53,12 @@ pub(super) fn paint_other_processes<'v>(
 }
 
 /// Draws a line between two discs, each given as centre and radius.
-fn paint_link([from, to]: [(Point, f64); 2], fault: LinkFaultKind, occupancy: &mut Occupancy, scene: &mut Scene) {
+fn paint_link(
+    [from, to]: [(Point, f64); 2],
+    fault: LinkFaultKind,
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) {
     let mut line = bent_curve(from.0, to.0, 0.0);
     line.retain(|point| [from, to].iter().all(|(end, radius)| point.distance(*end) > *radius));
     let Some(middle) = line.get(line.len() / 2).copied() else { return };

@@ -113,7 +113,8 @@ fn paint_layers(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    let RingInteraction { pointed: hover_target, selected, message: selected_message, drag, .. } = interaction;
+    let RingInteraction { pointed: hover_target, selected, message: selected_message, drag, .. } =
+        interaction;
     let (hovered, highlighted_message) = match hover_target {
         Some(RingTarget::Ingester(index)) => (Some(index), selected_message),
         Some(RingTarget::Message(id)) => (None, Some(id)),
@@ -137,7 +138,9 @@ fn paint_layers(
     if let Some(followed) = &view.followed {
         annotations::label_heartbeat_progress(view, followed, layout, occupancy, scene);
     }
-    if let Some((stream, marker_end)) = stream.zip(marker_end).filter(|_| occupancy.frame.width() >= MIN_STREAM_LABEL_WIDTH) {
+    if let Some((stream, marker_end)) =
+        stream.zip(marker_end).filter(|_| occupancy.frame.width() >= MIN_STREAM_LABEL_WIDTH)
+    {
         annotations::label_stream(stream, marker_end, layout.center, occupancy, scene);
     }
     annotations::label_other_processes(&other_processes, occupancy, scene);

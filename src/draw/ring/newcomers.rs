@@ -27,16 +27,19 @@ impl Newcomer {
     pub fn find_all(ring: &Ring, view_indices: &[u32], now: WallTime) -> Vec<Self> {
         let to_wall_time = |seconds: i64| (seconds > 0).then(|| WallTime::from_unix_secs(seconds));
         let registrations = ring.instances().iter().zip(view_indices);
-        let registrations = registrations
-            .filter_map(|((_, instance), index)| Some((to_wall_time(instance.registered_timestamp)?, *index)));
-        let Some(ring_started_at) = registrations.clone().map(|(registered_at, _)| registered_at).min() else {
+        let registrations = registrations.filter_map(|((_, instance), index)| {
+            Some((to_wall_time(instance.registered_timestamp)?, *index))
+        });
+        let Some(ring_started_at) = registrations.clone().map(|(registered_at, _)| registered_at).min()
+        else {
             return Vec::new();
         };
         let newcomers = registrations.filter_map(|(registered_at, index)| {
             let remaining = HIGHLIGHT_DURATION
                 .checked_sub(now.since(registered_at)?)
                 .filter(|remaining| !remaining.is_zero())?;
-            let joined_later = registered_at.since(ring_started_at).is_some_and(|delay| delay >= HIGHLIGHT_DURATION);
+            let joined_later =
+                registered_at.since(ring_started_at).is_some_and(|delay| delay >= HIGHLIGHT_DURATION);
             let strength = (remaining.as_secs_f64() / FADE_DURATION.as_secs_f64()).min(1.0);
             joined_later.then_some(Self { place: index, stands_out: strength })
         });

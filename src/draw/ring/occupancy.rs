@@ -61,7 +61,8 @@ impl Occupancy {
             [area.from, Point::new(area.to.x, area.from.y), area.to, Point::new(area.from.x, area.to.y)];
         let (center, inner_radius, outer_radius) = self.band;
         let farthest = corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
-        let is_off_band = farthest + TEXT_MARGIN < inner_radius || area.distance(center) > outer_radius + TEXT_MARGIN;
+        let is_off_band =
+            farthest + TEXT_MARGIN < inner_radius || area.distance(center) > outer_radius + TEXT_MARGIN;
         is_inside
             && is_off_band
             && self.discs.iter().all(|(disc, radius)| area.distance(*disc) > radius + TEXT_MARGIN)

@@ -36,7 +36,8 @@ pub(super) fn paint(
         // If two lines go around in the same direction, the one to the farther ingester passes outside.
         let sweep_angle = sweep_to(index);
         let count_beyond = |min_angle: f64| {
-            replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count() as f64
+            replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count()
+                as f64
         };
         let lane = 1.0 - (count_beyond(sweep_angle.abs()) + 1.0) / (count_beyond(0.0) + 1.0);
         let line = route_to_replica(layout, occupancy, stream.key, index as usize, lane);
@@ -66,7 +67,13 @@ pub(super) fn paint(
 /// In order of preference, the line is straight or bent, detours around the nearest ingester, passes between
 /// two ingesters and through the centre, or follows the band. In the last case, `lane` places it between the
 /// ingesters (0) and the band (1).
-fn route_to_replica(layout: &RingLayout, occupancy: &Occupancy, key: u32, index: usize, lane: f64) -> Vec<Point> {
+fn route_to_replica(
+    layout: &RingLayout,
+    occupancy: &Occupancy,
+    key: u32,
+    index: usize,
+    lane: f64,
+) -> Vec<Point> {
     let from = layout.point_at_key(key, layout.inner_radius() - 2.0);
     let to = layout.discs[index];
     let outer_radius = layout.disc + layout.rim_margin() + 1.0;
@@ -76,7 +83,8 @@ fn route_to_replica(layout: &RingLayout, occupancy: &Occupancy, key: u32, index:
     };
     let bent = BENDS.iter().map(|bend| bent_curve(from, to, *bend));
     let detours = DETOUR_ANGLES.iter().map(|detour_angle| {
-        let start = polar(layout.center, angle_of(f64::from(key)) + detour_angle, layout.inner_radius() - 2.0);
+        let start =
+            polar(layout.center, angle_of(f64::from(key)) + detour_angle, layout.inner_radius() - 2.0);
         cubic_curve(from, [start, Point::new((start.x + to.x) / 2.0, (start.y + to.y) / 2.0)], to)
     });
     for line in bent.chain(detours).map(trim_at_rim) {
@@ -94,13 +102,16 @@ fn route_to_replica(layout: &RingLayout, occupancy: &Occupancy, key: u32, index:
     let lane_radius = outermost + corridor_width * lane;
     let (start, sweep_angle) = start_and_sweep_angle(layout, key, to);
     // Round the corners where the line leaves the band and where it turns to its ingester.
-    let corner_angle = |depth: f64| sweep_angle.signum() * (2.0 * depth / lane_radius).min(sweep_angle.abs() / 2.0);
+    let corner_angle =
+        |depth: f64| sweep_angle.signum() * (2.0 * depth / lane_radius).min(sweep_angle.abs() / 2.0);
     let point_at = |angle: f64| polar(layout.center, start + angle, lane_radius);
     let arc_start = corner_angle(layout.inner_radius() - lane_radius);
     let arc_end = sweep_angle - corner_angle(lane_radius - to.distance(layout.center));
     let mut line = quadratic_curve(from, point_at(0.0), point_at(arc_start));
     let steps = ((arc_end - arc_start).abs() * lane_radius / SAMPLE_STEP).ceil().max(1.0) as usize;
-    line.extend((1..=steps).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / steps as f64)));
+    line.extend(
+        (1..=steps).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / steps as f64)),
+    );
     line.extend(quadratic_curve(point_at(arc_end), point_at(sweep_angle), to).into_iter().skip(1));
     let mut line = trim_at_rim(line);
     line.truncate(occupancy.clear_prefix_len(&line, index).max(1));
@@ -134,15 +145,23 @@ fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<
     let gap_angle = start + (next_disc_angle + previous_disc_angle) / 2.0;
     let point_at = |angle: f64, distance: f64| polar(layout.center, angle, distance);
     let outer_radius = layout.disc + layout.rim_margin();
-    let (band_radius, outside_radius, inside_radius) = (layout.inner_radius() - 2.0, row_radius + outer_radius, row_radius - outer_radius);
+    let (band_radius, outside_radius, inside_radius) =
+        (layout.inner_radius() - 2.0, row_radius + outer_radius, row_radius - outer_radius);
     let mid_radius = (band_radius + outside_radius) / 2.0;
     // The line is nearly straight if the target is on the opposite side, and a tight arc if it is a
     // neighbour.
     let control_radius = row_radius * (0.7 - 0.55 * sweep_angle.abs() / PI);
-    let mut line =
-        cubic_curve(point_at(start, band_radius), [point_at(start, mid_radius), point_at(gap_angle, mid_radius)], point_at(gap_angle, outside_radius));
+    let mut line = cubic_curve(
+        point_at(start, band_radius),
+        [point_at(start, mid_radius), point_at(gap_angle, mid_radius)],
+        point_at(gap_angle, outside_radius),
+    );
     line.extend(bent_curve(point_at(gap_angle, outside_radius), point_at(gap_angle, inside_radius), 0.0));
-    line.extend(cubic_curve(point_at(gap_angle, inside_radius), [point_at(gap_angle, control_radius), point_at(start + sweep_angle, control_radius)], to));
+    line.extend(cubic_curve(
+        point_at(gap_angle, inside_radius),
+        [point_at(gap_angle, control_radius), point_at(start + sweep_angle, control_radius)],
+        to,
+    ));
     Some(line)
 }
 

@@ -25,7 +25,11 @@ fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> R
             name: format!("ingester-{index}").into(),
             zone: (index * zone_count / count) as u16 + 1,
             process: if is_dead { ProcessState::Down } else { ProcessState::Up },
-            entry: Some(RingEntry { state: InstanceState::Active, silent: heartbeat_age, left: remaining_fraction }),
+            entry: Some(RingEntry {
+                state: InstanceState::Active,
+                silent: heartbeat_age,
+                left: remaining_fraction,
+            }),
         }
     };
     let mut tokens: Vec<_> =
@@ -149,7 +153,11 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
             let heartbeat_age = Duration::from_secs(random_below(90));
             dead.process = ProcessState::Down;
             let remaining_fraction = (1.0 - heartbeat_age.as_secs_f64() / 60.0).max(0.0);
-            dead.entry = Some(RingEntry { state: InstanceState::Active, silent: heartbeat_age, left: remaining_fraction });
+            dead.entry = Some(RingEntry {
+                state: InstanceState::Active,
+                silent: heartbeat_age,
+                left: remaining_fraction,
+            });
         }
         let selected = (random_below(2) == 0).then(|| random_below(count as u64) as u32);
         let (layout, occupancy) = render(&view, width, height, selected);
@@ -187,7 +195,8 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
 
 #[test]
 fn a_failing_ingester_is_nearly_always_labelled() {
-    let has_label = |seed: &u64| !render(&test_view(6, 1, 1, *seed), 560.0, 520.0, None).1.callouts.is_empty();
+    let has_label =
+        |seed: &u64| !render(&test_view(6, 1, 1, *seed), 560.0, 520.0, None).1.callouts.is_empty();
     let labelled_count = (0..40).filter(has_label).count();
     assert!(labelled_count >= 36, "in {labelled_count} of 40 pictures");
 }

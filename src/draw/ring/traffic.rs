@@ -55,7 +55,7 @@ pub(super) fn paint(
     layout: &RingLayout,
     messages: &[Message],
     timing: FlightTiming,
-    TrafficFocus { ingester: selected, message: selected_message, is_wide: is_wide }: TrafficFocus,
+    TrafficFocus { ingester: selected, message: selected_message, is_wide }: TrafficFocus,
     scene: &mut Scene,
 ) -> Vec<(Point, u64)> {
     if let Some(followed) = &view.followed {
@@ -102,8 +102,7 @@ fn paint_followed_heartbeat(
 
     let width = [3.0, 2.4, 1.8][layout.scale as usize];
     // Non-ingester processes are drawn in the centre.
-    let position_of =
-        |index: Option<u32>| index.map_or(layout.center, |index| layout.discs[index as usize]);
+    let position_of = |index: Option<u32>| index.map_or(layout.center, |index| layout.discs[index as usize]);
     let comets = followed
         .ways
         .iter()
@@ -143,7 +142,11 @@ fn highlight_selected(
     if let Some(comet) = comets.iter().find(|comet| Some(comet.id) == selected_message) {
         scene.layer(Role::Ink, Style::Stroke(1.6)).disc(comet.head_position(), width * 1.5 + 4.0);
     }
-    comets.iter().filter(|comet| comet.progress < 1.0).map(|comet| (comet.head_position(), comet.id)).collect()
+    comets
+        .iter()
+        .filter(|comet| comet.progress < 1.0)
+        .map(|comet| (comet.head_position(), comet.id))
+        .collect()
 }
 
 impl Comet {
@@ -193,7 +196,8 @@ fn draw_comets(comets: &[Comet], role: Role, width: f64, opacity: f64, scene: &m
         let step_opacity = opacity * (step + 1) as f64 / steps as f64;
         let layer = scene.layer(role, Style::Stroke(width)).with_opacity(step_opacity);
         for comet in comets {
-            let (tail, head) = ((comet.progress - TAIL_LENGTH).max(0.0), comet.progress.min(comet.max_progress()));
+            let (tail, head) =
+                ((comet.progress - TAIL_LENGTH).max(0.0), comet.progress.min(comet.max_progress()));
             let length = (head - tail).max(0.0);
             let point_along_tail = |t: f64| comet.point_at(tail + length * t);
             let (start, stop) = (step as f64 / steps as f64, (step + 1) as f64 / steps as f64);

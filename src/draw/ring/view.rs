@@ -288,7 +288,8 @@ impl RingView {
         let mut sentences: Vec<_> = self.ingesters.iter().zip(fractions).map(describe).collect();
         for process in &self.outsiders {
             let cut_links = process.links.iter().filter(|(_, fault)| *fault == LinkFaultKind::Cut);
-            let unreachable_names: Vec<_> = cut_links.map(|(index, _)| &*self.ingesters[*index as usize].name).collect();
+            let unreachable_names: Vec<_> =
+                cut_links.map(|(index, _)| &*self.ingesters[*index as usize].name).collect();
             if !unreachable_names.is_empty() {
                 sentences.push(format!("{} can’t reach {}.", process.name, format_list(&unreachable_names)));
             }

@@ -34,7 +34,7 @@ impl Beliefs {
     pub fn resize(&mut self, observer_count: usize, node_count: usize) {
         if (self.has_view.len(), self.node_count) != (observer_count, node_count) {
             *self = Self {
-                node_count: node_count,
+                node_count,
                 cells: vec![Belief::default(); observer_count * node_count],
                 has_view: vec![false; observer_count],
                 true_states: vec![Belief::default(); node_count],
@@ -87,8 +87,9 @@ impl Beliefs {
     /// ignoring heartbeat ages, and the number of observers that have a view.
     pub fn agreement_counts(&self) -> (usize, usize) {
         let rows = (0..self.observer_count() as u32).filter_map(|observer| self.row(observer));
-        let agrees =
-            |row: &[Belief]| row.iter().zip(&self.true_states).all(|(belief, true_state)| belief.agrees_with(*true_state));
+        let agrees = |row: &[Belief]| {
+            row.iter().zip(&self.true_states).all(|(belief, true_state)| belief.agrees_with(*true_state))
+        };
         rows.fold((0, 0), |(agreeing, total), row| (agreeing + usize::from(agrees(row)), total + 1))
     }
 }

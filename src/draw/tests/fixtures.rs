@@ -76,7 +76,8 @@ pub(crate) fn kill(snapshot: &mut Snapshot, node: u32) {
     dead.process = ProcessState::Down;
     dead.instance = Some(DisplayedState::Unhealthy);
     dead.member = Some(MemberState::Dead);
-    let true_state = Belief { ring: Some(DisplayedState::Unhealthy), age: 8, member: Some(MemberState::Dead) };
+    let true_state =
+        Belief { ring: Some(DisplayedState::Unhealthy), age: 8, member: Some(MemberState::Dead) };
     snapshot.beliefs.true_states_mut()[node as usize] = true_state;
     snapshot.beliefs.clear_row(node);
     for observer in (0..snapshot.nodes.len() as u32).filter(|&observer| observer != node) {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::fixtures::{add_faults, add_messages, at_millis, healthy_cluster, startup_history, kill};
+use super::fixtures::{add_faults, add_messages, at_millis, healthy_cluster, kill, startup_history};
 use super::scene_text::assert_scene;
 use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::{Point, Size};
@@ -80,7 +80,10 @@ fn timeline_with_3_nodes() {
 #[test]
 fn zoomed_in_timeline_shows_messages() {
     let window = TimeWindow::new(at_millis(41_996), Duration::from_millis(8));
-    assert_scene(&timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), window), "timeline-3-close");
+    assert_scene(
+        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), window),
+        "timeline-3-close",
+    );
 }
 
 #[test]

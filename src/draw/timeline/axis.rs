@@ -81,7 +81,9 @@ impl TimelineDiagram {
                 is_hovered.then(|| (LABEL_ROW_YS[1], ellipsize(&milestone.text, MAX_LABEL_CHARS[0])))
             });
             let (y, half_size) = row.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
-            scene.layer_at(pole_layers + layer_offset).line(Point::new(x, y + half_size), Point::new(x, pole_bottom));
+            scene
+                .layer_at(pole_layers + layer_offset)
+                .line(Point::new(x, y + half_size), Point::new(x, pole_bottom));
             let layer = scene.layer_at(marker_layers + layer_offset);
             if milestone.is_fault {
                 layer.outline([

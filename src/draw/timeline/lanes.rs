@@ -90,7 +90,12 @@ impl PhaseLayers {
                 self.draw_outline(scene, left, right, top, height);
                 let end = Point::new(right, top + height);
                 let is_descending = phase == Phase::Leaving;
-                scene.layer_at(self.first_layer + Self::HATCHED).hatch(top_left, end, HATCH_SPACING, is_descending);
+                scene.layer_at(self.first_layer + Self::HATCHED).hatch(
+                    top_left,
+                    end,
+                    HATCH_SPACING,
+                    is_descending,
+                );
             }
             Phase::Unhealthy => {
                 scene.layer_at(self.first_layer + Self::UNHEALTHY).rect(top_left, width, height);
@@ -127,7 +132,11 @@ impl PhaseLayers {
 
     fn draw_outline(&self, scene: &mut Scene, left: f64, right: f64, top: f64, height: f64) {
         let top_left = Point::new(left + 0.75, top + 0.75);
-        scene.layer_at(self.first_layer + Self::OUTLINE).rect(top_left, (right - left - 1.5).max(0.5), height - 1.5);
+        scene.layer_at(self.first_layer + Self::OUTLINE).rect(
+            top_left,
+            (right - left - 1.5).max(0.5),
+            height - 1.5,
+        );
     }
 }
 
@@ -146,7 +155,8 @@ impl TimelineDiagram {
         let end_time = history.explored.min(area.window.to);
         // Nodes without their own lane share one, which shows the node whose phase changed last.
         let laneless_nodes = (0..self.node_count).filter(|node| self.lane_nodes.binary_search(node).is_err());
-        let last = laneless_nodes.max_by_key(|node| history.lanes[*node as usize].phases().last().map(|last| last.0));
+        let last = laneless_nodes
+            .max_by_key(|node| history.lanes[*node as usize].phases().last().map(|last| last.0));
         for (node, row) in self.lane_nodes.iter().copied().chain(last).zip(0..) {
             let lane = &history.lanes[node as usize];
             // The shared lane gets no owner colour.
@@ -184,7 +194,8 @@ impl TimelineDiagram {
         }
         let roles = MessageKind::ALL.map(message_role);
         let line_layers = scene.add_layers(roles.into_iter(), Style::Stroke(1.25));
-        let push_pull_layer = scene.add_layers([message_role(MessageKind::PushPull)].into_iter(), Style::Stroke(2.5));
+        let push_pull_layer =
+            scene.add_layers([message_role(MessageKind::PushPull)].into_iter(), Style::Stroke(2.5));
         let lost_layer = scene.add_layers([Role::Bad].into_iter(), Style::Dashed(1.25));
         let cross_layer = scene.add_layers([Role::Bad].into_iter(), Style::Stroke(1.75));
         let dot_layers = scene.add_layers(roles.into_iter(), Style::Fill);
@@ -201,7 +212,11 @@ impl TimelineDiagram {
             let to = Point::new(area.x_of(end_time), self.y_of(message.to));
             let layer_offset = message.kind as usize;
             let to = if message.arrives.is_some() {
-                let layer = if message.kind == MessageKind::PushPull { push_pull_layer } else { line_layers + layer_offset };
+                let layer = if message.kind == MessageKind::PushPull {
+                    push_pull_layer
+                } else {
+                    line_layers + layer_offset
+                };
                 scene.layer_at(layer).line(from, to);
                 if !is_busy {
                     scene.layer_at(dot_layers + layer_offset).disc(to, 2.25);

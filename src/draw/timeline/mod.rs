@@ -209,8 +209,8 @@ impl TimelineDiagram {
     fn paint_names(&self, interaction: &Interaction, scene: &mut Scene) {
         let area = &self.area;
         let noun = if self.lane_nodes.is_empty() { "node" } else { "other" };
-        let others =
-            (self.nodes_in_shared_lane() > 0).then(|| (None, plural(u64::from(self.nodes_in_shared_lane()), noun)));
+        let others = (self.nodes_in_shared_lane() > 0)
+            .then(|| (None, plural(u64::from(self.nodes_in_shared_lane()), noun)));
         let named = self.lane_nodes.iter().map(|&node| (Some(node), self.names.get(node).to_owned()));
         for ((node, name), lane) in named.chain(others).zip(0..) {
             let is_highlighted = node.is_some_and(|node| interaction.highlights_node(node));

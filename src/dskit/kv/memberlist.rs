@@ -146,7 +146,11 @@ impl MemberlistKv {
     /// The messages waiting to be sent, own ones first, with how often each has been sent.
     pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
         let size = |number: &u32| self.table.bytes(*number);
-        let queued = self.local.retransmits.in_sending_order(size).chain(self.gossip.retransmits.in_sending_order(size));
+        let queued = self
+            .local
+            .retransmits
+            .in_sending_order(size)
+            .chain(self.gossip.retransmits.in_sending_order(size));
         queued.filter_map(|(number, times_sent)| Some((&**self.table.get(*number)?, times_sent)))
     }
 

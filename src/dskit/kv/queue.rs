@@ -191,8 +191,12 @@ impl BroadcastQueue {
             |end: &u32| *end == len || size(&numbers[*end as usize - 1]) > size(&numbers[*end as usize]);
         let segment_ends = (1..=len).filter(is_end).collect();
         self.set = to_bit_set(self.retransmits.messages());
-        let payload =
-            RoundPayload { set: to_bit_set(&numbers), numbers, segment_ends, table: Arc::clone(&registry.table) };
+        let payload = RoundPayload {
+            set: to_bit_set(&numbers),
+            numbers,
+            segment_ends,
+            table: Arc::clone(&registry.table),
+        };
         (len > 0).then(|| QueueSlice { payload: Arc::new(payload), start: 0, len, bytes })
     }
 }

@@ -136,7 +136,9 @@ impl StoredRing {
 
     /// One entry with its latest heartbeat.
     pub fn entry(&self, id: &str) -> Option<InstanceDesc> {
-        self.search(id).ok().map(|index| self.shared_entries[index].with_timestamp(self.heartbeat_at(index)).1)
+        self.search(id)
+            .ok()
+            .map(|index| self.shared_entries[index].with_timestamp(self.heartbeat_at(index)).1)
     }
 
     /// One entry, whose heartbeat may be out of date.
@@ -414,13 +416,14 @@ impl StoredRing {
         if self.shares_entries(other) {
             return true;
         }
-        let rebased_offset = |(index, theirs): (usize, &Arc<SharedEntry>)| match self.shared_entries.get(index)? {
-            ours if Arc::ptr_eq(ours, theirs) => Some(self.heartbeat_offsets[index]),
-            ours if ours.content_hash == theirs.content_hash => {
-                theirs.heartbeat_offset(self.heartbeat_at(index))
-            }
-            _ => None,
-        };
+        let rebased_offset =
+            |(index, theirs): (usize, &Arc<SharedEntry>)| match self.shared_entries.get(index)? {
+                ours if Arc::ptr_eq(ours, theirs) => Some(self.heartbeat_offsets[index]),
+                ours if ours.content_hash == theirs.content_hash => {
+                    theirs.heartbeat_offset(self.heartbeat_at(index))
+                }
+                _ => None,
+            };
         let offsets = || other.shared_entries.iter().enumerate().map(rebased_offset);
         let can_share = self.len() == other.len() && offsets().all(|offset| offset.is_some());
         if can_share {

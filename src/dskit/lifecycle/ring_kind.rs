@@ -115,10 +115,16 @@ impl RingKind {
             Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, INGESTER_HEARTBEAT),
             Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
             Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, COMMON_HEARTBEAT),
-            Self::IndexGateway => {
-                (basic(StartMode::RingManager, 10), COMMON_TOKENS, COMMON_REPLICAS, IgnoreUnhealthy, COMMON_HEARTBEAT)
+            Self::IndexGateway => (
+                basic(StartMode::RingManager, 10),
+                COMMON_TOKENS,
+                COMMON_REPLICAS,
+                IgnoreUnhealthy,
+                COMMON_HEARTBEAT,
+            ),
+            Self::Ruler => {
+                (basic(StartMode::Direct, 2), COMMON_TOKENS, 1, IgnoreUnhealthy, INGESTER_HEARTBEAT)
             }
-            Self::Ruler => (basic(StartMode::Direct, 2), COMMON_TOKENS, 1, IgnoreUnhealthy, INGESTER_HEARTBEAT),
             Self::PatternIngester => (INGESTER, INGESTER_TOKENS, 1, Default, INGESTER_HEARTBEAT),
             Self::IngestLimits | Self::IngestLimitsFrontend | Self::DataobjConsumer => {
                 (INGESTER, INGESTER_TOKENS, INGESTER_REPLICAS, Default, INGESTER_HEARTBEAT)

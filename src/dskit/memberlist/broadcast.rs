@@ -95,8 +95,11 @@ impl<M: Clone> TransmitLimitedQueue<M> {
             retransmits.sort(message_size);
             (retransmits.messages().iter().map(|queued| queued.message.clone()).collect(), 0)
         });
-        let batch =
-            BroadcastBatch { messages: Arc::clone(messages), expired_count: *expired_count, bytes: retransmits.bytes() };
+        let batch = BroadcastBatch {
+            messages: Arc::clone(messages),
+            expired_count: *expired_count,
+            bytes: retransmits.bytes(),
+        };
         *expired_count += retransmits.send_all(node_count);
         if retransmits.len() == 0 {
             // The queue only gets long once, when many members join, so free the memory.
@@ -123,7 +126,9 @@ impl<M: Clone> TransmitLimitedQueue<M> {
 
     /// The queued messages in sending order, with how often each has been sent.
     pub fn iter(&self) -> impl Iterator<Item = (&M, u32)> {
-        self.retransmits.in_sending_order(message_size).map(|(queued, times_sent)| (&queued.message, times_sent))
+        self.retransmits
+            .in_sending_order(message_size)
+            .map(|(queued, times_sent)| (&queued.message, times_sent))
     }
 }
 
@@ -279,7 +284,8 @@ mod tests {
             let mut tier = min;
             while tier <= max && limit.saturating_sub(used_bytes + overhead) > 0 {
                 let free_bytes = limit - used_bytes - overhead;
-                let fitting = self.0.iter().enumerate().filter(|(_, entry)| entry.0 == tier && entry.1 <= free_bytes);
+                let fitting =
+                    self.0.iter().enumerate().filter(|(_, entry)| entry.0 == tier && entry.1 <= free_bytes);
                 let Some((index, _)) = fitting.max_by_key(|(_, entry)| (entry.1, entry.2)) else {
                     tier += 1;
                     continue;

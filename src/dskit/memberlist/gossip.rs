@@ -6,8 +6,8 @@ use super::message::{COMPOUND_HEADER_OVERHEAD, COMPOUND_OVERHEAD, USER_MSG_OVERH
 use super::tickers::{GOSSIP_TICKER_LAG, next_tick};
 use super::zones::ZoneWithoutBridge;
 use super::{
-    Address, Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeName, NodeOutput, NodeState,
-    Packet, ProbeMessage, MemberUpdate, Zone, formula,
+    Address, Delegate, MemberState, MemberUpdate, Memberlist, MemberlistTimer, NodeEvent, NodeName,
+    NodeOutput, NodeState, Packet, ProbeMessage, Zone, formula,
 };
 use crate::base::time::Instant;
 
@@ -38,8 +38,12 @@ impl Memberlist {
             out.push(NodeOutput::Packet { to: self.members.as_slice()[index as usize].address, packet });
         }
         self.peer_buffer = targets;
-        let at =
-            next_tick(self.started_at + GOSSIP_TICKER_LAG, self.prior_uptime, now, self.config.gossip_interval);
+        let at = next_tick(
+            self.started_at + GOSSIP_TICKER_LAG,
+            self.prior_uptime,
+            now,
+            self.config.gossip_interval,
+        );
         out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
     }
 
@@ -51,7 +55,8 @@ impl Memberlist {
         match (depth, is_sender) {
             (0, false) => self.members.live_count() ^ self.leave_state as usize,
             (0, true) => {
-                let timer_fields = self.started_at.nanos() ^ self.prior_uptime.as_secs() ^ self.prng.clone().next_u64();
+                let timer_fields =
+                    self.started_at.nanos() ^ self.prior_uptime.as_secs() ^ self.prng.clone().next_u64();
                 self.members.live_count() ^ self.queue.len() ^ self.peer_buffer.len() ^ timer_fields as usize
             }
             (1, true) => {
@@ -118,7 +123,8 @@ impl Memberlist {
 
     /// Builds a packet of one probe message and one update, without anything from the queues.
     pub(super) fn compound_packet<B>(&self, probe_message: ProbeMessage, update: MemberUpdate) -> Packet<B> {
-        let payload_bytes = probe_message.size() + update.size() + COMPOUND_HEADER_OVERHEAD + 2 * COMPOUND_OVERHEAD;
+        let payload_bytes =
+            probe_message.size() + update.size() + COMPOUND_HEADER_OVERHEAD + 2 * COMPOUND_OVERHEAD;
         let bytes = (payload_bytes + CRC_BYTES + TRANSPORT_BYTES) as u32;
         Packet { head: Some(probe_message), rumours: vec![update], batch: None, bytes }
     }

@@ -39,8 +39,8 @@ pub use config::{Config, ZoneAwareRouting};
 pub use delegate::Delegate;
 pub use members::NodeState;
 pub use message::{
-    Address, MemberState, NodeMeta, NodeName, NodeRole, Packet, ProbeMessage, PushNodeState, PushPull,
-    MemberUpdate, Zone,
+    Address, MemberState, MemberUpdate, NodeMeta, NodeName, NodeRole, Packet, ProbeMessage, PushNodeState,
+    PushPull, Zone,
 };
 pub use node::Memberlist;
 pub use output::{MemberlistTimer, NodeEvent, NodeOutput};

@@ -9,8 +9,8 @@ use super::suspicion::Suspicion;
 use super::tickers::{self, GOSSIP_TICKER_LAG};
 use super::zones::ZoneSelection;
 use super::{
-    Address, Awareness, Config, Delegate, MemberlistTimer, NodeName, NodeOutput, NodeState, Packet,
-    PushNodeState, PushPull, MemberUpdate, TransmitLimitedQueue, formula,
+    Address, Awareness, Config, Delegate, MemberUpdate, MemberlistTimer, NodeName, NodeOutput, NodeState,
+    Packet, PushNodeState, PushPull, TransmitLimitedQueue, formula,
 };
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -220,7 +220,9 @@ impl Memberlist {
                 MemberUpdate::Suspect { name, incarnation, from } => {
                     self.suspect_node(now, name, incarnation, from, out);
                 }
-                MemberUpdate::Dead { name, incarnation, from } => self.dead_node(now, name, incarnation, from, out),
+                MemberUpdate::Dead { name, incarnation, from } => {
+                    self.dead_node(now, name, incarnation, from, out)
+                }
             }
         }
     }

@@ -13,8 +13,8 @@ use super::members::k_random_nodes;
 use super::node::{Probe, RelayedPing};
 use super::tickers::next_tick;
 use super::{
-    Address, Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeOutput, NodeState,
-    ProbeMessage, MemberUpdate,
+    Address, Delegate, MemberState, MemberUpdate, Memberlist, MemberlistTimer, NodeEvent, NodeOutput,
+    NodeState, ProbeMessage,
 };
 use crate::base::time::Instant;
 
@@ -176,7 +176,8 @@ impl Memberlist {
         let interval = self.awareness.scale_timeout(self.config.probe_interval);
         let timeout = self.config.probe_timeout.min(interval);
         let deadline = self.deadline_after(now, interval);
-        self.probe = Some(Probe { seq_no, started_at: now, deadline, target, helper_count: None, nack_count: 0 });
+        self.probe =
+            Some(Probe { seq_no, started_at: now, deadline, target, helper_count: None, nack_count: 0 });
 
         let NodeState { name, incarnation, .. } = target;
         let ping = ProbeMessage::Ping { seq_no, target: name };

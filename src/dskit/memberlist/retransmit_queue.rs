@@ -41,7 +41,14 @@ impl<M: Clone> RetransmitQueue<M> {
     /// Creates an empty queue. The retransmit limit is `retransmit_mult` times the number of digits of the
     /// cluster's size.
     pub(crate) fn new(retransmit_mult: u32) -> Self {
-        Self { messages: Vec::new(), expired_count: 0, runs: Vec::new(), rounds: 0, retransmit_mult, bytes: 0 }
+        Self {
+            messages: Vec::new(),
+            expired_count: 0,
+            runs: Vec::new(),
+            rounds: 0,
+            retransmit_mult,
+            bytes: 0,
+        }
     }
 
     /// Appends a message that has already been sent `transmits` times.
@@ -243,10 +250,14 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     /// The transmissions, size and index of each message, in sending order.
-    fn sending_order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
+    fn sending_order<S: Fn(&M) -> usize>(
+        &self,
+        size: S,
+    ) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
         let indexed = self.transmit_counts().zip(self.messages()).enumerate();
-        let mut keys: Vec<_> =
-            indexed.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))).collect();
+        let mut keys: Vec<_> = indexed
+            .map(|(index, (transmits, message))| (transmits, Reverse((size(message), index))))
+            .collect();
         sort::by(&mut keys, Ord::cmp);
         keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
     }

@@ -33,7 +33,16 @@ impl Suspicion {
         lag: Duration,
     ) -> Self {
         let timeout = if expected_confirmations < 1 { min_timeout } else { max_timeout };
-        Self { name, start, deadline: start + timeout + lag, expected_confirmations, min_timeout, max_timeout, lag, accusers: vec![from] }
+        Self {
+            name,
+            start,
+            deadline: start + timeout + lag,
+            expected_confirmations,
+            min_timeout,
+            max_timeout,
+            lag,
+            accusers: vec![from],
+        }
     }
 
     /// Records that `from` also suspects the member. Returns whether this counts as a new confirmation, which
@@ -44,7 +53,13 @@ impl Suspicion {
         }
         self.accusers.push(from);
         let elapsed = now.since(self.start);
-        let remaining = remaining_suspicion_time(self.confirmations(), self.expected_confirmations, elapsed, self.min_timeout, self.max_timeout);
+        let remaining = remaining_suspicion_time(
+            self.confirmations(),
+            self.expected_confirmations,
+            elapsed,
+            self.min_timeout,
+            self.max_timeout,
+        );
         self.deadline = now + Duration::from_nanos(u64::try_from(remaining).unwrap_or(0)) + self.lag;
         true
     }

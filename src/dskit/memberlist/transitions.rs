@@ -7,8 +7,8 @@ use super::message::{AliveMessage, BroadcastKey};
 use super::node::LeaveState;
 use super::suspicion::Suspicion;
 use super::{
-    Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeName, NodeOutput, NodeState,
-    PushNodeState, MemberUpdate, formula, tickers,
+    Delegate, MemberState, MemberUpdate, Memberlist, MemberlistTimer, NodeEvent, NodeName, NodeOutput,
+    NodeState, PushNodeState, formula, tickers,
 };
 use crate::base::time::Instant;
 

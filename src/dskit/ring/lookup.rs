@@ -198,7 +198,10 @@ impl Ring {
         let configured_factor = self.config.replication_factor;
         let replication_factor = replication_factor.max(configured_factor);
         if replication_factor > configured_factor && !self.config.strategy.supports_expanded_replication() {
-            return Err(RingError::ReplicationFactor { asked: replication_factor, configured: configured_factor });
+            return Err(RingError::ReplicationFactor {
+                asked: replication_factor,
+                configured: configured_factor,
+            });
         }
         self.walk(key, operation, replication_factor, buffer, |_| {});
         self.filter(operation, health, replication_factor, &mut buffer.picked)
@@ -235,7 +238,9 @@ impl Ring {
         let owners = topology.owners();
         let start = topology.search(key);
         for position in (start..owners.len()).chain(0..start) {
-            if buffer.picked.len() >= target_count.min(self.instances.len()) || zone_aware && unfilled_zones == 0 {
+            if buffer.picked.len() >= target_count.min(self.instances.len())
+                || zone_aware && unfilled_zones == 0
+            {
                 break;
             }
             let instance = owners[position];
@@ -345,7 +350,9 @@ impl Ring {
             if failing_zones > max_failing_zones {
                 return Err(RingError::TooManyUnhealthyInstances);
             }
-            buffer.set_picked(all_instances.filter(|&instance| !is_zone_failing[self.topology.zone_of(instance)]));
+            buffer.set_picked(
+                all_instances.filter(|&instance| !is_zone_failing[self.topology.zone_of(instance)]),
+            );
             return Ok(ReplicationSet {
                 instances: &buffer.picked,
                 max_errors: 0,

@@ -71,7 +71,9 @@ impl Ring {
         }
         let (tokens, owners) = (topology.tokens(), topology.owners());
         let positions = || topology.positions_in_zone(topology.zone_of(index));
-        let Some(last_position) = positions().next_back() else { return Err(TokenRangesError::NoTokensForZone) };
+        let Some(last_position) = positions().next_back() else {
+            return Err(TokenRangesError::NoTokensForZone);
+        };
 
         // A token owns the keys from the previous token up to one less than itself.
         let mut ranges: Vec<(u32, u32)> = Vec::new();

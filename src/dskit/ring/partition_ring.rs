@@ -88,11 +88,12 @@ pub fn add_missing_tokens(partitions: &mut [Partition]) {
     const MAX_ID_GAP: usize = 1_000;
 
     let id_limit = partitions.len() * 4 + MAX_ID_GAP;
-    let valid_id =
-        |partition: &Partition| usize::try_from(partition.id).ok().filter(|id| *id < id_limit);
+    let valid_id = |partition: &Partition| usize::try_from(partition.id).ok().filter(|id| *id < id_limit);
     let lacks_tokens = |partition: &Partition| partition.exists() && partition.tokens.is_empty();
     let max_id = partitions.iter().filter(|partition| lacks_tokens(partition)).filter_map(valid_id).max();
-    let Some(mut tokens_by_id) = max_id.and_then(|max_id| tokens_of_all_instances(max_id, 0).ok()) else { return };
+    let Some(mut tokens_by_id) = max_id.and_then(|max_id| tokens_of_all_instances(max_id, 0).ok()) else {
+        return;
+    };
     for partition in partitions.iter_mut().filter(|partition| lacks_tokens(partition)) {
         if let Some(tokens) = valid_id(partition).and_then(|id| tokens_by_id.get_mut(id)) {
             partition.tokens = std::mem::take(tokens).into();
@@ -176,8 +177,10 @@ impl PartitionRing {
         lookback: Duration,
         now: WallTime,
     ) -> Self {
-        let lookback_start = WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
-        let has_changed = |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= lookback_start;
+        let lookback_start =
+            WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
+        let has_changed =
+            |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= lookback_start;
         let total = self.partitions.len();
         let mut target_size = if size == 0 { total } else { size.min(total) };
         let mut rand = GoRand::new(shuffle_shard_seed(identifier, ""));
@@ -279,7 +282,8 @@ mod tests {
     #[test]
     fn a_tenants_shard_is_derived_from_its_name() {
         let state_timestamps = [100, 100, 900, 100, 900, 950];
-        let (all_active, mixed) = (ring_with_states("AAAAAA", &state_timestamps), ring_with_states("AAIAPA", &state_timestamps));
+        let (all_active, mixed) =
+            (ring_with_states("AAAAAA", &state_timestamps), ring_with_states("AAIAPA", &state_timestamps));
         let now = WallTime::from_unix_secs(1_000);
         let lookback = Duration::from_secs(200);
         for (tenant, size, expected_all_active, expected_mixed, expected_with_lookback) in [

@@ -103,7 +103,9 @@ impl ReplicationStrategy {
     /// How many of the `found_count` instances of a key must be healthy.
     pub const fn required(self, replication_factor: usize, found_count: usize) -> usize {
         match self {
-            Self::Default => push_quorum(if found_count > replication_factor { found_count } else { replication_factor }),
+            Self::Default => {
+                push_quorum(if found_count > replication_factor { found_count } else { replication_factor })
+            }
             Self::IgnoreUnhealthy => 1,
         }
     }

@@ -76,7 +76,7 @@ impl SpreadMinimizingTokenGenerator {
         }
         let number = digits.parse::<i64>().ok().and_then(|number| usize::try_from(number).ok());
         let number = number.ok_or_else(|| SpreadMinimizingError::InstanceNumber(digits.to_owned()))?;
-        Ok(Self { prefix: prefix.to_owned(), instance_number: number, zone_index: zone_index, can_join_enabled })
+        Ok(Self { prefix: prefix.to_owned(), instance_number: number, zone_index, can_join_enabled })
     }
 
     /// The first `count` of the instance's 512 tokens that are not `taken`. Takes time proportional to the square of
@@ -86,7 +86,8 @@ impl SpreadMinimizingTokenGenerator {
         count: usize,
         taken: &BTreeSet<u32>,
     ) -> Result<Tokens, SpreadMinimizingError> {
-        let mut tokens = tokens_of_all_instances(self.instance_number, self.zone_index)?.pop().unwrap_or_default();
+        let mut tokens =
+            tokens_of_all_instances(self.instance_number, self.zone_index)?.pop().unwrap_or_default();
         tokens.sort_unstable();
         Ok(tokens.into_iter().filter(|token| !taken.contains(token)).take(count).collect())
     }

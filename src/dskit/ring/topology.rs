@@ -162,7 +162,8 @@ impl Topology {
             }
         }
         let zone_index = |zone| zones.binary_search(zone).unwrap_or_default() as u32;
-        let zone_by_instance: Vec<u32> = instances.iter().map(|(_, instance)| zone_index(&instance.zone)).collect();
+        let zone_by_instance: Vec<u32> =
+            instances.iter().map(|(_, instance)| zone_index(&instance.zone)).collect();
         let mut instances_per_zone = vec![0; zones.len()];
         for &zone in &zone_by_instance {
             instances_per_zone[zone as usize] += 1;

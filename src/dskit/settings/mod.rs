@@ -106,8 +106,10 @@ impl ConfigSection {
     fn iter_key_names(&self) -> impl Iterator<Item = &'static str> {
         let first_segment = |path: &'static str| path.split('.').next().unwrap_or(path);
         let ring = RINGS.iter().find(|ring| ring.path == self.path);
-        let applicable =
-            self.settings.iter().filter(move |setting| ring.is_none_or(|ring| ring.has_setting(setting.name)));
+        let applicable = self
+            .settings
+            .iter()
+            .filter(move |setting| ring.is_none_or(|ring| ring.has_setting(setting.name)));
         applicable.map(move |setting| first_segment(setting.name)).chain(self.more.iter().copied())
     }
 
@@ -223,7 +225,8 @@ mod tests {
 
     #[test]
     fn every_default_is_in_canonical_form_and_within_bounds() {
-        let all_settings = [MEMBERLIST, COMMON, RING, LIFECYCLER, OTHER_SETTINGS, table::PUSH_SETTINGS].concat();
+        let all_settings =
+            [MEMBERLIST, COMMON, RING, LIFECYCLER, OTHER_SETTINGS, table::PUSH_SETTINGS].concat();
         for Setting { name, kind, default, .. } in all_settings {
             match kind {
                 ValueKind::Bool => assert!(["true", "false"].contains(&default), "{name}"),

@@ -81,7 +81,12 @@ pub const RINGS: [RingSection; 7] = [
     ring(RingKind::Ruler, "ruler.ring", RingSchema::Bare, toggle("ruler.enable_sharding", "true", "false")),
 ];
 
-const fn ring(kind: RingKind, path: &'static str, schema: RingSchema, enabled_by: Option<RingToggle>) -> RingSection {
+const fn ring(
+    kind: RingKind,
+    path: &'static str,
+    schema: RingSchema,
+    enabled_by: Option<RingToggle>,
+) -> RingSection {
     RingSection { kind, path, form: schema, switch: enabled_by }
 }
 

@@ -17,7 +17,12 @@ const fn count(min: u64, max: u64) -> ValueKind {
     ValueKind::Count { min, max }
 }
 
-const fn row(name: &'static str, kind: ValueKind, default: &'static str, description: &'static str) -> Setting {
+const fn row(
+    name: &'static str,
+    kind: ValueKind,
+    default: &'static str,
+    description: &'static str,
+) -> Setting {
     Setting { name, kind, default, meaning: description, since: None }
 }
 

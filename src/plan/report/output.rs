@@ -97,7 +97,8 @@ impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
         let (verdict, headline, reason) = evaluate(comparison, &concerns);
-        let top_concern_steps = concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
+        let top_concern_steps =
+            concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
         let manual_steps = match &fix {
             Some(fix) => fix.order.clone(),
             None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
@@ -107,7 +108,8 @@ impl Plan {
         };
         let template_notes =
             comparison.templated_keys().into_iter().map(|key| format!("{key} is a template."));
-        let unanalyzed_note = comparison.unanalyzed_change.iter().map(|part| format!("The change in {part} wasn’t read."));
+        let unanalyzed_note =
+            comparison.unanalyzed_change.iter().map(|part| format!("The change in {part} wasn’t read."));
         let restarts_pods =
             matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
@@ -343,8 +345,9 @@ fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
     ];
     let loki_values = KEYS.iter().filter_map(|key| cluster.get(key));
     let chart_values = cluster.rollout_settings().into_iter();
-    let chart_values =
-        chart_values.flat_map(|rollout_settings| [&rollout_settings.strategy, &rollout_settings.operator, &rollout_settings.persistence]);
+    let chart_values = chart_values.flat_map(|rollout_settings| {
+        [&rollout_settings.strategy, &rollout_settings.operator, &rollout_settings.persistence]
+    });
     let values = loki_values.chain(chart_values.filter(|value| !value.key.is_empty()));
     let entries = values.map(|value| ValueChange {
         key: value.key.clone(),
@@ -403,8 +406,12 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         ("chart", "release of the chart", Some(new)),
     ];
     for (key, label, cluster) in chart_versions {
-        let unnamed = cluster.and_then(DeployedCluster::rollout_settings).filter(|rollout_settings| !rollout_settings.is_named);
-        assumptions.extend(unnamed.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())));
+        let unnamed = cluster
+            .and_then(DeployedCluster::rollout_settings)
+            .filter(|rollout_settings| !rollout_settings.is_named);
+        assumptions.extend(
+            unnamed.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
+        );
     }
     let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };
     if comparison.ring_page.is_none() {

@@ -55,7 +55,8 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let tolerance_note = describe_improvement(comparison);
     match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart if to > from => {
-            let moved = format_whole_percent(comparison.rings_after.moved_share(&comparison.rings_before) * 100.0);
+            let moved =
+                format_whole_percent(comparison.rings_after.moved_share(&comparison.rings_before) * 100.0);
             let (new_ingesters, verb) =
                 (plain_plural(to - from, "new ingester"), if to - from == 1 { "gets" } else { "get" });
             (
@@ -122,7 +123,8 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.
 fn describe_improvement(comparison: &ClusterComparison) -> String {
     let (current, new) = (comparison.current(), &comparison.new);
-    let (before, after) = (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
+    let (before, after) =
+        (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
     if table::tolerance_rank(after, new) > table::tolerance_rank(before, current) {
         if new.is_zoned() {
             "Afterwards, you may lose a whole zone and nothing fails.".into()

@@ -170,13 +170,19 @@ impl Process {
     ) {
         let id = self.requests.next_id;
         self.requests.next_id += 1;
-        let records: Vec<u32> = keyed_streams.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
+        let records: Vec<u32> =
+            keyed_streams.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
         let timeout = world.options.workload.push_timeout.0;
         for (index, (target, addr)) in targets.iter().enumerate() {
             let instance = index as u32;
             let target_records: Arc<[u32]> = target.streams.iter().map(|stream| records[*stream]).collect();
-            let push =
-                IngesterPush { push: id, from: self.pod, from_epoch: self.epoch, instance, records: target_records };
+            let push = IngesterPush {
+                push: id,
+                from: self.pod,
+                from_epoch: self.epoch,
+                instance,
+                records: target_records,
+            };
             let on_error =
                 |error: String| EventKind::PushBack { push: id, instance, error: Some(error.into()) };
             self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);

@@ -138,7 +138,9 @@ impl Process {
         }
         // dskit's handler dereferences a node that doesn't exist yet or has failed, so Go closes the
         // connection.
-        let Some(memberlist) = &self.swim else { return Response::no_response("memberlist has no node".into()) };
+        let Some(memberlist) = &self.swim else {
+            return Response::no_response("memberlist has no node".into());
+        };
         match json::encode(&self.status_page_data(memberlist, pod, world), false) {
             Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
             Err(error) => Response::error(500, error),

@@ -40,14 +40,9 @@ pub enum EventKind {
     /// The push/pull response arrives on a TCP stream that this process opened.
     StreamBack(Box<StreamReply>),
     /// A stream that this process opened fails.
-    StreamFailed {
-        exchange: u32,
-        error: StreamError,
-    },
+    StreamFailed { exchange: u32, error: StreamError },
     /// The connection for a packet fails.
-    WriteFailed {
-        to: Address,
-    },
+    WriteFailed { to: Address },
     /// A lifecycler's timer fires.
     Lifecycler {
         /// The index of the ring in the process.
@@ -80,9 +75,7 @@ pub enum EventKind {
         desc: Arc<Desc>,
     },
     /// A delay during the join ends.
-    Join {
-        token: u32,
-    },
+    Join { token: u32 },
     /// The rejoin interval has elapsed.
     Rejoin,
     /// A flush has finished.
@@ -93,9 +86,7 @@ pub enum EventKind {
     /// A compactor checks whether it is the leader.
     LeaderPoll,
     /// A module has finished stopping.
-    ModuleStopped {
-        module: u8,
-    },
+    ModuleStopped { module: u8 },
     /// A leaving process checks whether its local broadcasts have been sent.
     LeavePoll,
     /// Sending the leave message took too long.

@@ -32,7 +32,9 @@ impl GossipPayload<'_> {
     pub(crate) fn contains(self, heartbeat: &TracedHeartbeat, registry: &MessageRegistry) -> bool {
         match self {
             Self::Packet(batch) => batch.is_some_and(|batch| {
-                batch.messages_about(&heartbeat.id, registry).any(|message| heartbeat.is_contained_in(message))
+                batch
+                    .messages_about(&heartbeat.id, registry)
+                    .any(|message| heartbeat.is_contained_in(message))
             }),
             Self::Exchange(state) => state
                 .user_state

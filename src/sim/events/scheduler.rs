@@ -214,7 +214,7 @@ mod tests {
         }
         scheduler.schedule_first(Instant::from_nanos(5), 0, 'c');
         assert_eq!(scheduler.next_at(), Some(Instant::from_nanos(3)));
-        let order: String = std::iter::from_fn(|| scheduler.pop()).map(|due| due.event).into_iter().collect();
+        let order: String = std::iter::from_fn(|| scheduler.pop()).map(|due| due.event).collect();
         assert_eq!(order, "abcde");
     }
 
@@ -228,7 +228,7 @@ mod tests {
         assert_eq!(scheduler.postpone(|event| *event == 'x', Duration::from_nanos(2)), 1);
         assert_eq!(scheduler.remove(|event| *event == 'z'), 0);
         scheduler.schedule(Instant::from_nanos(5), 'e');
-        let order: String = std::iter::from_fn(|| scheduler.pop()).map(|due| due.event).into_iter().collect();
+        let order: String = std::iter::from_fn(|| scheduler.pop()).map(|due| due.event).collect();
         assert_eq!(order, "acxde");
     }
 

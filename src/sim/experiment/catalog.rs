@@ -161,8 +161,7 @@ mod tests {
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/public/scenarios");
         let names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
-        let mut names: Vec<_> =
-            names.map(|name| name.to_str().unwrap().replace(".json", "")).into_iter().collect();
+        let mut names: Vec<_> = names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();
         names.sort_unstable();
         assert_eq!(listed, names);
     }

@@ -8,7 +8,7 @@ use super::expect;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::DisplayedState;
-use crate::sim::{Condition, Expectation, Scenario, Simulation, SimulationError, GoDuration};
+use crate::sim::{Condition, Expectation, GoDuration, Scenario, Simulation, SimulationError};
 
 /// The result of a scenario.
 #[derive(Debug, Clone)]

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::sim::{
-    Command, Pod, Scenario, Simulation, SimulationError, GoDuration, TimedCommand, WorkloadChange, WorkloadOptions,
+    Command, GoDuration, Pod, Scenario, Simulation, SimulationError, TimedCommand, WorkloadChange,
+    WorkloadOptions,
 };
 
 /// A scenario with a rollout, which runs until every pod is ready again.
@@ -96,7 +97,8 @@ impl RolloutRun {
                     after.queries_ok - before.queries_ok,
                 ),
             ]);
-            finished = simulation.now() > last_step && !simulation.is_rolling() && all_pods_are_ready(&simulation);
+            finished =
+                simulation.now() > last_step && !simulation.is_rolling() && all_pods_are_ready(&simulation);
         }
         let periods_of = |kind: RequestKind| {
             failure_periods(kind, per_second.iter().map(move |second| second[kind as usize]))
@@ -108,7 +110,8 @@ impl RolloutRun {
 
     /// The scenario, with its workload replaced by the one used for measuring.
     fn measuring_scenario(&self, seed: u64, start_offset: Duration) -> Scenario {
-        let mut scenario = Scenario { seed, until: GoDuration(start_offset + self.limit), ..self.scenario.clone() };
+        let mut scenario =
+            Scenario { seed, until: GoDuration(start_offset + self.limit), ..self.scenario.clone() };
         scenario.options.journal = 0;
         // Requests don't depend on the other rings, whose heartbeats are most of the work. Only the pattern
         // ingester's ring delays readiness.

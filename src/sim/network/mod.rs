@@ -149,8 +149,9 @@ impl Network {
         let zones = self.host_zones.as_slice();
         let Latency { min, range_size, between_zones } = self.latency;
         let base_latency = min + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
-        let one_way =
-            |random: u64| base_latency + random * (range_size >> 32) + ((random * (range_size & 0xffff_ffff)) >> 32);
+        let one_way = |random: u64| {
+            base_latency + random * (range_size >> 32) + ((random * (range_size & 0xffff_ffff)) >> 32)
+        };
         let bits = random_source.bits(0);
         let connected = one_way(bits & 0xffff_ffff) + one_way(bits >> 32);
         let delivered = connected + one_way(random_source.bits(1) & 0xffff_ffff);
@@ -172,7 +173,10 @@ impl Network {
         if self.is_unreachable(random_source.from, random_source.to, is_memberlist_port) {
             return None;
         }
-        let (link, link_back) = (self.link(random_source.from, random_source.to), self.link(random_source.to, random_source.from));
+        let (link, link_back) = (
+            self.link(random_source.from, random_source.to),
+            self.link(random_source.to, random_source.from),
+        );
         let delay = |link: LinkFaults| link.delay.map_or(0, saturating_nanos);
         let mut connected = timing.connected + delay(link) + delay(link_back);
         let mut sending = timing.delivered - timing.connected + delay(link);

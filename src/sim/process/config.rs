@@ -102,7 +102,8 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
         LifecyclerKind::Basic { .. } => {
             let mut config = BasicLifecyclerConfig::new(kind, uses_common_ring);
             config.heartbeat_timeout = heartbeat_timeout(options, pod);
-            if uses_common_ring || kind.preset(false).heartbeat_period == LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD.0
+            if uses_common_ring
+                || kind.preset(false).heartbeat_period == LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD.0
             {
                 config.heartbeat_period = settings.heartbeat_period.0;
             }

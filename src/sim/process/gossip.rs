@@ -118,9 +118,9 @@ impl Process {
         let payload = GossipPayload::Packet(arrival.packet.batch.as_ref());
         world.trace_receive((arrival.sender, self.pod), arrival.id, payload);
         let now = world.now;
-        if self
-            .with_memberlist(world, |memberlist, kv, out| memberlist.handle_packet(now, arrival.from, &arrival.packet, kv, out))
-        {
+        if self.with_memberlist(world, |memberlist, kv, out| {
+            memberlist.handle_packet(now, arrival.from, &arrival.packet, kv, out)
+        }) {
             self.on_left(pod, world);
         }
     }
@@ -158,7 +158,7 @@ impl Process {
             });
         }
         match (host, result) {
-            (Some(host), Ok(DialTiming { connected, delivered, duplicate: duplicate })) => {
+            (Some(host), Ok(DialTiming { connected, delivered, duplicate })) => {
                 self.writers.occupy(writer, start.add_nanos(connected));
                 let epoch = world.hosts.as_slice()[host as usize].epoch;
                 let (sender, from) = (self.pod, self.address().unwrap_or(to));
@@ -170,7 +170,12 @@ impl Process {
                     None => Box::new(PacketArrival { id, sender, from, packet }),
                 };
                 if let Some(duplicate) = duplicate {
-                    world.schedule(start.add_nanos(duplicate), host, epoch, EventKind::Packet(arrival.clone()));
+                    world.schedule(
+                        start.add_nanos(duplicate),
+                        host,
+                        epoch,
+                        EventKind::Packet(arrival.clone()),
+                    );
                 }
                 world.schedule(start.add_nanos(delivered), host, epoch, EventKind::Packet(arrival));
             }
@@ -246,9 +251,18 @@ impl Process {
     ) -> u64 {
         let bytes = state.map_or(0, exchange_bytes);
         let id = world.traffic.record(MessageKind::PushPull, bytes);
-        let ExchangeLeg { is_reply: is_reply, is_join: is_join } = leg;
-        let carries_traced_heartbeat = state.is_some_and(|state| world.trace_send(GossipPayload::Exchange(state)));
-        let event = || JournalEvent::PushPull { id, to, arrives, answer: is_reply, join: is_join, bytes, followed: carries_traced_heartbeat };
+        let ExchangeLeg { is_reply, is_join } = leg;
+        let carries_traced_heartbeat =
+            state.is_some_and(|state| world.trace_send(GossipPayload::Exchange(state)));
+        let event = || JournalEvent::PushPull {
+            id,
+            to,
+            arrives,
+            answer: is_reply,
+            join: is_join,
+            bytes,
+            followed: carries_traced_heartbeat,
+        };
         world.record_sent(self.pod, event);
         id
     }
@@ -262,7 +276,8 @@ impl Process {
             let text = format!("discarding stream with unacceptable label {label:?}");
             self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
             if let Some(latency) = latency {
-                let event = EventKind::StreamFailed { exchange: request.exchange, error: StreamError::Closed };
+                let event =
+                    EventKind::StreamFailed { exchange: request.exchange, error: StreamError::Closed };
                 world.schedule(world.now + latency, request.sender, request.epoch, event);
             }
             return;
@@ -298,8 +313,9 @@ impl Process {
             world.trace_receive((from, self.pod), reply.id, GossipPayload::Exchange(&reply.state));
         }
         let now = world.now;
-        let has_left =
-            self.with_memberlist(world, |memberlist, kv, out| memberlist.handle_push_pull_reply(now, &reply.state, kv, out));
+        let has_left = self.with_memberlist(world, |memberlist, kv, out| {
+            memberlist.handle_push_pull_reply(now, &reply.state, kv, out)
+        });
         if exchange.name.is_none() {
             self.with_joiner(pod, world, |joiner, ctx| joiner.on_exchange_done(Ok(()), ctx));
         }

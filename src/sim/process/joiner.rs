@@ -145,7 +145,8 @@ impl Joiner {
     /// cancellation after the attempt.
     pub fn stop(&mut self, now: Instant) -> Option<LogLine> {
         let task = self.task.take().filter(|task| task.kind == JoinKind::Startup)?;
-        let error = task.previous_attempt_error.unwrap_or_else(|| "joining memberlist: context canceled".into());
+        let error =
+            task.previous_attempt_error.unwrap_or_else(|| "joining memberlist: context canceled".into());
         Some(join_failed_line(error, duration::format(now.since(task.started_at))))
     }
 
@@ -356,8 +357,8 @@ impl Joiner {
         }
         let Some(current) = task.current.take() else { return };
         task.joined_count += current.reached_count;
-        let error =
-            (current.reached_count == 0 && !current.errors.is_empty()).then(|| format_multierror(&current.errors));
+        let error = (current.reached_count == 0 && !current.errors.is_empty())
+            .then(|| format_multierror(&current.errors));
         if let JoinKind::FastJoin { to_join } = &mut task.kind {
             *to_join -= current.reached_count as i64;
             if let Some(error) = &error {

@@ -240,8 +240,9 @@ impl ModuleInstance {
 
     /// Whether the module has been told to stop and all its dependents have ended.
     pub fn can_stop(&self, modules: &[Self]) -> bool {
-        let is_dependent =
-            |other: &&Self| other.dependency_indices(modules).any(|index| modules[index].module == self.module);
+        let is_dependent = |other: &&Self| {
+            other.dependency_indices(modules).any(|index| modules[index].module == self.module)
+        };
         self.state == ServiceState::Lingering
             && modules.iter().filter(is_dependent).all(|other| other.state.is_terminal())
     }
@@ -249,8 +250,10 @@ impl ModuleInstance {
     /// The dependency that blocks this module's start. dskit checks dependencies in the random order of a Go
     /// map, and waits for the first one that is not running.
     pub(crate) fn blocked_by(&self, modules: &[Self], prng: &mut Prng) -> Option<usize> {
-        let pending: Vec<_> =
-            self.dependency_indices(modules).filter(|index| modules[*index].state != ServiceState::Running).collect();
+        let pending: Vec<_> = self
+            .dependency_indices(modules)
+            .filter(|index| modules[*index].state != ServiceState::Running)
+            .collect();
         (!pending.is_empty()).then(|| pending[prng.index(pending.len())])
     }
 
@@ -316,11 +319,7 @@ mod tests {
         let dependency_names = |target, name: &str| {
             let modules = modules_for(target, &RINGS);
             let instance = modules.iter().find(|instance| instance.module.name == name).unwrap();
-            instance
-                .dependency_indices(&modules)
-                .map(|index| modules[index].module.name)
-                .into_iter()
-                .collect::<Vec<_>>()
+            instance.dependency_indices(&modules).map(|index| modules[index].module.name).collect::<Vec<_>>()
         };
         assert_eq!(dependency_names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
         assert_eq!(dependency_names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);

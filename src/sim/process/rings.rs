@@ -416,7 +416,9 @@ impl Process {
                 let written = (!world.central.is_down())
                     .then(|| world.central.cas(owner, self.rings[ring_index].key, version, &pending.edit));
                 if written == Some(true) {
-                    world.add_to_fingerprint(u64::from(self.pod) << 8 | u64::from(self.rings[ring_index].key.0));
+                    world.add_to_fingerprint(
+                        u64::from(self.pod) << 8 | u64::from(self.rings[ring_index].key.0),
+                    );
                     self.notify_watchers(ring_index, owner, request_delay, world);
                 }
                 world.schedule(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Process;
-use super::config::{enabled_rings, heartbeat_timeout, memberlist_options, ring_slots, memberlist_config};
+use super::config::{enabled_rings, heartbeat_timeout, memberlist_config, memberlist_options, ring_slots};
 use super::modules::{self, RingRole, ServiceState};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;

@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use crate::dskit::memberlist::Memberlist;
 use crate::sim::events::event::{Event, EventKind};
-use crate::sim::{Command, Options, OptionsError, Pod, Scenario, Simulation, GoDuration, Target, TimedCommand};
+use crate::sim::{
+    Command, GoDuration, Options, OptionsError, Pod, Scenario, Simulation, Target, TimedCommand,
+};
 
 /// An animation frame cannot end in the middle of an event, so each event must be short.
 const MAX_WORK_PER_EVENT: u128 = 25_000;

@@ -88,9 +88,13 @@ impl Command {
             Self::Disk { pod, full: false } => format!("the disk of {pod} has room again"),
             Self::WalReplay { pod, takes: duration } => format!("{pod} will replay its log for {duration}"),
             Self::Init { pod, takes: memberlist_delay, modules: modules_delay } => {
-                format!("{pod} will take {memberlist_delay} to begin, and {modules_delay} to build its modules")
+                format!(
+                    "{pod} will take {memberlist_delay} to begin, and {modules_delay} to build its modules"
+                )
             }
-            Self::FinalSleep { pod, takes: duration } => format!("{pod} will have a final_sleep of {duration}"),
+            Self::FinalSleep { pod, takes: duration } => {
+                format!("{pod} will have a final_sleep of {duration}")
+            }
             Self::Bind { pod, bind, advertise, taken: is_port_taken } => {
                 let port_note = if *is_port_taken { ", where the port is taken" } else { "" };
                 format!("{pod} will bind to {bind:?} and advertise {advertise:?}{port_note}")

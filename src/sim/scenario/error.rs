@@ -1,6 +1,6 @@
 //! The errors for invalid commands and scenarios.
 
-use crate::sim::{OptionsError, GoDuration};
+use crate::sim::{GoDuration, OptionsError};
 
 /// Why a command was rejected. A rejected command changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -10,7 +10,7 @@ pub(super) mod validate;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Options, GoDuration};
+use super::{GoDuration, Options};
 use crate::base::json::{self, JsonError};
 
 /// A cluster, the commands for it, and the expected results.
@@ -70,9 +70,7 @@ pub enum Command {
         dark: bool,
     },
     /// Sends SIGTERM to a pod's process, and SIGKILL when the grace period ends.
-    Terminate {
-        pod: String,
-    },
+    Terminate { pod: String },
     /// Starts pods that are down. A single pod can be given a new name or address.
     Start {
         pod: String,
@@ -83,13 +81,9 @@ pub enum Command {
         address: Option<String>,
     },
     /// Pauses a process: SIGSTOP, a long garbage collection, or no CPU time. Its kernel keeps running.
-    Pause {
-        pod: String,
-    },
+    Pause { pod: String },
     /// Resumes a paused process.
-    Resume {
-        pod: String,
-    },
+    Resume { pod: String },
     /// Steps a pod's clock.
     Clock {
         pod: String,
@@ -98,20 +92,11 @@ pub enum Command {
     },
     /// Splits the network into parts that can't reach each other. Each part lists pod names, `zone:NAME` or
     /// `group:NAME`. Unlisted pods belong to the first part.
-    Partition {
-        parts: Vec<Vec<String>>,
-    },
+    Partition { parts: Vec<Vec<String>> },
     /// Drops all traffic in one direction.
-    Cut {
-        from: String,
-        to: String,
-    },
+    Cut { from: String, to: String },
     /// Delays all traffic in one direction.
-    Clog {
-        from: String,
-        to: String,
-        delay: GoDuration,
-    },
+    Clog { from: String, to: String, delay: GoDuration },
     /// Drops a share of the traffic in one direction, if that exceeds the whole network's loss. 0 removes the
     /// link's loss.
     LinkLoss {
@@ -121,10 +106,7 @@ pub enum Command {
         millionths: u32,
     },
     /// Heals one direction of a link: removes its cut, delay and loss. Partitions stay.
-    Mend {
-        from: String,
-        to: String,
-    },
+    Mend { from: String, to: String },
     /// Blocks a pod's memberlist port, like a network policy does, or opens it again.
     BlockPort {
         pod: String,
@@ -169,23 +151,13 @@ pub enum Command {
     /// Changes workload settings. Omitted fields stay unchanged.
     Workload(WorkloadChange),
     /// Takes the name server down, or brings it back.
-    Dns {
-        down: bool,
-    },
+    Dns { down: bool },
     /// Takes the central store down, or brings it back.
-    Store {
-        down: bool,
-    },
+    Store { down: bool },
     /// Fills a pod's disk, or frees it.
-    Disk {
-        pod: String,
-        full: bool,
-    },
+    Disk { pod: String, full: bool },
     /// Sets how long the replay of the write-ahead log takes at the pod's next start.
-    WalReplay {
-        pod: String,
-        takes: GoDuration,
-    },
+    WalReplay { pod: String, takes: GoDuration },
     /// Sets how long a pod's next process takes to start. Later processes use `deployment.init` again.
     Init {
         pod: String,
@@ -195,10 +167,7 @@ pub enum Command {
         modules: GoDuration,
     },
     /// Sets a pod's `final_sleep`, effective from its next start.
-    FinalSleep {
-        pod: String,
-        takes: GoDuration,
-    },
+    FinalSleep { pod: String, takes: GoDuration },
     /// Sets the addresses that a pod's memberlist binds to and advertises at its next start.
     Bind {
         pod: String,
@@ -228,17 +197,11 @@ pub enum Command {
         lines: u64,
     },
     /// Sends one query to the querier in the pod `via`.
-    Query {
-        via: String,
-    },
+    Query { via: String },
     /// Requests `/ready`, which starts an ingester's `min_ready_duration`.
-    Ready {
-        pod: String,
-    },
+    Ready { pod: String },
     /// Restarts a group's pods one at a time, starting with the last, and waits for each to be ready.
-    Rollout {
-        group: String,
-    },
+    Rollout { group: String },
     /// Restarts groups as Grafana's rollout operator does with the `OnDelete` strategy. Within a group,
     /// several pods restart at once, starting with the first. The next group begins when all pods are ready.
     OperatorRollout {
@@ -248,10 +211,7 @@ pub enum Command {
         max_unavailable: Option<usize>,
     },
     /// Starts or stops pods until a group has this many. The last ones stop first.
-    Scale {
-        group: String,
-        count: usize,
-    },
+    Scale { group: String, count: usize },
 }
 
 /// Changes to the settings in `options.workload`.

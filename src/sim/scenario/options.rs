@@ -516,7 +516,11 @@ impl Default for IngesterOptions {
 
 impl Default for CentralStoreOptions {
     fn default() -> Self {
-        Self { latency_min: GoDuration::millis(1), latency_max: GoDuration::millis(5), watch_delay: GoDuration::millis(10) }
+        Self {
+            latency_min: GoDuration::millis(1),
+            latency_max: GoDuration::millis(5),
+            watch_delay: GoDuration::millis(10),
+        }
     }
 }
 
@@ -578,7 +582,8 @@ impl Default for WorkloadOptions {
 
 impl LifecyclerOptions {
     /// With this period, `common.ring` counts as unset, and each ring uses its own default.
-    pub const DEFAULT_HEARTBEAT_PERIOD: GoDuration = default_go_duration("ingester.lifecycler.heartbeat_period");
+    pub const DEFAULT_HEARTBEAT_PERIOD: GoDuration =
+        default_go_duration("ingester.lifecycler.heartbeat_period");
 }
 
 impl DnsOptions {

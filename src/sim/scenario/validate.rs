@@ -6,7 +6,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 
 use crate::sim::network::dns::HostPort;
-use crate::sim::{Options, OptionsError, GoDuration, StoreKind};
+use crate::sim::{GoDuration, Options, OptionsError, StoreKind};
 
 pub const MAX_PODS: usize = 10_000;
 
@@ -46,7 +46,8 @@ impl Options {
                     "an IPv4 address or nothing",
                 );
             }
-            if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < GoDuration::millis(1)) {
+            if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < GoDuration::millis(1))
+            {
                 return invalid(
                     &format!("groups[{index}].heartbeat_timeout"),
                     timeout.to_string(),

@@ -83,9 +83,10 @@ pub(super) fn resume_gossip(
                 .collect::<Vec<_>>()
         });
         let rings = rings.iter().zip(&values).zip(stale_heartbeats);
-        let rings =
-            rings.map(|((ring, value), stale_heartbeats)| (ring.key, value.with_older_heartbeats(stale_heartbeats.into_iter())));
-        let WarmProcess { process, gossip_time: gossip_time, .. } = &mut processes[*index];
+        let rings = rings.map(|((ring, value), stale_heartbeats)| {
+            (ring.key, value.with_older_heartbeats(stale_heartbeats.into_iter()))
+        });
+        let WarmProcess { process, gossip_time, .. } = &mut processes[*index];
         std::mem::swap(&mut process.kv.registry, &mut world.updates);
         process.kv.resume(rings, [&own, &others]);
         std::mem::swap(&mut process.kv.registry, &mut world.updates);
@@ -121,12 +122,14 @@ fn start_memberlists(
         state_change: Instant::START,
     };
     let nodes: Vec<_> = node_args.iter().map(node_state).collect();
-    let outputs = indices.iter().zip(node_args).map(|(index, MemberlistArgs { config, name, address, prng })| {
-        let WarmProcess { process, gossip_time: gossip_time, .. } = &mut processes[*index];
-        let mut out = Vec::new();
-        process.swim = Some(Memberlist::warm_start(config, name, address, prng, &nodes, *gossip_time, &mut out));
-        out
-    });
+    let outputs =
+        indices.iter().zip(node_args).map(|(index, MemberlistArgs { config, name, address, prng })| {
+            let WarmProcess { process, gossip_time, .. } = &mut processes[*index];
+            let mut out = Vec::new();
+            process.swim =
+                Some(Memberlist::warm_start(config, name, address, prng, &nodes, *gossip_time, &mut out));
+            out
+        });
     outputs.collect()
 }
 
@@ -183,8 +186,11 @@ fn run_warm_up(
         })
         .collect();
     for (node, outputs) in outputs.iter().enumerate() {
-        let probe_interval =
-            processes[indices[node]].process.swim.as_ref().map(|memberlist| memberlist.config().probe_interval);
+        let probe_interval = processes[indices[node]]
+            .process
+            .swim
+            .as_ref()
+            .map(|memberlist| memberlist.config().probe_interval);
         for output in outputs {
             let NodeOutput::Timer { at, timer } = output else { continue };
             let (event, interval) = match timer {
@@ -202,7 +208,8 @@ fn run_warm_up(
     let mut warm_up = GossipWarmUp::new(nodes, replaces, limit as usize, nanos(flight_time));
     warm_up.run(events, |node| {
         let memberlist = processes[indices[node]].process.swim.as_mut();
-        let chosen = memberlist.map(|memberlist| memberlist.gossip_target_names::<MemberlistKv>(Instant::START));
+        let chosen =
+            memberlist.map(|memberlist| memberlist.gossip_target_names::<MemberlistKv>(Instant::START));
         // Each node's name is its index.
         chosen.into_iter().flatten().map(|name| name.0 as usize).collect()
     });

@@ -50,7 +50,8 @@ impl SettledRing {
             let saved = pods[warm.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists);
             let saved = saved.cloned().unwrap_or_default();
             taken_tokens.extend(saved.iter().copied());
-            let generated = generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken_tokens);
+            let generated =
+                generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken_tokens);
             taken_tokens.extend(generated.iter().copied());
             let tokens: Tokens = saved.iter().chain(generated.iter()).copied().collect();
             let identity = lifecycler.identity();

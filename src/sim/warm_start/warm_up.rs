@@ -175,10 +175,7 @@ mod tests {
         assert_eq!(queued(20), [vec![(0, 1)], vec![(0, 0)], vec![], vec![]]);
         assert_eq!(queued(40), [vec![], vec![(0, 2)], vec![(0, 1)], vec![(0, 0)]]);
         assert_eq!(queued(70), [vec![], vec![], vec![], vec![]]);
-        assert_eq!(
-            run_circle(&[(5, 0)], vec![None], 30).missing_updates(3).into_iter().collect::<Vec<_>>(),
-            [0]
-        );
+        assert_eq!(run_circle(&[(5, 0)], vec![None], 30).missing_updates(3).collect::<Vec<_>>(), [0]);
     }
 
     #[test]

@@ -21,7 +21,8 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
             None => partitions.push(vec![pod]),
         }
     }
-    let names = |partition: Vec<&Pod>| partition.into_iter().map(|pod| pod.name.to_string()).collect::<Vec<_>>();
+    let names =
+        |partition: Vec<&Pod>| partition.into_iter().map(|pod| pod.name.to_string()).collect::<Vec<_>>();
     let mut partitions: Vec<_> = partitions.into_iter().map(names).collect();
     if simulation.pods.len() > MAX_PODS_FULLY_LISTED {
         // Pods that aren't listed end up in the first partition, so the largest one needs no names.

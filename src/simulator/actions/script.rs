@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::{Command, ScenarioError, Simulation, GoDuration, TimedCommand, WorkloadChange};
+use crate::sim::{Command, GoDuration, ScenarioError, Simulation, TimedCommand, WorkloadChange};
 
 /// Why the input fields don't form a valid command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -112,7 +112,10 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
         ("DNS down or up", Command::Dns { down: true }),
         ("Ring store down or up", Command::Store { down: true }),
         ("Disk full or not", Command::Disk { pod: pod.clone(), full: true }),
-        ("Length of the next WAL replay", Command::WalReplay { pod: pod.clone(), takes: GoDuration::secs(30) }),
+        (
+            "Length of the next WAL replay",
+            Command::WalReplay { pod: pod.clone(), takes: GoDuration::secs(30) },
+        ),
         (
             "Length of the next start",
             Command::Init { pod: pod.clone(), takes: one_second, modules: one_second },
@@ -185,8 +188,11 @@ mod tests {
 
     #[test]
     fn commands_run_in_order_of_time_then_index() {
-        let step =
-            |at: u64| TimedCommand { at: GoDuration::secs(at), command: Command::Heal {}, note: String::new() };
+        let step = |at: u64| TimedCommand {
+            at: GoDuration::secs(at),
+            command: Command::Heal {},
+            note: String::new(),
+        };
         let steps = [step(5), step(1), step(5)];
         assert_eq!(execution_order(&steps), [1, 0, 2]);
         assert_eq!(

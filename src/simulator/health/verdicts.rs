@@ -265,7 +265,13 @@ fn write_verdict(
         Err(error) if candidate_count == 0 => format!("Pushes fail: {error}"),
         Err(error) => format!("Pushes to this stream fail: {error}"),
     };
-    RequestVerdict { service: push.service, word: push_label(push), sentence: summary, arithmetic: details, culprits }
+    RequestVerdict {
+        service: push.service,
+        word: push_label(push),
+        sentence: summary,
+        arithmetic: details,
+        culprits,
+    }
 }
 
 /// Widens one stream's verdict to all streams: pushes of one stream may work while others fail.
@@ -329,7 +335,13 @@ fn read_verdict(
         Err(error) if ring.topology().tokens().is_empty() => format!("Queries fail: {error}"),
         Err(error) => format!("All queries fail: {error}"),
     };
-    RequestVerdict { service: query.service, word: query_label(query).into(), sentence: summary, arithmetic: details, culprits }
+    RequestVerdict {
+        service: query.service,
+        word: query_label(query).into(),
+        sentence: summary,
+        arithmetic: details,
+        culprits,
+    }
 }
 
 fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
@@ -366,12 +378,21 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
             format!("A starting ingester is not ready: {error}"),
         ),
     };
-    RequestVerdict { service: availability, word: label.into(), sentence: summary, arithmetic: details, culprits }
+    RequestVerdict {
+        service: availability,
+        word: label.into(),
+        sentence: summary,
+        arithmetic: details,
+        culprits,
+    }
 }
 
 fn append_culprits(ring: &Ring, culprits: &[u32], now: WallTime, details: &mut Vec<String>) {
     details.extend(
-        culprits.iter().take(MAX_LISTED_INSTANCES).map(|index| format!("{}.", describe_instance(ring, *index, now))),
+        culprits
+            .iter()
+            .take(MAX_LISTED_INSTANCES)
+            .map(|index| format!("{}.", describe_instance(ring, *index, now))),
     );
     if culprits.len() > MAX_LISTED_INSTANCES {
         details.push(format!("And {} more.", culprits.len() - MAX_LISTED_INSTANCES));
@@ -472,8 +493,14 @@ mod tests {
         ] {
             let (ring, now, cache) =
                 (test_ring(entries), WallTime::from_unix_secs(NOW), &mut PushOutcomeCache::default());
-            let result =
-                compute_verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), cache);
+            let result = compute_verdicts(
+                Some(&ring),
+                now,
+                "fake",
+                &labels,
+                |instance| !dead.contains(&instance),
+                cache,
+            );
             let mut output = format!("{} ingesters, dead: {dead:?}\n", entries.len());
             for verdict in [result.write, result.read, result.ready] {
                 output += &format!("  {}: {}\n", verdict.word, verdict.sentence);
@@ -491,13 +518,23 @@ mod tests {
         let verdicts_with_dead = |dead: &'static [u32]| {
             let now = WallTime::from_unix_secs(NOW);
             let cache = &mut PushOutcomeCache::default();
-            compute_verdicts(Some(&ring), now, "fake", &labels, move |instance| !dead.contains(&instance), cache)
+            compute_verdicts(
+                Some(&ring),
+                now,
+                "fake",
+                &labels,
+                move |instance| !dead.contains(&instance),
+                cache,
+            )
         };
         let one_dead = verdicts_with_dead(&[1]);
         assert_eq!(one_dead.write.word, "2 of 3 copies, no spare");
         assert!(one_dead.write.sentence.contains(" used up: loki-1 "), "{one_dead:?}");
         let two_dead = verdicts_with_dead(&[1, 2]);
-        assert_eq!(availabilities(&two_dead), [Availability::Fails, Availability::Fails, Availability::Works]);
+        assert_eq!(
+            availabilities(&two_dead),
+            [Availability::Fails, Availability::Fails, Availability::Works]
+        );
         assert!(two_dead.read.sentence.contains(", but loki-1 and loki-2 "), "{two_dead:?}");
     }
 
@@ -508,8 +545,15 @@ mod tests {
         let now = WallTime::from_unix_secs(NOW);
         let mut cache = PushOutcomeCache::default();
         let mut push_verdict_with_dead = |dead: &[u32]| {
-            compute_verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), &mut cache)
-                .write
+            compute_verdicts(
+                Some(&ring),
+                now,
+                "fake",
+                &labels,
+                |instance| !dead.contains(&instance),
+                &mut cache,
+            )
+            .write
         };
         assert_eq!(push_verdict_with_dead(&[]).word, "pushes work");
         // The traced stream's own replicas are on instances 0, 1 and 2.
@@ -535,7 +579,10 @@ mod tests {
     #[test]
     fn one_unhealthy_ingester_of_three_only_blocks_readiness() {
         let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)])));
-        assert_eq!(availabilities(&verdicts), [Availability::NoSpare, Availability::NoSpare, Availability::Fails]);
+        assert_eq!(
+            availabilities(&verdicts),
+            [Availability::NoSpare, Availability::NoSpare, Availability::Fails]
+        );
         assert_eq!(verdicts.write.culprits, [1]);
         assert_eq!(
             verdicts.ready.sentence,

@@ -262,10 +262,10 @@ mod tests {
     #[test]
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
         let names: Vec<_> = ENDINGS.iter().map(|(name, ..)| *name).collect();
-        assert_eq!(names, catalog::names().into_iter().collect::<Vec<_>>());
+        assert_eq!(names, catalog::names().collect::<Vec<_>>());
         let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
         let files = std::fs::read_dir(lessons_dir).unwrap().map(|file| file.unwrap().file_name());
-        let files: Vec<_> = files.map(|file| file.into_string().unwrap()).into_iter().collect();
+        let files: Vec<_> = files.map(|file| file.into_string().unwrap()).collect();
         for (name, conclusion, lesson) in ENDINGS {
             assert!(conclusion.len() < 100, "{name} needs more than a caption");
             let exists = |lesson: &str| files.iter().any(|file| file.ends_with(&format!("-{lesson}.md")));

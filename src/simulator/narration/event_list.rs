@@ -47,8 +47,11 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
     };
     // A repeated event is only listed once.
     let mut seen = BTreeSet::new();
-    let relevant =
-        milestones[..past_count].iter().rev().filter(is_relevant).filter(|milestone| seen.insert(&milestone.text));
+    let relevant = milestones[..past_count]
+        .iter()
+        .rev()
+        .filter(is_relevant)
+        .filter(|milestone| seen.insert(&milestone.text));
     let mut events = Vec::<TimelineEvent>::new();
     // Pods that become ready one after another are merged into one event.
     let mut ready_count = 0;
@@ -121,7 +124,7 @@ mod tests {
     fn timeline_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
         go_to(simulator, Instant::START + Duration::from_secs(second));
         let events = timeline_events(simulator.current(), pod).into_iter();
-        events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)).into_iter().collect()
+        events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)).collect()
     }
 
     #[test]

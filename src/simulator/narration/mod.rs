@@ -8,7 +8,7 @@ mod outlook;
 
 use std::time::Duration;
 
-use outlook::{ALL_HEALTHY, cut_off_note, next_loss_warning, describe_impact};
+use outlook::{ALL_HEALTHY, cut_off_note, describe_impact, next_loss_warning};
 
 use super::health::reachability::missing_entry_points;
 use super::health::verdicts::AffectedStreams;
@@ -138,7 +138,9 @@ fn describe_partition(run: &Branch, diagram: &ClusterDiagram) -> String {
     let (split_text, ring_note) = match (diagram.ring_count(), has_noticed) {
         (0..=2, true) => ("in two".to_owned(), "Each side believes that the other is gone."),
         (0..=2, false) => ("in two".to_owned(), "Neither ring shows it yet."),
-        (ring_count, true) => (format!("into {ring_count} parts"), "Each part believes that the others are gone."),
+        (ring_count, true) => {
+            (format!("into {ring_count} parts"), "Each part believes that the others are gone.")
+        }
         (ring_count, false) => (format!("into {ring_count} parts"), "No ring shows it yet."),
     };
     join_sentences([&*format!("The network is cut {split_text}."), ring_note, &describe_impact(run, diagram)])
@@ -200,8 +202,8 @@ impl<'r> Narrator<'r> {
     /// All missing ingesters, except those removed by a scale-down.
     fn lost_ingesters(&self) -> Vec<LostIngester<'r>> {
         let ingesters = self.view.ingesters.iter();
-        let missing =
-            ingesters.filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
+        let missing = ingesters
+            .filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
         let to_lost_ingester = |ingester: &'r IngesterView| {
             let pod = self.pod(ingester);
             if pod.is_some_and(|pod| self.simulation().is_scaled_down(pod)) {
@@ -346,13 +348,19 @@ impl<'r> Narrator<'r> {
             (true, false) => "them".to_owned(),
             (false, _) => names,
         };
-        Some(self.with_impact(&join_sentences([&*loss_sentence, &self.describe_ring_state(&recent, &referent)])))
+        Some(
+            self.with_impact(&join_sentences([
+                &*loss_sentence,
+                &self.describe_ring_state(&recent, &referent),
+            ])),
+        )
     }
 
     /// Describes entries that stayed in the ring after their pods were removed by a scale-down.
     fn describe_stale_entries(&self) -> Option<String> {
         let is_stale = |ingester: &&IngesterView| {
-            let is_scaled_down = || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
+            let is_scaled_down =
+                || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
             ingester.process == ProcessState::Down && ingester.entry.is_some() && is_scaled_down()
         };
         let stale: Vec<_> = self.view.ingesters.iter().filter(is_stale).collect();
@@ -433,7 +441,8 @@ impl<'r> Narrator<'r> {
                 },
             ),
         };
-        let outage_note = format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store_label()));
+        let outage_note =
+            format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store_label()));
         let impact = describe_impact(self.run, self.diagram);
         // Without heartbeats, failure is only a matter of time.
         let impact = if impact == ALL_HEALTHY { "Nothing fails yet." } else { &impact };
@@ -496,7 +505,8 @@ impl<'r> Narrator<'r> {
                 format!("{} {verb} starting and won’t respond until {replay_clause}.", sentence_case(&names));
             return Some(self.with_impact(&text));
         }
-        let waiting_count = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
+        let waiting_count =
+            ingesters.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
         if !leaving.is_empty() {
             let (verb, pronoun) = (is_or_are(leaving.len()), if leaving.len() == 1 { "it" } else { "them" });
             let names = list_names(&leaving, self.simulation());
@@ -513,7 +523,10 @@ impl<'r> Narrator<'r> {
             (0, count, _) => Some(format!("{} {} starting.", format_ingester_count(count), is_or_are(count))),
             (_, 0, waiting_count) => {
                 let verb = if waiting_count == 1 { "hasn’t" } else { "haven’t" };
-                let text = format!("{waiting_count} of {} {verb} started yet.", format_ingester_count(ingesters.len()));
+                let text = format!(
+                    "{waiting_count} of {} {verb} started yet.",
+                    format_ingester_count(ingesters.len())
+                );
                 Some(self.with_impact(&text))
             }
             (_, count, _) => {
@@ -532,9 +545,11 @@ impl<'r> Narrator<'r> {
         let is_awaited =
             |ingester: &&IngesterView| self.pod(ingester).is_some_and(|pod| pod.is_up() && !pod.ready);
         let awaited = self.view.ingesters.iter().find(is_awaited)?;
-        let started_ago = self.entered_phase_at(awaited, Phase::Up).map(|at| self.format_ago(at)).unwrap_or_default();
+        let started_ago =
+            self.entered_phase_at(awaited, Phase::Up).map(|at| self.format_ago(at)).unwrap_or_default();
         let name = &awaited.name;
-        let text = format!("{name} started {started_ago} and isn’t ready yet; the rolling restart waits for it.");
+        let text =
+            format!("{name} started {started_ago} and isn’t ready yet; the rolling restart waits for it.");
         Some(self.with_impact(&text))
     }
 

@@ -53,7 +53,8 @@ const fn request_kinds(flags: [bool; 2]) -> Option<&'static str> {
 pub(super) fn describe_impact(run: &Branch, diagram: &ClusterDiagram) -> String {
     let statuses: Vec<_> = diagram.request_statuses().collect();
     let push_failure_count = statuses.iter().filter(|status| status.failing != AffectedStreams::None).count();
-    let query_failure_count = statuses.iter().filter(|status| status.query.service == Availability::Fails).count();
+    let query_failure_count =
+        statuses.iter().filter(|status| status.query.service == Availability::Fails).count();
     let location = |failure_count: usize| match (statuses.len(), failure_count) {
         (0 | 1, _) => "",
         (2, 1) => " on one side",
@@ -61,22 +62,37 @@ pub(super) fn describe_impact(run: &Branch, diagram: &ClusterDiagram) -> String 
         (total, failure_count) if total == failure_count => " everywhere",
         _ => " in some parts of the cluster",
     };
-    let push_subject =
-        if statuses.iter().any(|status| status.failing == AffectedStreams::Some) { "some pushes" } else { "pushes" };
+    let push_subject = if statuses.iter().any(|status| status.failing == AffectedStreams::Some) {
+        "some pushes"
+    } else {
+        "pushes"
+    };
     match (push_failure_count, query_failure_count) {
         _ if statuses.is_empty() => String::new(),
-        (0, 0) => match (cut_off_note(run, diagram), recently_failed_kinds(run), next_loss_warning(diagram)) {
-            (Some(text), ..) => text,
-            (_, Some(kinds), _) => format!("Some {kinds} failed in the last 30 s."),
-            (_, _, Some(risk)) => format!("Nothing fails yet, but {risk}."),
-            (None, None, None) => ALL_HEALTHY.into(),
-        },
+        (0, 0) => {
+            match (cut_off_note(run, diagram), recently_failed_kinds(run), next_loss_warning(diagram)) {
+                (Some(text), ..) => text,
+                (_, Some(kinds), _) => format!("Some {kinds} failed in the last 30 s."),
+                (_, _, Some(risk)) => format!("Nothing fails yet, but {risk}."),
+                (None, None, None) => ALL_HEALTHY.into(),
+            }
+        }
         (0, _) => format!("Queries fail{}; pushes still work.", location(query_failure_count)),
-        (_, 0) => format!("{} fail{}; queries still work.", capitalize_ascii(push_subject), location(push_failure_count)),
+        (_, 0) => format!(
+            "{} fail{}; queries still work.",
+            capitalize_ascii(push_subject),
+            location(push_failure_count)
+        ),
         _ if push_failure_count == query_failure_count && push_subject == "pushes" => {
             format!("Pushes and queries fail{}.", location(query_failure_count))
         }
-        _ if push_failure_count == query_failure_count => format!("Queries and {push_subject} fail{}.", location(query_failure_count)),
-        _ => format!("Queries fail{}, and {push_subject}{}.", location(query_failure_count), location(push_failure_count)),
+        _ if push_failure_count == query_failure_count => {
+            format!("Queries and {push_subject} fail{}.", location(query_failure_count))
+        }
+        _ => format!(
+            "Queries fail{}, and {push_subject}{}.",
+            location(query_failure_count),
+            location(push_failure_count)
+        ),
     }
 }

@@ -157,7 +157,8 @@ fn narration_matches_its_snapshots() {
         let mut simulator = open_scenario(scenario);
         apply_at(&mut simulator, commands);
         let (mut snapshot, mut seen_patterns) = (String::new(), BTreeSet::new());
-        let last_second = commands.last().map_or(simulator.current().duration().0.as_secs(), |(at, _)| at + 90);
+        let last_second =
+            commands.last().map_or(simulator.current().duration().0.as_secs(), |(at, _)| at + 90);
         let first_second = commands.first().map_or(0, |(at, _)| *at);
         // Sample around each event, and every 15 seconds.
         let events = events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);

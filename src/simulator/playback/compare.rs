@@ -43,7 +43,9 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
         ([], []) => [a, b].map(|run| run.name.to_string()),
         (differences, []) => [format!("With {}", summarize(differences)), without_title(differences)],
         ([], differences) => [without_title(differences), format!("With {}", summarize(differences))],
-        (first_only, second_only) => [first_only, second_only].map(|differences| capitalize(&summarize(differences))),
+        (first_only, second_only) => {
+            [first_only, second_only].map(|differences| capitalize(&summarize(differences)))
+        }
     }
 }
 

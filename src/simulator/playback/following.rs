@@ -71,7 +71,9 @@ impl SlowMotion {
 
     /// The virtual time that passes during `real_time`.
     fn virtual_time(&self, real_time: Duration) -> Duration {
-        Duration::from_nanos((real_time.as_nanos() * self.virtual_duration.as_nanos() / DISPLAY_TIME.as_nanos()) as u64)
+        Duration::from_nanos(
+            (real_time.as_nanos() * self.virtual_duration.as_nanos() / DISPLAY_TIME.as_nanos()) as u64,
+        )
     }
 }
 
@@ -97,7 +99,11 @@ impl FollowState {
         };
         let (now, real_time) = (simulation.now(), PlaybackClock::clamp_frame_time(real_time));
         let Some(sent_at) = heartbeat.sent else {
-            branch.advance_to_event(now + WAITING_SPEED.virtual_time(real_time), is_heartbeat_sent, has_budget);
+            branch.advance_to_event(
+                now + WAITING_SPEED.virtual_time(real_time),
+                is_heartbeat_sent,
+                has_budget,
+            );
             return true;
         };
         let slow_motion = self.slow_motion.filter(|slow_motion| slow_motion.sent_at == sent_at);

@@ -19,7 +19,7 @@ use super::clock::PlaybackClock;
 use super::run::branch::{Branch, WORK_SLICE};
 use crate::base::time::Instant;
 use crate::sim::{
-    Command, CommandError, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError, GoDuration,
+    Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
     TimedCommand, first_difference,
 };
 
@@ -164,7 +164,11 @@ impl Simulator {
 
     /// Advances by one animation frame. `real_time` is the duration of the previous frame, and `has_budget`
     /// is called after each slice of work.
-    pub fn advance_frame(&mut self, real_time: Duration, mut has_budget: impl FnMut() -> bool) -> FrameResult {
+    pub fn advance_frame(
+        &mut self,
+        real_time: Duration,
+        mut has_budget: impl FnMut() -> bool,
+    ) -> FrameResult {
         let mut result = FrameResult::default();
         let position_before = (self.now(), self.simulation().event_count());
         match self.pending_job.take() {
@@ -194,7 +198,9 @@ impl Simulator {
                         result.found = Some(Err(search.condition().not_met_message(&reason)));
                         *branch = *saved_branch;
                     }
-                    SearchProgress::Going => self.pending_job = Some(PendingJob::Search { search, saved_branch }),
+                    SearchProgress::Going => {
+                        self.pending_job = Some(PendingJob::Search { search, saved_branch })
+                    }
                 }
             }
             None if self.clock.playing => self.play(real_time, &mut has_budget),
@@ -215,7 +221,10 @@ impl Simulator {
             self.pause();
             result.is_full = true;
         }
-        if (self.now(), self.simulation().event_count()) != position_before || result.found.is_some() || result.is_full {
+        if (self.now(), self.simulation().event_count()) != position_before
+            || result.found.is_some()
+            || result.is_full
+        {
             result.changed = true;
         }
         self.version += u64::from(result.changed);
@@ -274,7 +283,8 @@ impl Simulator {
     /// instant.
     pub fn run_until(&mut self, condition: StopCondition) {
         let search = Box::new(ConditionSearch::new(condition, self.simulation()));
-        self.pending_job = Some(PendingJob::Search { search, saved_branch: Box::new(self.current().clone()) });
+        self.pending_job =
+            Some(PendingJob::Search { search, saved_branch: Box::new(self.current().clone()) });
         self.mark_changed();
     }
 
@@ -456,7 +466,9 @@ impl Simulator {
         match self.undo_stack.pop() {
             None => return,
             Some(UndoEntry::BranchCreated { created: created_name, current, at }) => {
-                if let (Some(created_index), Some(_)) = (index_of(&created_name, self), index_of(&current, self)) {
+                if let (Some(created_index), Some(_)) =
+                    (index_of(&created_name, self), index_of(&current, self))
+                {
                     self.drop_branch(created_index);
                     self.current = index_of(&current, self).unwrap_or(0);
                     self.seek(at);

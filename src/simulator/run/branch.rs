@@ -6,7 +6,8 @@ use std::time::Duration;
 use super::record::RunRecord;
 use crate::base::time::Instant;
 use crate::sim::{
-    AdvanceResult, Scenario, Simulation, SimulationError, GoDuration, TimedCommand, Timeline, first_difference,
+    AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
+    first_difference,
 };
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything

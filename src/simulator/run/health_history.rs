@@ -92,7 +92,9 @@ impl HealthProbe {
                 cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
             }
             let heartbeat_health = ring.health_at(now);
-            for (id, _) in ring.instances().iter().filter(|(_, entry)| !heartbeat_health.is_recent(entry.timestamp)) {
+            for (id, _) in
+                ring.instances().iter().filter(|(_, entry)| !heartbeat_health.is_recent(entry.timestamp))
+            {
                 health.unhealthy += 1;
                 self.unhealthy.insert(Arc::clone(id), ());
             }
@@ -169,7 +171,8 @@ mod tests {
     use crate::sim::{Command, GoDuration};
 
     fn history_from(failures: &[(bool, bool)]) -> HealthHistory {
-        let affected_streams = |is_failing: bool| if is_failing { AffectedStreams::All } else { AffectedStreams::None };
+        let affected_streams =
+            |is_failing: bool| if is_failing { AffectedStreams::All } else { AffectedStreams::None };
         let to_health = |&(pushes, queries): &(bool, bool)| ClusterHealth {
             pushes: affected_streams(pushes),
             queries: affected_streams(queries),
@@ -182,8 +185,9 @@ mod tests {
 
     #[test]
     fn a_recovery_is_only_reported_if_requests_worked_earlier() {
-        let recovery =
-            |failures: &[(bool, bool)], now: u64| history_from(failures).last_recovery(Instant::from_nanos(now));
+        let recovery = |failures: &[(bool, bool)], now: u64| {
+            history_from(failures).last_recovery(Instant::from_nanos(now))
+        };
         let startup = [(true, true), (false, false)];
         assert_eq!(recovery(&startup, 9), None);
         let outage =

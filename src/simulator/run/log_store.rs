@@ -160,8 +160,10 @@ impl StoredLogLine {
         let text = self.text();
         let is_omitted_field = |field: &&str| field.starts_with("ts=") || field.starts_with("caller=");
         // `ts` and `caller` come before `msg`, where no value is quoted.
-        let (prefix, rest) = text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
-        let mut message = prefix.split(' ').filter(|field| !is_omitted_field(field)).collect::<Vec<_>>().join(" ");
+        let (prefix, rest) =
+            text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
+        let mut message =
+            prefix.split(' ').filter(|field| !is_omitted_field(field)).collect::<Vec<_>>().join(" ");
         if let Some(rest) = rest {
             message.push_str(" msg=");
             message.push_str(rest);
@@ -264,7 +266,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::sim::{Command, Scenario, GoDuration, TimedCommand};
+    use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
     use crate::simulator::Branch;
 
     fn at_secs(secs: u64) -> Instant {
@@ -348,7 +350,7 @@ mod tests {
         let has_all_words = |line: &String| {
             ["failed", "suspect", "loki-1"].iter().all(|word| line.to_lowercase().contains(word))
         };
-        assert_eq!(found, all.filter(has_all_words).into_iter().collect::<Vec<_>>());
+        assert_eq!(found, all.filter(has_all_words).collect::<Vec<_>>());
         assert!(found.iter().any(|line| line.contains("Suspect loki-1")), "{found:?}");
         let no_match = LogFilter { text: "suspect loki-99".into(), ..LogFilter::default() };
         assert!(store.view(&no_match).is_empty());
@@ -396,11 +398,8 @@ mod tests {
         let store = advance_to(&mut run, 100);
         let view = store.view(&LogFilter::default());
         let lines = (0..view.len()).map(|row| view.line(row).unwrap());
-        let unknown_callers: Vec<_> = lines
-            .filter(|line| line.component() == "Loki")
-            .map(|line| line.line.caller)
-            .into_iter()
-            .collect();
+        let unknown_callers: Vec<_> =
+            lines.filter(|line| line.component() == "Loki").map(|line| line.line.caller).collect();
         assert_eq!(unknown_callers, [""; 0]);
     }
 

@@ -240,7 +240,8 @@ impl RunRecord {
             _ => self.member_states.insert(Arc::clone(member), state) != Some(state),
         };
         if is_new_state {
-            let (observer_name, member_name) = (pod_name(entry, simulation), member_display_name(member, simulation));
+            let (observer_name, member_name) =
+                (pod_name(entry, simulation), member_display_name(member, simulation));
             let text = match state {
                 MemberState::Suspect => format!("{observer_name} suspects {member_name}"),
                 _ => format!("{observer_name} declares {member_name} dead"),
@@ -329,7 +330,9 @@ impl RunRecord {
             self.history.milestones.push(Milestone { at, node, others, text, ..Milestone::default() });
         }
         let is_starting = !is_single_ring && self.is_starting(at);
-        if let Some(text) = (!is_starting).then(|| self.failure_log.update_failing(at, &self.course)).flatten() {
+        if let Some(text) =
+            (!is_starting).then(|| self.failure_log.update_failing(at, &self.course)).flatten()
+        {
             let cause = self.failure_log.recent_error(at).map(MilestoneCause::Loki);
             let (topic, text) = (MilestoneTopic::Requests, text.into());
             self.history.milestones.push(Milestone { at, topic, text, why: cause, ..Milestone::default() });

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{DisplayedState, ReplicationStrategy, Ring};
-use crate::sim::{Command, Options, PodGroup, Scenario, GoDuration, Target, TimedCommand};
+use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 
 /// When unhealthy instances are stopped.
 const STOPPED_AT: GoDuration = GoDuration::secs(1);

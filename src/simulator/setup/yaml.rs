@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::settings::{self, Setting};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::settings::{self as loki, RingSection};
-use crate::sim::{LifecyclerOptions, Options, GoDuration, StoreKind};
+use crate::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
 
 /// Renders the settings that differ from Loki's defaults, or with `include_defaults` every setting that
 /// Ringside models. Changed values get a comment. Per-pod settings are listed in the header comment.
@@ -121,7 +121,11 @@ fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configura
                 to_value(ring_default),
                 &to_value(ring_default),
             );
-            configuration.add_setting(include_defaults, &ring.key_path("heartbeat_timeout"), to_value(timeout));
+            configuration.add_setting(
+                include_defaults,
+                &ring.key_path("heartbeat_timeout"),
+                to_value(timeout),
+            );
         }
         return;
     }

@@ -5,7 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::TINFLStatus;
-use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF as IN_ONE_PIECE;
+use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF as NON_WRAPPING_OUTPUT;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use xxhash_rust::xxh64::xxh64;
 
@@ -38,7 +38,8 @@ pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     loop {
         let length = bytes.len();
         bytes.resize((2 * length).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);
-        let (status, bytes_read, bytes_written) = decompress(&mut decoder, rest, &mut bytes, length, IN_ONE_PIECE);
+        let (status, bytes_read, bytes_written) =
+            decompress(&mut decoder, rest, &mut bytes, length, NON_WRAPPING_OUTPUT);
         bytes.truncate(length + bytes_written);
         rest = rest.get(bytes_read..).unwrap_or_default();
         match status {

@@ -73,7 +73,10 @@ mod tests {
     #[test]
     fn a_complete_zone_is_named_instead_of_its_ingesters() {
         assert_eq!(format_ingesters("zone-outage", &[1, 4, 7]), "all 3 ingesters in zone-b");
-        assert_eq!(format_ingesters("zone-outage", &[1, 2, 4, 7]), "all 3 ingesters in zone-b and ingester-2");
+        assert_eq!(
+            format_ingesters("zone-outage", &[1, 2, 4, 7]),
+            "all 3 ingesters in zone-b and ingester-2"
+        );
         assert_eq!(format_ingesters("zone-outage", &[1, 4]), "ingester-1 and ingester-4");
         assert_eq!(format_ingesters("six-ingesters", &[0, 1, 2, 3, 4]), "5 ingesters");
     }

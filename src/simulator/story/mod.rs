@@ -6,7 +6,7 @@ pub(super) mod phrases;
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::sim::{Command, Scenario, GoDuration, TimedCommand};
+use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
 
 /// Expectations and commands before this time are about the pods' startup.
 const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
@@ -123,8 +123,9 @@ mod tests {
     #[test]
     fn every_scenario_opens_at_its_start_or_shortly_before_its_first_event() {
         let actual = catalog::all().map(|scenario| (scenario.name.clone(), opening_time(&scenario)));
-        let expected =
-            OPENING_TIMES.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + GoDuration::secs(*at).0));
+        let expected = OPENING_TIMES
+            .iter()
+            .map(|(name, at)| ((*name).to_owned(), Instant::START + GoDuration::secs(*at).0));
         assert_eq!(actual.into_iter().collect::<Vec<_>>(), expected.into_iter().collect::<Vec<_>>());
     }
 
@@ -134,11 +135,7 @@ mod tests {
             let mut simulation = Simulation::from_scenario(&scenario).unwrap();
             simulation.run_until(opening_time(&scenario));
             let health = HealthProbe::default().measure(&simulation);
-            assert!(
-                health.all_requests_work() && health.missing == 0,
-                "{}: {health:?}",
-                scenario.name
-            );
+            assert!(health.all_requests_work() && health.missing == 0, "{}: {health:?}", scenario.name);
         }
     }
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::base::text::plain_plural;
 use crate::base::time::DurationStyle;
-use crate::sim::{Command, Simulation, GoDuration, StoreKind};
+use crate::sim::{Command, GoDuration, Simulation, StoreKind};
 
 /// The display name of the store that holds the rings.
 pub(crate) fn store_name(simulation: &Simulation) -> &'static str {

@@ -31,7 +31,7 @@ use crate::simulator::view::inspect;
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
 use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring, compute_verdicts};
+use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
 
 const SIZE: Size = Size { width: 720.0, height: 480.0 };
 /// The latest time that a walk seeks to.
@@ -142,33 +142,7 @@ impl HeadlessUi {
                     self.simulator.apply_commands(vec![Command::Scale { group, count }]),
                 )
             }
-            5 | 6 => {
-                self.simulator.seek(Instant::START);
-                ("to the start".to_owned(), Ok(()))
-            }
-            7..=9 => {
-                let to = prng.index(MAX_SEEK_SECS);
-                self.simulator.seek(super::at_second(to as u64));
-                (format!("to {to} s"), Ok(()))
-            }
-            10 => {
-                self.simulator.fork();
-                ("branch".to_owned(), Ok(()))
-            }
-            11 => {
-                let run = prng.index(self.simulator.branches().len());
-                self.simulator.select(run);
-                (format!("choose run {run}"), Ok(()))
-            }
-            12 => {
-                let run = prng.index(self.simulator.branches().len());
-                self.simulator.compare(Some(run));
-                (format!("compare with run {run}"), Ok(()))
-            }
-            13 | 14 => {
-                self.simulator.undo();
-                ("undo".to_owned(), Ok(()))
-            }
+            5..=14 => (self.navigate(choice, prng), Ok(())),
             15 => {
                 let factor = ["1", "3", "5"][prng.index(3)];
                 let scenario =
@@ -179,8 +153,7 @@ impl HeadlessUi {
                 (format!("replication factor {factor}"), restart_result)
             }
             16 => {
-                let name =
-                    catalog::names().into_iter().collect::<Vec<_>>()[prng.index(catalog::names().count())];
+                let name = catalog::names().collect::<Vec<_>>()[prng.index(catalog::names().count())];
                 (format!("open {name}"), self.simulator.open(catalog::find(name).unwrap()))
             }
             17 => {
@@ -210,6 +183,39 @@ impl HeadlessUi {
         description + &rejection_note
     }
 
+    /// Moves in time or between runs, which is never rejected, and returns a description.
+    fn navigate(&mut self, choice: usize, prng: &mut Prng) -> String {
+        match choice {
+            5 | 6 => {
+                self.simulator.seek(Instant::START);
+                "to the start".to_owned()
+            }
+            7..=9 => {
+                let to = prng.index(MAX_SEEK_SECS);
+                self.simulator.seek(super::at_second(to as u64));
+                format!("to {to} s")
+            }
+            10 => {
+                self.simulator.fork();
+                "branch".to_owned()
+            }
+            11 => {
+                let run = prng.index(self.simulator.branches().len());
+                self.simulator.select(run);
+                format!("choose run {run}")
+            }
+            12 => {
+                let run = prng.index(self.simulator.branches().len());
+                self.simulator.compare(Some(run));
+                format!("compare with run {run}")
+            }
+            _ => {
+                self.simulator.undo();
+                "undo".to_owned()
+            }
+        }
+    }
+
     /// Computes everything that the UI shows. The selections may be left over from another run.
     fn render(&mut self) {
         finish_in_slices(&mut self.simulator);
@@ -233,9 +239,16 @@ impl HeadlessUi {
             let Some(run) = run else { continue };
             diagram.update(run.simulation(), observer, flight_time);
             // Between two frames, the pointer is hit-tested against the previous frame's layout.
-            let _ = (diagram.hit_test(SIZE.center(), 300.0), diagram.partition_gesture(SIZE.center(), Point::new(710.0, 20.0)));
+            let _ = (
+                diagram.hit_test(SIZE.center(), 300.0),
+                diagram.partition_gesture(SIZE.center(), Point::new(710.0, 20.0)),
+            );
             diagram.paint(&interaction, SIZE, &mut self.scene);
-            let _ = (diagram.hit_test(SIZE.center(), 300.0), diagram.descriptions(), diagram.request_statuses().count());
+            let _ = (
+                diagram.hit_test(SIZE.center(), 300.0),
+                diagram.descriptions(),
+                diagram.request_statuses().count(),
+            );
         }
         self.beliefs.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
         let window = TimeWindow { from: Instant::START, to: record.history.explored };
@@ -246,10 +259,14 @@ impl HeadlessUi {
             None => find_islands(simulation).into_iter().map(|island| island.observer).collect(),
         };
         self.partition_rings.resize_with(partition_observers.len(), Default::default);
-        for (partition_observer, (ring, push_cache)) in partition_observers.into_iter().zip(&mut self.partition_rings) {
+        for (partition_observer, (ring, push_cache)) in
+            partition_observers.into_iter().zip(&mut self.partition_rings)
+        {
             let wall_time = observe_ring(simulation, partition_observer, ring);
-            let responding =
-                ring.as_ref().map(|ring| responding_instances(simulation, partition_observer, ring)).unwrap_or_default();
+            let responding = ring
+                .as_ref()
+                .map(|ring| responding_instances(simulation, partition_observer, ring))
+                .unwrap_or_default();
             let StreamSelection { tenant, labels } = traced_stream();
             compute_verdicts(
                 ring.as_ref(),
@@ -267,7 +284,11 @@ impl HeadlessUi {
             inspect::inspect_link(simulation, node, 0),
             inspect::zone(simulation, node as u16),
             inspect::inspect_cluster(simulation, record.series.samples()),
-            vec![inspect::summary_section(simulation, node, self.ring.as_ref().map(|ring| (ring, wall_time)))],
+            vec![inspect::summary_section(
+                simulation,
+                node,
+                self.ring.as_ref().map(|ring| (ring, wall_time)),
+            )],
         ];
         assert!(sections.iter().all(|group| group.iter().all(|section| !section.title.is_empty())));
         for target in [
@@ -336,7 +357,12 @@ fn a_figure_always_renders_and_has_a_caption() {
                 let probe: FigureProbe = probe_name.parse().unwrap();
                 figure.evaluate(&probe);
             }
-            let _ = (figure.text_alternative(), figure.badges(), figure.pod_to_kill(), figure.selected().cloned());
+            let _ = (
+                figure.text_alternative(),
+                figure.badges(),
+                figure.pod_to_kill(),
+                figure.selected().cloned(),
+            );
         }
     });
 }

@@ -11,7 +11,7 @@ use crate::loki::{Labels, with_service_name};
 use crate::sim::{Command, Process, Scenario, Simulation};
 use crate::simulator::view::ring_view::responding_instances;
 use crate::simulator::view::snapshot::all_agree;
-use crate::simulator::{PushOutcomeCache, observe_ring, compute_verdicts};
+use crate::simulator::{PushOutcomeCache, compute_verdicts, observe_ring};
 
 const SEED_COUNT: u64 = 20;
 const COMMAND_INTERVAL_SECS: u64 = 20;
@@ -90,8 +90,14 @@ fn verdicts_predict_the_outcome_of_requests() {
             let responds = |instance: u32| responding[instance as usize];
             for labels in LABELS {
                 let stream = with_service_name(&Labels::parse(labels).unwrap());
-                let verdict =
-                    compute_verdicts(Some(&ring), now, "fake", &stream, responds, &mut PushOutcomeCache::default());
+                let verdict = compute_verdicts(
+                    Some(&ring),
+                    now,
+                    "fake",
+                    &stream,
+                    responds,
+                    &mut PushOutcomeCache::default(),
+                );
                 let push = service::predict_push(&ring, verdict.trace.unwrap().key, now, responds).service;
                 let predicted = [push == Availability::Fails, verdict.read.service == Availability::Fails];
                 let failed = probe_failures(&simulation, &via.name, labels);

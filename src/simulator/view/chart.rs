@@ -394,7 +394,11 @@ mod tests {
         assert_eq!(messages(3)[0], 10.0, "or of as much as there is");
         assert_eq!(ChartSubject::Pushes.values_at(&series, at_secs(42)).unwrap(), [0.0, 1.0]);
         assert_eq!(ChartSubject::Bytes.format_value(700_000.0), format!("{}/s", text::format_bytes(700_000)));
-        assert_eq!(ChartSubject::Messages.values_at(&series, at_secs(0)).unwrap()[0], 0.0, "nothing was before");
+        assert_eq!(
+            ChartSubject::Messages.values_at(&series, at_secs(0)).unwrap()[0],
+            0.0,
+            "nothing was before"
+        );
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::islands::{Island, find_islands};
-use super::ring_view::{RingViewBuilder, RequestStatus, StreamSelection};
+use super::ring_view::{RequestStatus, RingViewBuilder, StreamSelection};
 use super::{heartbeat_spread, snapshot};
 use crate::base::text::format_list;
 use crate::base::time::Instant;
@@ -277,7 +277,14 @@ impl ClusterDiagram {
                 ..RingInteraction::default()
             };
             let messages = if interaction.reduced_motion { &[][..] } else { &partition.messages };
-            let layout = ring::paint(&partition.view, (messages, flight_timing), ring_interaction, bounds, None, scene);
+            let layout = ring::paint(
+                &partition.view,
+                (messages, flight_timing),
+                ring_interaction,
+                bounds,
+                None,
+                scene,
+            );
             if count > 1 {
                 let position = Point::new(bounds.center().x, bounds.to.y + CAPTION_HEIGHT / 2.0);
                 let hidden_note = match self.hidden_count {

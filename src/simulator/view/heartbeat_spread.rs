@@ -36,7 +36,12 @@ pub(crate) fn deliveries(simulation: &Simulation, flight_time: Duration) -> Vec<
         let (sender_received_at, hops) = arrivals[delivery.from as usize];
         let arrives_at = delivery.heard + flight_time;
         arrivals[delivery.to as usize] = (arrives_at, hops + 1);
-        AnimatedDelivery { delivery: *delivery, departs_at: delivery.heard.max(sender_received_at), arrives_at, hops: hops + 1 }
+        AnimatedDelivery {
+            delivery: *delivery,
+            departs_at: delivery.heard.max(sender_received_at),
+            arrives_at,
+            hops: hops + 1,
+        }
     };
     received.map(animate).collect()
 }
@@ -56,7 +61,8 @@ pub(crate) fn followed_view(
     let mut elapsed = heartbeat.sent.map(|_| Duration::ZERO);
     let mut messages = Vec::new();
     let all_deliveries = deliveries(simulation, flight_time);
-    let is_finished = is_spread_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
+    let is_finished =
+        is_spread_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
     for AnimatedDelivery { delivery, departs_at, arrives_at, .. } in all_deliveries {
         let (from, to) = (view.ingester_index(delivery.from), view.ingester_index(delivery.to));
         if let Some(to) = to.filter(|_| arrives_at <= now) {
@@ -69,7 +75,13 @@ pub(crate) fn followed_view(
             messages.push(HeartbeatHop { message: delivery.id, from, to, done: progress });
         }
     }
-    Some(FollowedHeartbeat { of: origin as u32, since: elapsed, heard: reached, is_over: is_finished, ways: messages })
+    Some(FollowedHeartbeat {
+        of: origin as u32,
+        since: elapsed,
+        heard: reached,
+        is_over: is_finished,
+        ways: messages,
+    })
 }
 
 /// The followed heartbeat and when it was sent; `None` before it is sent.

@@ -48,10 +48,12 @@ fn ring_copy(pod: &Pod) -> Option<RingCopy<'_>> {
 fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec<u32>> {
     // When all ingesters are gone, distributors and queriers still have a ring, but no running process is in it.
     let lists_running_process = |copy: &RingCopy<'_>| running.iter().any(|(pod, _)| copy.contains(&pod.name));
-    let (with_live_entries, orphaned) = running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
+    let (with_live_entries, orphaned) =
+        running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
     let has_recent_heartbeat = |copy: &RingCopy<'_>, pod: &Pod, pods_own_copy: &RingCopy<'_>| {
-        let is_recent =
-            |received: i64| pods_own_copy.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs);
+        let is_recent = |received: i64| {
+            pods_own_copy.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs)
+        };
         copy.heartbeat(&pod.name).is_some_and(is_recent)
     };
     let mut groups = connected_groups(with_live_entries, |(a, a_copy), (b, b_copy)| {

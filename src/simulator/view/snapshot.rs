@@ -484,9 +484,10 @@ fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
             None => true_view.is_empty(),
             Some(RingCopy::Watched(desc)) => DescView::new(desc).first_difference(true_view).is_none(),
             Some(RingCopy::Gossiped(value)) => {
-                let cached = previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
-                let agrees =
-                    cached.unwrap_or_else(|| DescView::from_value(value).first_difference(true_view).is_none());
+                let cached =
+                    previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
+                let agrees = cached
+                    .unwrap_or_else(|| DescView::from_value(value).first_difference(true_view).is_none());
                 previous = Some((value, agrees));
                 agrees
             }

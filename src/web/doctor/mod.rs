@@ -69,8 +69,12 @@ pub(super) fn ClusterPage() -> impl IntoView {
     Effect::new(move || {
         let settings = session.settings.with(RingSettings::to_query);
         let show_connect = session.show_connect.get() && session.is_empty();
-        let hash =
-            input::link::format_hash(&session.polled_addresses(), session.interval.get(), &settings, show_connect);
+        let hash = input::link::format_hash(
+            &session.polled_addresses(),
+            session.interval.get(),
+            &settings,
+            show_connect,
+        );
         if !is_embedded && browser::hash() != hash && is_cluster_route(&browser::hash()) {
             browser::replace_hash(&hash);
         }
@@ -137,7 +141,9 @@ fn FullView() -> impl IntoView {
     let has_sources = Memo::new(move |_| session.tracked_sources.with(|sources| !sources.is_empty()));
     let has_inputs = Memo::new(move |_| !session.is_empty() || session.opening_count.get() > 0);
     let has_lanes = Memo::new(move |_| {
-        session.log_report.with(|report| report.as_ref().is_some_and(|report| logs::summary::has_lanes(report)))
+        session
+            .log_report
+            .with(|report| report.as_ref().is_some_and(|report| logs::summary::has_lanes(report)))
     });
     let has_diagram = move || has_ring.get() || has_lanes.get();
     view! {

@@ -143,7 +143,9 @@ impl ClusterSession {
         let configs = Memo::new(move |_| Arc::new(files.with(|files| configs_of(files))));
         let raw_log_report = RwSignal::new(None::<LogReport>);
         let log_report = Memo::new(move |_| {
-            raw_log_report.get().map(|raw_report| Arc::new(report::link_to_configs(raw_report, &configs.get())))
+            raw_log_report
+                .get()
+                .map(|raw_report| Arc::new(report::link_to_configs(raw_report, &configs.get())))
         });
         Self {
             page,
@@ -181,11 +183,7 @@ impl ClusterSession {
     }
 
     /// Changes a source. The UI only updates after [`Self::notify_sources`].
-    pub(super) fn update_source<T>(
-        self,
-        id: u32,
-        modify: impl FnOnce(&mut TrackedSource) -> T,
-    ) -> Option<T> {
+    pub(super) fn update_source<T>(self, id: u32, modify: impl FnOnce(&mut TrackedSource) -> T) -> Option<T> {
         self.tracked_sources
             .update_untracked(|sources| sources.iter_mut().find(|tracked| tracked.id == id).map(modify))
     }
@@ -207,7 +205,8 @@ impl ClusterSession {
     }
 
     pub(super) fn with_sources<T>(self, read: impl FnOnce(&[&Source]) -> T) -> T {
-        self.tracked_sources.with(|sources| read(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>()))
+        self.tracked_sources
+            .with(|sources| read(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>()))
     }
 
     /// Reads the sources that hold copies of the selected ring. Sources of other rings can't be compared with
@@ -224,7 +223,8 @@ impl ClusterSession {
 
     /// Whether any source has returned a ring.
     pub(super) fn has_ring(self) -> bool {
-        self.tracked_sources.with(|sources| sources.iter().any(|tracked| tracked.source.history.latest().is_some()))
+        self.tracked_sources
+            .with(|sources| sources.iter().any(|tracked| tracked.source.history.latest().is_some()))
     }
 
     /// The selected source's recorded ring at the cursor.
@@ -262,8 +262,7 @@ impl ClusterSession {
     }
 
     fn example_flags(self) -> Vec<bool> {
-        let mut flags =
-            self.files.with(|files| files.iter().map(|file| file.is_example).collect::<Vec<_>>());
+        let mut flags = self.files.with(|files| files.iter().map(|file| file.is_example).collect::<Vec<_>>());
         self.tracked_sources.with(|sources| flags.extend(sources.iter().map(|tracked| tracked.is_example)));
         flags
     }

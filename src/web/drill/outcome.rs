@@ -18,7 +18,9 @@ use crate::web::text::prose_nowrap;
 pub(super) fn OutcomePanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     move || match session.stage.get() {
-        DrillStage::Finished { assessment: call, action, review } => Some(view! { <OutcomeView call action review /> }),
+        DrillStage::Finished { assessment: call, action, review } => {
+            Some(view! { <OutcomeView call action review /> })
+        }
         _ => None,
     }
 }
@@ -102,10 +104,8 @@ fn failure_bar(label: String, outcome: &TrialOutcome) -> impl IntoView + use<> {
 fn NextLinks(link: Option<String>) -> impl IntoView {
     let session = expect_context::<DrillSession>();
     let (index, drill_set) = (session.drill_index.get_untracked(), session.drill_set.get_untracked());
-    let this_drill = DrillSet {
-        level: drill_set.level,
-        seeds: drill_set.seeds.get(index).copied().into_iter().collect(),
-    };
+    let this_drill =
+        DrillSet { level: drill_set.level, seeds: drill_set.seeds.get(index).copied().into_iter().collect() };
     let next_set = drill_set.next();
     let next = if index + 1 < drill_set.seeds.len() {
         view! {

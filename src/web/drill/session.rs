@@ -159,9 +159,8 @@ impl DrillSession {
 
     /// Opens the drill at `index` in the current set.
     pub(super) fn open(self, index: usize) {
-        let level_and_seed = self
-            .drill_set
-            .with_untracked(|drill_set| Some((drill_set.level, *drill_set.seeds.get(index)?)));
+        let level_and_seed =
+            self.drill_set.with_untracked(|drill_set| Some((drill_set.level, *drill_set.seeds.get(index)?)));
         let Some((level, seed)) = level_and_seed else { return };
         let mut drill = match Drill::generate(level, seed) {
             Ok(drill) => drill,
@@ -248,7 +247,8 @@ impl DrillSession {
             Some((review, open.drill.level, open.drill.seed))
         });
         let Some((review, level, seed)) = review else { return };
-        self.progress.update(|progress| progress.record(level, seed, review.is_handled_well(assessment, &action)));
+        self.progress
+            .update(|progress| progress.record(level, seed, review.is_handled_well(assessment, &action)));
         browser::local_storage_set(PROGRESS_KEY, &self.progress.with_untracked(DrillProgress::to_text));
         self.stage.set(DrillStage::Finished { assessment, action, review: review.into() });
         focus_title();
@@ -257,8 +257,9 @@ impl DrillSession {
     /// A pod's ring page, connections and log.
     pub(super) fn inspect_pod(self, pod: u32) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
         let read = |open: &mut Option<OpenDrill>| {
-            open.as_mut()
-                .map(|open| (open.drill.ring_rows(pod), open.drill.check_ports(pod), open.drill.log_tail(pod)))
+            open.as_mut().map(|open| {
+                (open.drill.ring_rows(pod), open.drill.check_ports(pod), open.drill.log_tail(pod))
+            })
         };
         self.current.try_update_value(read).flatten()
     }

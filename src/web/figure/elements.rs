@@ -7,7 +7,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, HtmlCanvasElement, HtmlInputElement, Node};
 
 use crate::draw::palette;
-use crate::figure::{Figure as Running, FigureControls, GoalProgress, StatusBadge};
+use crate::figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
 use crate::loki::service::Availability;
 use crate::sim::Pod;
 use crate::web::browser;
@@ -138,9 +138,13 @@ impl FigureElements {
         set_line(&elements.goal, "");
         let (above, canvas_element) =
             ([&elements.hint, &elements.goal, &elements.badges], elements.canvas.as_ref());
-        for child in
-            above.into_iter().chain([canvas_element, &elements.narration, &row, &elements.descriptions, &elements.caption])
-        {
+        for child in above.into_iter().chain([
+            canvas_element,
+            &elements.narration,
+            &row,
+            &elements.descriptions,
+            &elements.caption,
+        ]) {
             elements.container.append_child(child).ok()?;
         }
         if controls == FigureControls::None {
@@ -173,7 +177,7 @@ impl FigureElements {
         }
     }
 
-    pub(super) fn update_clock(&self, runner: &Running) {
+    pub(super) fn update_clock(&self, runner: &FigureModel) {
         let [now, end] = [runner.now(), runner.end()].map(super::seconds_since_start);
         let text = runner.now().format_stopwatch(0);
         if self.clock.text_content().as_deref() != Some(&text) {
@@ -196,7 +200,7 @@ impl FigureElements {
 
     /// Updates the badges, the narration, the descriptions and the button labels. With reduced motion, Play
     /// becomes "Next event".
-    pub(super) fn update(&self, runner: &Running, narration: &str, badges: &[StatusBadge]) {
+    pub(super) fn update(&self, runner: &FigureModel, narration: &str, badges: &[StatusBadge]) {
         self.badges.set_text_content(None);
         for badge in badges {
             let class = match badge.service {
@@ -230,7 +234,10 @@ impl FigureElements {
             ButtonTarget::Selected(name) => set_text(pause, &format!("Pause {name}")),
             ButtonTarget::Any => set_text(pause, "Pause an ingester"),
         }
-        set_text(partition, if runner.is_partitioned() { "Heal the network" } else { "Cut the network in two" });
+        set_text(
+            partition,
+            if runner.is_partitioned() { "Heal the network" } else { "Cut the network in two" },
+        );
         set_text(follow, if runner.is_following() { "Stop following" } else { "Follow one heartbeat" });
         set_text(
             play,
@@ -251,7 +258,7 @@ impl FigureElements {
     }
 
     /// Points the link at the current instant.
-    pub(super) fn update_link(&self, runner: &Running) {
+    pub(super) fn update_link(&self, runner: &FigureModel) {
         if let Some(link) = &self.link {
             let state = runner.link().unwrap_or_default();
             let _ = link.set_attribute("href", &format!("{}#/simulate?{state}", self.site));
@@ -279,7 +286,7 @@ pub(super) enum ButtonTarget {
 }
 
 /// The target of a toggle button. `is_applied` says whether the button's action has been applied to a pod.
-pub(super) fn button_target(runner: &Running, is_applied: impl Fn(&Pod) -> bool) -> ButtonTarget {
+pub(super) fn button_target(runner: &FigureModel, is_applied: impl Fn(&Pod) -> bool) -> ButtonTarget {
     let names = runner.view().ingesters.iter().map(|ingester| &ingester.name);
     let is_applied_to = |name: &&Arc<str>| runner.simulation().pod(name).is_some_and(&is_applied);
     match (names.clone().find(is_applied_to), runner.selected()) {

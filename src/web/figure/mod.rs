@@ -23,7 +23,7 @@ use super::surface::Surface;
 use crate::base::time::Instant;
 use crate::draw::palette;
 use crate::figure::{
-    Autoplay, Figure as Running, FigureOptions, FigureOptionsError, FigureProbe, GoalReached, StatusBadge,
+    Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached, StatusBadge,
 };
 use crate::loki::Labels;
 use crate::sim::Command;
@@ -60,7 +60,7 @@ pub enum FigureError {
 }
 
 struct FigureState {
-    runner: Running,
+    runner: FigureModel,
     host: HtmlElement,
     surface: Surface,
     elements: FigureElements,
@@ -102,7 +102,7 @@ impl Figure {
             None => FigureOptions::from_attributes(attribute)?,
         };
         let (play, controls) = (options.play, options.controls);
-        let mut runner = Running::new(options)?;
+        let mut runner = FigureModel::new(options)?;
         runner.look.reduced_motion = browser::prefers_reduced_motion();
         runner.set_playing(play == Autoplay::Visible && !runner.look.reduced_motion);
         let elements = FigureElements::new(root, controls, site).ok_or(FigureError::NoCanvas)?;
@@ -213,7 +213,7 @@ impl Figure {
         })
     }
 
-    fn change<T>(&self, change: impl FnOnce(&mut Running) -> T) -> T {
+    fn change<T>(&self, change: impl FnOnce(&mut FigureModel) -> T) -> T {
         let mut state = self.state.borrow_mut();
         let result = change(&mut state.runner);
         state.request_frame();
@@ -238,9 +238,8 @@ fn seconds_since_start(at: Instant) -> f64 {
     at.since(Instant::START).as_secs_f64()
 }
 
-fn verdicts_json(runner: &Running) -> Value {
-    let json =
-        |badge: &StatusBadge| json!({ "service": badge.service.to_string(), "text": badge.text });
+fn verdicts_json(runner: &FigureModel) -> Value {
+    let json = |badge: &StatusBadge| json!({ "service": badge.service.to_string(), "text": badge.text });
     runner.badges().iter().map(json).collect()
 }
 
@@ -425,7 +424,8 @@ impl FigureState {
         self.elements.set_goal(&text, Some(progress));
         self.goal_text = text;
         if let Some(GoalReached { at, steps }) = progress.reached {
-            let reached = json!({ "at": seconds_since_start(at), "text": progress.goal.text, "steps": steps });
+            let reached =
+                json!({ "at": seconds_since_start(at), "text": progress.goal.text, "steps": steps });
             self.emit("goal", &reached);
         }
     }

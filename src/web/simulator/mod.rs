@@ -66,7 +66,8 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     // With several diagrams, there are no free corners for the overlays.
     let is_crowded = Memo::new(move |_| {
         let is_crowded = |state: &mut session::SimulatorState| {
-            let cluster_panes = state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
+            let cluster_panes =
+                state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
             cluster_panes.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
         };
         session.edit_count.track();

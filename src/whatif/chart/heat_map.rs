@@ -66,7 +66,12 @@ impl HeatMap<'_> {
             if column == 0 {
                 let row_label_position = Point::new(LEFT_MARGIN - 10.0, centre.y);
                 scene
-                    .label(row_label_position, Role::InkSoft, Anchor::End, format_args!("{}", row_axis.rows[row]))
+                    .label(
+                        row_label_position,
+                        Role::InkSoft,
+                        Anchor::End,
+                        format_args!("{}", row_axis.rows[row]),
+                    )
                     .size = 13.0;
             }
         }
@@ -81,7 +86,12 @@ impl HeatMap<'_> {
             .label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))
             .size = 13.0;
         scene
-            .label(Point::new(0.0, 38.0), Role::InkSoft, Anchor::Start, format_args!("{}", row_axis.axis_words))
+            .label(
+                Point::new(0.0, 38.0),
+                Role::InkSoft,
+                Anchor::Start,
+                format_args!("{}", row_axis.axis_words),
+            )
             .size = 13.0;
     }
 }

@@ -97,10 +97,18 @@ impl ComparisonChart<'_> {
         let slot_width = (plot.right - plot.left) / answer.points.len().max(1) as f64;
         let group_centre = |index: usize| plot.left + (index as f64 + 0.5) * slot_width;
         for (index, group) in answer.points.iter().enumerate() {
-            self.paint_bar_group(group, group_centre(index), slot_width, index == answer.marked, &plot, scene);
+            self.paint_bar_group(
+                group,
+                group_centre(index),
+                slot_width,
+                index == answer.marked,
+                &plot,
+                scene,
+            );
         }
         // Skip labels that would overlap, but never the label of the marked group.
-        let max_label_width = answer.points.iter().map(|group| text_width(&group.at, 13.0)).fold(0.0, f64::max);
+        let max_label_width =
+            answer.points.iter().map(|group| text_width(&group.at, 13.0)).fold(0.0, f64::max);
         let label_step = ((max_label_width + 8.0) / slot_width).ceil().max(1.0) as usize;
         for (index, group) in answer.points.iter().enumerate() {
             if index % label_step == answer.marked % label_step {
@@ -244,7 +252,9 @@ impl ComparisonChart<'_> {
         // The text below the chart also shows the value.
         let max_label_extent = slot_width - metric_count as f64 / 2.0 * bar_width + 4.0;
         if !is_marked
-            || value_labels.iter().any(|(x, half_width, ..)| (x - centre_x).abs() + half_width > max_label_extent)
+            || value_labels
+                .iter()
+                .any(|(x, half_width, ..)| (x - centre_x).abs() + half_width > max_label_extent)
         {
             return;
         }

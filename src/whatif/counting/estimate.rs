@@ -28,7 +28,12 @@ impl Estimate {
         let value = samples.iter().sum::<f64>() / count;
         let sum_of_squares: f64 = samples.iter().map(|sample| (sample - value) * (sample - value)).sum();
         let margin_of_error = Z_95 * (sum_of_squares / (count - 1.0).max(1.0) / count).sqrt();
-        Self { value, low: value - margin_of_error, high: value + margin_of_error, runs: samples.len() as u32 }
+        Self {
+            value,
+            low: value - margin_of_error,
+            high: value + margin_of_error,
+            runs: samples.len() as u32,
+        }
     }
 
     /// The median of `samples`, with the range of the middle 90 %.

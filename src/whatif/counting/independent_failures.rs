@@ -204,7 +204,7 @@ mod tests {
             let model = DowntimeModel {
                 ingesters,
                 zone_sizes: zones,
-                replication_factor: replication_factor,
+                replication_factor,
                 down_probability: DOWN_PROBABILITY,
             };
             let zone_of = assign_zones(zones);
@@ -236,14 +236,19 @@ mod tests {
                     (0..ingesters).any(|ingester| zone_of[ingester] == *zone && is_lost(ingester))
                 };
                 let fails = match zones.len() {
-                    0 => ingesters - (lost.count_ones() as usize) < ingesters.max(replication_factor) - replication_factor / 2,
+                    0 => {
+                        ingesters - (lost.count_ones() as usize)
+                            < ingesters.max(replication_factor) - replication_factor / 2
+                    }
                     count => (0..count).filter(is_hit).count() > count.min(replication_factor) / 2,
                 };
                 query_failure_rate += if fails { probability } else { 0.0 };
             }
             let computed =
                 [model.query_failure_rate(), model.push_failure_rate(1), model.push_failure_rate(20)];
-            for (computed, counted) in computed.into_iter().zip([query_failure_rate, one_stream_rate, many_streams_rate]) {
+            for (computed, counted) in
+                computed.into_iter().zip([query_failure_rate, one_stream_rate, many_streams_rate])
+            {
                 assert!((computed - counted).abs() < 1e-8, "{model:?}: {computed}, counted {counted}");
             }
         }

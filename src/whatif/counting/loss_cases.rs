@@ -36,7 +36,8 @@ pub(crate) fn group_into_cases(
     for (lost, failed_share) in losses {
         let missing = lost | replica_map.down | replica_map.query_only;
         let missing_per_zone = replica_map.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
-        let (sum, count) = by_zone_counts.entry((replica_map.queries_fail(lost), missing_per_zone)).or_default();
+        let (sum, count) =
+            by_zone_counts.entry((replica_map.queries_fail(lost), missing_per_zone)).or_default();
         *sum += failed_share;
         *count += 1;
     }
@@ -130,12 +131,7 @@ fn differ_by_zone_count(cases: &[LossCase]) -> bool {
 
 /// The condition under which a case applies, as the start of a sentence: `if they’re in different zones`.
 /// `None` if there is only one case.
-pub(crate) fn case_condition(
-    cases: &[LossCase],
-    index: usize,
-    lost: usize,
-    subject: &str,
-) -> Option<String> {
+pub(crate) fn case_condition(cases: &[LossCase], index: usize, lost: usize, subject: &str) -> Option<String> {
     let scope = case_scope(cases, index, lost)?;
     Some(if differ_by_zone_count(cases) { format!("if {subject} {scope}") } else { scope })
 }
@@ -187,18 +183,24 @@ mod tests {
 
     #[test]
     fn every_loss_has_the_outcome_of_its_case() {
-        for (ingesters, zones, replication_factor) in [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
+        for (ingesters, zones, replication_factor) in
+            [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
         {
-            let replica_map =
-                ReplicaMap::random(ingesters, replication_factor, &even_zone_sizes(ingesters, zones), zones > 1, 3);
+            let replica_map = ReplicaMap::random(
+                ingesters,
+                replication_factor,
+                &even_zone_sizes(ingesters, zones),
+                zones > 1,
+                3,
+            );
             for lost in 0..=ingesters {
                 let (combinations, _) =
                     loss_combinations(&(0..ingesters).collect::<Vec<_>>(), lost, usize::MAX, 0, 1);
                 let losses = combinations.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
                 let cases = group_into_cases(&replica_map, losses);
                 assert!((cases.iter().map(|case| case.probability).sum::<f64>() - 1.0).abs() < 1e-9);
-                let mean =
-                    combinations.iter().map(|lost| replica_map.unwritable_share(*lost)).sum::<f64>() / combinations.len() as f64;
+                let mean = combinations.iter().map(|lost| replica_map.unwritable_share(*lost)).sum::<f64>()
+                    / combinations.len() as f64;
                 let weighted_mean =
                     cases.iter().map(|case| case.probability * case.failed_pushes.value).sum::<f64>();
                 assert!((mean - weighted_mean).abs() < 1e-9);
@@ -209,7 +211,10 @@ mod tests {
                             && (case.zones_hit.0..=case.zones_hit.1).contains(&zones_hit)
                             && (case.failed_pushes.value > 0.0 || replica_map.unwritable_share(lost) == 0.0)
                     };
-                    assert!(cases.iter().any(matches_loss), "{ingesters} {zones} {replication_factor} {lost:b}");
+                    assert!(
+                        cases.iter().any(matches_loss),
+                        "{ingesters} {zones} {replication_factor} {lost:b}"
+                    );
                 }
             }
         }

@@ -82,8 +82,8 @@ pub(crate) static CUSTOM: Question = Question {
         ),
     ],
     runs: 5,
-    create_jobs: jobs,
-    build_answer: conclude,
+    create_jobs,
+    build_answer,
 };
 
 fn scenario_suggestions() -> Vec<SuggestedValue> {

@@ -72,15 +72,16 @@ fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
         let suffix = format!("-{requested_name}");
         let mut suffix_matches = (0..names.len()).filter(|index| names[*index].ends_with(&suffix));
         let unique_match = suffix_matches.next().filter(|_| suffix_matches.next().is_none());
-        let ingester_index = names.iter().position(|name| name == requested_name).or(unique_match).ok_or_else(|| {
-            WhatifError::Ingester {
-                name: requested_name.chars().take(40).collect(),
-                known: match (&query.ring, names.len() - 1) {
-                    (None, last @ 1..) => format!("0–{last} or loki-0…loki-{last}"),
-                    _ => format_short_list(&names, 2 * MAX_NAMES),
-                },
-            }
-        })?;
+        let ingester_index =
+            names.iter().position(|name| name == requested_name).or(unique_match).ok_or_else(|| {
+                WhatifError::Ingester {
+                    name: requested_name.chars().take(40).collect(),
+                    known: match (&query.ring, names.len() - 1) {
+                        (None, last @ 1..) => format!("0–{last} or loki-0…loki-{last}"),
+                        _ => format_short_list(&names, 2 * MAX_NAMES),
+                    },
+                }
+            })?;
         if !chosen.contains(&ingester_index) {
             chosen.push(ingester_index);
         }
@@ -138,8 +139,8 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         detail += &zone_awareness_note(selected_outcome, streams);
         detail += &leaving_note(page, chosen);
     }
-    let is_exact =
-        outcomes.iter().all(|outcome| outcome.is_exhaustive) || is_generic_loss && streams == 1 && !is_zone_aware;
+    let is_exact = outcomes.iter().all(|outcome| outcome.is_exhaustive)
+        || is_generic_loss && streams == 1 && !is_zone_aware;
     let coverage = match (chosen.is_empty(), is_exact) {
         (false, _) => "exactly this loss",
         (true, true) => "every way to lose them",
@@ -291,7 +292,8 @@ impl LossModel {
         let rare_losses =
             if is_exhaustive { Vec::new() } else { losses_by_zone_count(live, lost, &replica_map.zones) };
         let cases_for = |streams: usize| {
-            let evaluated_losses = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
+            let evaluated_losses =
+                loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
             let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
             group_into_cases(
                 replica_map,
@@ -310,7 +312,8 @@ impl LossModel {
         let worst_index = (0..loss_sets.len()).fold(0, |worst_index, index| {
             if impacts[index].0 > impacts[worst_index].0 { index } else { worst_index }
         });
-        let query_failures = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
+        let query_failures =
+            loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
         let mut metrics = vec![
             ("streams_failed", failed_streams),
             ("pushes_failed", failed_pushes),
@@ -450,7 +453,9 @@ fn describe_tolerance(replica_map: &ReplicaMap) -> String {
         ),
         Some(0) => format!("A query for recent logs asks every {noun}, and needs them all."),
         Some(tolerated) => {
-            format!("A query for recent logs asks every {noun}, and tolerates the loss of {qualifier}{tolerated}.")
+            format!(
+                "A query for recent logs asks every {noun}, and tolerates the loss of {qualifier}{tolerated}."
+            )
         }
     };
     match copies.checked_sub(write_quorum) {

@@ -92,7 +92,9 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     });
     let lost: Vec<_> = lost.into_iter().collect();
     WhatIfAnswer {
-        headline: format!("With replication factor {replication_factor}, {tolerance_clause}. {query_sentence}"),
+        headline: format!(
+            "With replication factor {replication_factor}, {tolerance_clause}. {query_sentence}"
+        ),
         detail: format!(
             "{push_sentence} With an even replication factor, pushes tolerate no more losses than with the odd one below it, but \
              you pay for one more copy. These times assume that ingesters fail one by one. A rollout or the loss of a zone \

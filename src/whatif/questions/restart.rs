@@ -341,7 +341,8 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         point.metrics.insert(2, ("streams_missing", Estimate::exact(missing_share)));
     }
     let selected_index = query.choice_index(axis);
-    let (selected_point, plan) = (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
+    let (selected_point, plan) =
+        (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
     let missing_logs_clause = match selected_point.value("streams_missing") {
         0.0 => String::new(),
         share => {
@@ -394,10 +395,9 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let pace = plan.interval_secs.unwrap_or_default();
     // The time at which the most pods are down.
     let peak_time = FIRST_STEP_AT.as_secs() + (pace * (plan.overlapping_steps() - 1)) as u64 + 4;
-    let link = plan
-        .scenario()
-        .ok()
-        .and_then(|scenario| example_runs::first_failure_link(query, scenario, &samples[selected_index], peak_time));
+    let link = plan.scenario().ok().and_then(|scenario| {
+        example_runs::first_failure_link(query, scenario, &samples[selected_index], peak_time)
+    });
     WhatIfAnswer {
         headline,
         detail,

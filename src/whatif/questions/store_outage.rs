@@ -178,7 +178,8 @@ pub(crate) static STORE: Question = Question {
     ],
     runs: 5,
     create_jobs: |query| {
-        let job = |outage: &String| Ok(ScenarioJob::without_ring_check(store_outage_scenario(query, outage)?));
+        let job =
+            |outage: &String| Ok(ScenarioJob::without_ring_check(store_outage_scenario(query, outage)?));
         query.axis_values("outage").0.iter().map(job).collect()
     },
     build_answer: |query, samples| {

@@ -52,9 +52,11 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         1 => " and one more pod".to_owned(),
         count => format!(" and {count} more pods"),
     };
-    let mut headline = describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, streams);
+    let mut headline =
+        describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, streams);
     let breaks_queries = |cases: &[LossCase]| cases.iter().any(|case| case.queries_fail);
-    if !breaks_queries(selected_cases) && outcomes.get(extra_lost_pods + 1).is_some_and(|(next, _)| breaks_queries(next))
+    if !breaks_queries(selected_cases)
+        && outcomes.get(extra_lost_pods + 1).is_some_and(|(next, _)| breaks_queries(next))
     {
         headline += " Lose one more pod, and every query for recent logs fails.";
     }
@@ -88,7 +90,8 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         is_zone_aware,
         streams_per_push: streams,
     };
-    let lost = std::iter::once("zone:zone-0".to_owned()).chain((1..=extra_lost_pods).map(|pod| format!("loki-{pod}")));
+    let lost = std::iter::once("zone:zone-0".to_owned())
+        .chain((1..=extra_lost_pods).map(|pod| format!("loki-{pod}")));
     // The simulator spreads ingesters evenly over zones, so it can't reproduce custom zone sizes.
     let can_simulate = query.text(ZONE_SIZES.name).is_empty();
     WhatIfAnswer {
@@ -121,7 +124,8 @@ fn evaluate_loss(
 ) -> (DataPoint, Vec<LossCase>, f64) {
     let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
     let zone_of = zone_sizes::assign_zones(sizes);
-    let (lost_zone, other_ingesters): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
+    let (lost_zone, other_ingesters): (Vec<_>, Vec<_>) =
+        (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
     let lost_zone = to_bit_set(&lost_zone);
     let extra_pods = requested.min(other_ingesters.len());
     let (extra_losses, _) = loss_combinations(&other_ingesters, extra_pods, usize::MAX, 0, query.seed);

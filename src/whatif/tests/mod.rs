@@ -246,7 +246,7 @@ fn restart_interval_with_missing_logs_is_not_reported_as_safe() {
     let answer = restart.answer().unwrap();
     assert_eq!(metric_at(&answer, "45", "runs_with_failures"), 0.0);
     assert!(metric_at(&answer, "45", "streams_missing") > 0.0);
-    assert!(!answer.headline.contains("At 45"), "{}", answer.headline);
+    assert!(answer.headline.contains("queries silently miss logs"), "{}", answer.headline);
 }
 
 #[test]

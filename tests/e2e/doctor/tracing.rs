@@ -108,22 +108,21 @@ impl TraceTexts {
                 }
             }
         });
-        let outcome_texts = |title: &str,
-                             outcome: &Result<Replicas, RingError>,
-                             arithmetic: &String| match outcome {
-            Ok(Replicas { instances, max_errors, .. }) => {
-                let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
-                let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());
-                let status = match max_errors {
-                    0 => format!("!{title} works, without a spare"),
-                    _ => format!("✓{title} works"),
-                };
-                vec!["ok".to_owned(), status, slack, arithmetic.clone()]
-            }
-            Err(error) => {
-                vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), arithmetic.clone()]
-            }
-        };
+        let outcome_texts =
+            |title: &str, outcome: &Result<Replicas, RingError>, arithmetic: &String| match outcome {
+                Ok(Replicas { instances, max_errors, .. }) => {
+                    let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
+                    let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());
+                    let status = match max_errors {
+                        0 => format!("!{title} works, without a spare"),
+                        _ => format!("✓{title} works"),
+                    };
+                    vec!["ok".to_owned(), status, slack, arithmetic.clone()]
+                }
+                Err(error) => {
+                    vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), arithmetic.clone()]
+                }
+            };
         Self {
             key: [
                 String::new(),

@@ -3,7 +3,8 @@ use std::collections::BTreeSet;
 use ringside::base::time::Instant;
 use ringside::dskit::memberlist::MemberState;
 use ringside::sim::{
-    Command, CommandError, JournalEvent, MessageKind, Scenario, Simulation, GoDuration, Timeline, WorkloadChange,
+    Command, CommandError, GoDuration, JournalEvent, MessageKind, Scenario, Simulation, Timeline,
+    WorkloadChange,
 };
 
 use crate::cluster::{Cluster, ms, secs};
@@ -259,7 +260,8 @@ fn memberlist_name_maps_to_its_pod_and_process() {
 
 #[test]
 fn delayed_message_stays_in_flight_until_it_arrives() {
-    let mut cluster = Cluster::new(2).with(|options| options.network.latency_min = GoDuration::millis(1)).settled();
+    let mut cluster =
+        Cluster::new(2).with(|options| options.network.latency_min = GoDuration::millis(1)).settled();
     let last = loop {
         cluster.sim.step();
         let last = cluster.sim.world.traffic.message_count() - 1;

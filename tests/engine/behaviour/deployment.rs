@@ -1,5 +1,5 @@
 use ringside::dskit::memberlist::MemberState;
-use ringside::sim::{Command, ExitReason, JournalEvent, PodGroup, PodManagement, GoDuration, Target};
+use ringside::sim::{Command, ExitReason, GoDuration, JournalEvent, PodGroup, PodManagement, Target};
 
 use crate::cluster::{Cluster, each_seed, ms, secs};
 

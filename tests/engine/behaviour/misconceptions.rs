@@ -2,7 +2,7 @@
 
 use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::InstanceState::{Active, Joining, Pending};
-use ringside::sim::{JournalEvent, MessageKind, GoDuration};
+use ringside::sim::{GoDuration, JournalEvent, MessageKind};
 use serde_json::Value;
 
 use crate::cluster::{Cluster, each_seed, ms, secs};
@@ -43,8 +43,8 @@ fn readers_never_see_a_tombstone_but_the_raw_view_does() {
 #[test]
 fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
     let states = |observe_secs: u64| {
-        let mut cluster =
-            Cluster::new(1).with(|options| options.lifecycler.observe_period = GoDuration::secs(observe_secs));
+        let mut cluster = Cluster::new(1)
+            .with(|options| options.lifecycler.observe_period = GoDuration::secs(observe_secs));
         cluster.run(secs(20));
         cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state).collect::<Vec<_>>()
     };

@@ -1,5 +1,5 @@
 use ringside::dskit::memberlist::MemberState;
-use ringside::sim::{Command, JournalEvent, MessageKind, PodGroup, GoDuration};
+use ringside::sim::{Command, GoDuration, JournalEvent, MessageKind, PodGroup};
 
 use crate::cluster::{Cluster, ms, secs};
 
@@ -97,8 +97,9 @@ fn of_two_that_cannot_reach_each_other_each_thinks_the_other_dead() {
 #[test]
 fn pod_with_a_blocked_port_can_send_but_not_receive() {
     let members_after_block = |rejoin: u64| {
-        let mut cluster =
-            Cluster::new(3).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(rejoin)).settled();
+        let mut cluster = Cluster::new(3)
+            .with(|options| options.memberlist.rejoin_interval = GoDuration::secs(rejoin))
+            .settled();
         cluster.apply(Command::BlockPort { pod: "loki-2".into(), blocked: true }).run(secs(20));
         assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE", "its own writes still go out");
         cluster.run(secs(130));

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use ringside::sim::{Command, JournalEvent, Options, PodGroup, GoDuration, Target};
+use ringside::sim::{Command, GoDuration, JournalEvent, Options, PodGroup, Target};
 
 use crate::cluster::{Cluster, ms, secs};
 
@@ -158,8 +158,9 @@ fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
 #[test]
 fn a_dead_or_leaving_replica_is_dropped_from_its_set_and_not_replaced() {
     for leaves in [false, true] {
-        let mut cluster =
-            microservices(6, 3).with(|options| options.lifecycler.final_sleep = GoDuration::secs(3600)).settled();
+        let mut cluster = microservices(6, 3)
+            .with(|options| options.lifecycler.final_sleep = GoDuration::secs(3600))
+            .settled();
         let streams: Vec<_> = (0..10).map(|stream| format!("{{app=\"a{stream}\"}}")).collect();
         // A push returns before the third replica responds, so it takes several pushes to see a stream's
         // whole replica set.
@@ -293,7 +294,9 @@ fn a_large_push_of_one_stream_is_spread_over_its_shards() {
         let mut cluster = microservices(6, 1).with(|options| options.workload.shards = shards).settled();
         let push = Command::Push { via: "distributor-0".into(), labels: "{app=\"big\"}".into(), lines: 64 };
         cluster.apply(push).run(secs(1));
-        (0..6).filter(|pod| cluster.process(&format!("ingester-{pod}")).requests.in_memory_count() > 0).count()
+        (0..6)
+            .filter(|pod| cluster.process(&format!("ingester-{pod}")).requests.in_memory_count() > 0)
+            .count()
     };
     assert_eq!(ingesters_with_lines(1), 1);
     assert!(ingesters_with_lines(16) >= 4);

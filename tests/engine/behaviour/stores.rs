@@ -125,7 +125,8 @@ fn a_dead_instance_stays_in_a_central_store_until_it_is_forgotten() {
 
 #[test]
 fn cas_never_conflicts_with_memberlist() {
-    let cluster = Cluster::new(8).with(|options| options.deployment.start_spread = GoDuration::ZERO).settled();
+    let cluster =
+        Cluster::new(8).with(|options| options.deployment.start_spread = GoDuration::ZERO).settled();
     for via in cluster.pod_names() {
         let counters = &cluster.process(&via).kv.counters;
         assert_eq!(counters.cas_failures, 0);

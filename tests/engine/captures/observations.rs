@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ringside::base::time::Instant;
 use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceState};
-use ringside::sim::{JournalEvent, Process, Simulation, GoDuration};
+use ringside::sim::{GoDuration, JournalEvent, Process, Simulation};
 use serde::Deserialize;
 
 /// What one process showed at one time.

@@ -109,14 +109,18 @@ impl CheckCommand {
 
 /// Formats the contradictions between the inputs that are more severe than a note, unless they are already
 /// among the findings.
-fn format_contradictions(CheckResult { situation: diagnosis, together: contradictions }: &CheckResult) -> String {
+fn format_contradictions(
+    CheckResult { situation: diagnosis, together: contradictions }: &CheckResult,
+) -> String {
     let is_unreported = |contradiction: &&config::ConfigFinding| {
         contradiction.severity > Severity::Note
             && diagnosis.findings.iter().all(|finding| finding.key != contradiction.rule)
     };
     let unreported = contradictions.iter().filter(is_unreported);
     unreported
-        .map(|config::ConfigFinding { what: summary, why: reason, advice, .. }| format!("\n{summary}\n  {reason} {advice}\n"))
+        .map(|config::ConfigFinding { what: summary, why: reason, advice, .. }| {
+            format!("\n{summary}\n  {reason} {advice}\n")
+        })
         .collect()
 }
 
@@ -144,7 +148,9 @@ impl CheckInputs {
         let name = input::display_name(path);
         match self.cluster_inputs.add_input(&name, input::open(path)?) {
             Ok(DetectedInput::One(_)) => {}
-            Ok(DetectedInput::Archive { passed_over: skipped_files }) => self.skipped_files.extend(skipped_files),
+            Ok(DetectedInput::Archive { passed_over: skipped_files }) => {
+                self.skipped_files.extend(skipped_files)
+            }
             Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
             Err(error) if is_explicit || matches!(error, UnusableInput::Archive(_)) => {
                 self.add_unusable(name, error)

@@ -163,10 +163,13 @@ impl ConfigCommand {
         }
         let max_rows = if self.all { usize::MAX } else { MAX_ROWS };
         let hidden_count = rows.len().saturating_sub(max_rows);
-        let visible_rows = rows.into_iter().take(max_rows).map(|([key, value, from], duplicate_count)| match duplicate_count {
-            0 => [key, value, from],
-            duplicate_count => [format!("{key} (and {duplicate_count} more)"), value, from],
-        });
+        let visible_rows =
+            rows.into_iter().take(max_rows).map(
+                |([key, value, from], duplicate_count)| match duplicate_count {
+                    0 => [key, value, from],
+                    duplicate_count => [format!("{key} (and {duplicate_count} more)"), value, from],
+                },
+            );
         let header = ["KEY", "VALUE", "FROM"].map(str::to_owned);
         let mut text =
             format!("\n{}", format_table(&std::iter::once(header).chain(visible_rows).collect::<Vec<_>>()));

@@ -316,8 +316,9 @@ fn format_report(log_report: &LogReport) -> String {
         for line in log_report.unknown.iter().take(MAX_UNKNOWN_LINES) {
             let _ = writeln!(out, "  {}× {} {}", line.count, line.level, line.text);
         }
-        let hidden_count = log_report.unknown.iter().skip(MAX_UNKNOWN_LINES).map(|line| line.count).sum::<u64>()
-            + log_report.unknown_others;
+        let hidden_count =
+            log_report.unknown.iter().skip(MAX_UNKNOWN_LINES).map(|line| line.count).sum::<u64>()
+                + log_report.unknown_others;
         if hidden_count > 0 {
             let _ = writeln!(out, "  and {hidden_count} more lines");
         }

@@ -82,7 +82,9 @@ fn summarize(
     } else if replicas >= quorum {
         " Pushes and queries still work, but one more loss may break them.".to_owned()
     } else if readable < query_quorum(total, factor) {
-        format!(" With replication factor {factor}, every query fails, and {push_subject} {fail_verb}{zone_caveat}.")
+        format!(
+            " With replication factor {factor}, every query fails, and {push_subject} {fail_verb}{zone_caveat}."
+        )
     } else {
         format!(" With replication factor {factor}, {push_subject} {fail_verb}{zone_caveat}.")
     };

@@ -70,7 +70,8 @@ impl OwnerCommand {
         }
         let pages = self.input.read_text()?;
         if let Some(partitions) = find_partitions(&pages) {
-            let partitions = partitions.map_err(|error| InputError::unusable(self.input.display_name(), error))?;
+            let partitions =
+                partitions.map_err(|error| InputError::unusable(self.input.display_name(), error))?;
             return self.trace_partition(partitions, &pages, &labels);
         }
         let (ring, now) = self.input.parse(&pages)?;

@@ -128,8 +128,11 @@ mod tests {
 
     #[tokio::test]
     async fn a_client_that_stops_reading_is_disconnected() {
-        let mut connection =
-            DeadlineStream { stream: StalledWriter(false), timeout: Duration::from_millis(5), deadline: None };
+        let mut connection = DeadlineStream {
+            stream: StalledWriter(false),
+            timeout: Duration::from_millis(5),
+            deadline: None,
+        };
         let mut write =
             async || poll_fn(|context| Pin::new(&mut connection).poll_write(context, b"ab")).await;
         assert_eq!(write().await.unwrap(), 1);

@@ -40,7 +40,7 @@ impl RelayRules {
         let explicit_origins = allowed_origins.iter().filter(|origin| *origin != "*");
         let origins = explicit_origins.map(|origin| Ok(Origin::parse(origin)?.to_string()));
         Ok(Self {
-            listen_ip: listen_ip,
+            listen_ip,
             hosts: Vec::new(),
             origins: origins.collect::<Result<_, _>>()?,
             allows_any_origin: allowed_origins.iter().any(|origin| origin == "*"),
@@ -217,7 +217,11 @@ mod tests {
     fn unknown_host_names_are_rejected() {
         let loopback_rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
         for host in ["127.0.0.1:3101", "127.0.0.1", "localhost:9", "LOCALHOST", "[::1]:3101"] {
-            assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])), 200, "{host}");
+            assert_eq!(
+                status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])),
+                200,
+                "{host}"
+            );
         }
         for host in [
             "evil.example",
@@ -227,7 +231,11 @@ mod tests {
             "",
             "a@localhost",
         ] {
-            assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])), 403, "{host}");
+            assert_eq!(
+                status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])),
+                403,
+                "{host}"
+            );
         }
         let duplicate_host = [("host", "localhost"), ("host", "evil.example")];
         assert_eq!(status(&decide(&loopback_rules, Method::GET, "/ring", &duplicate_host)), 403);

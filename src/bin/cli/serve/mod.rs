@@ -107,7 +107,8 @@ impl ServeCommand {
             let path = format!("{RELAY_PREFIX}{}", without_scheme(&base_url.to_string()));
             let ring_path = format!("{path}/ring");
             if !ring_paths.contains(&ring_path) {
-                router = router.nest_service(&path, relay::router(&base_url, Arc::clone(&rules), self.timeout));
+                router =
+                    router.nest_service(&path, relay::router(&base_url, Arc::clone(&rules), self.timeout));
                 ring_paths.push(ring_path);
             }
         }
@@ -117,7 +118,10 @@ impl ServeCommand {
         if ring_paths.is_empty() {
             return Ok(router);
         }
-        let link = format!("./#/cluster?{}", query::encode(ring_paths.iter().map(|ring_path| ("url", &**ring_path))));
+        let link = format!(
+            "./#/cluster?{}",
+            query::encode(ring_paths.iter().map(|ring_path| ("url", &**ring_path)))
+        );
         Ok(router.route("/cluster", routing::get(Redirect::temporary(&link))))
     }
 }

@@ -100,7 +100,9 @@ impl ConvergenceCommand {
 fn write_row(text: &mut String, nodes: usize, metric: Metric, comparison: &Comparison) {
     let Comparison { ours, theirs, distance, limit } = comparison;
     let format_percentiles = |percentiles: &convergence::Percentiles| {
-        [percentiles.p50, percentiles.p95, percentiles.max].map(|time| format!("{:>14}", format_seconds(time))).concat()
+        [percentiles.p50, percentiles.p95, percentiles.max]
+            .map(|time| format!("{:>14}", format_seconds(time)))
+            .concat()
     };
     let verdict = if comparison.agrees() { "ok" } else { "MISS" };
     let _ = writeln!(

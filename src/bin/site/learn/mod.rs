@@ -29,7 +29,7 @@ use crate::questions;
 pub(crate) enum LearnError {
     #[error(transparent)]
     File(#[from] PackError),
-    #[error("{}: {what}", path.display())]
+    #[error("{}: {message}", path.display())]
     InvalidContent { path: PathBuf, message: String },
 }
 

@@ -52,8 +52,11 @@ fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
     // A time in the future has a minus sign.
     let age_secs = i64::try_from(duration::parse(age_text.trim_start_matches('-')).ok()?.as_secs()).ok()?;
     let signed_age_secs = if age_text.starts_with('-') { -age_secs } else { age_secs };
-    let mut time_parts =
-        time_of_day.trim_end_matches(')').split(':').map_while(|part| part.parse::<u32>().ok()).map(i64::from);
+    let mut time_parts = time_of_day
+        .trim_end_matches(')')
+        .split(':')
+        .map_while(|part| part.parse::<u32>().ok())
+        .map(i64::from);
     let second_of_day = time_parts.next()? * 3_600 + time_parts.next()? * 60 + time_parts.next()?;
     let estimate = now.unix_secs() - signed_age_secs;
     let estimate_error =

@@ -14,7 +14,8 @@ const MAX_VALUES: usize = 100;
 /// Renders an incident summary: the verdict, when the problem began, the first step, the cause, and the
 /// inputs that the diagnosis is based on. The details of all findings follow.
 pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> String {
-    let ClusterDiagnosis { verdict, headline, since, first: first_step, avoid, findings, rests_on: basis } = diagnosis;
+    let ClusterDiagnosis { verdict, headline, since, first: first_step, avoid, findings, rests_on: basis } =
+        diagnosis;
     let mut out = format!("# {}: {}\n", verdict.title(), escape(headline));
     if let Some(since) = since {
         let _ = writeln!(out, "\n**Since:** about {}", since.to_rfc3339());

@@ -37,14 +37,16 @@ impl InputsReport {
         let log = log.map(|log| link_to_configs(log, &configs));
         let assumptions =
             RingAssumptions::from_evidence(configs.iter().map(|config| &config.examined), processes);
-        let CheckResult { together: contradictions, .. } = check_all(processes, &assumptions, log.as_ref(), &configs, now);
+        let CheckResult { together: contradictions, .. } =
+            check_all(processes, &assumptions, log.as_ref(), &configs, now);
         Self { log, configs, together: contradictions }
     }
 }
 
 /// Extends a log report with the config setting that caused its first incident, if there is one.
 pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogReport {
-    let named_configs: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
+    let named_configs: Vec<_> =
+        configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     config_causes::link_to_configs(log, &named_configs)
 }
 
@@ -54,7 +56,9 @@ pub fn format_counts(findings: &[ConfigFinding]) -> String {
     match (count(Severity::Act), count(Severity::Look), count(Severity::Note)) {
         (0, 0, 0) => "nothing to report".to_owned(),
         (0, 0, note_count) => format!("nothing to do; {note_count} good to know"),
-        (act_count, look_count, note_count) => format!("{act_count} to act on, {look_count} to look at, {note_count} good to know"),
+        (act_count, look_count, note_count) => {
+            format!("{act_count} to act on, {look_count} to look at, {note_count} good to know")
+        }
     }
 }
 
@@ -94,10 +98,7 @@ mod tests {
     fn a_contradiction_between_two_pages_and_a_configuration_counts_once() {
         let rf3_config = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
         let report = build_report(&[], &[SINGLE_INGESTER_PAGE, SINGLE_INGESTER_PAGE], &[rf3_config]);
-        assert_eq!(
-            report.together.iter().map(|finding| finding.rule).collect::<Vec<_>>(),
-            ["RING-FACTOR"]
-        );
+        assert_eq!(report.together.iter().map(|finding| finding.rule).collect::<Vec<_>>(), ["RING-FACTOR"]);
         assert_eq!(build_report(&[], &[SINGLE_INGESTER_PAGE], &[&rf3_config.replace('3', "1")]).together, []);
     }
 

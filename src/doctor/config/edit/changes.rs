@@ -293,7 +293,13 @@ mod tests {
         let changes = diff_configs((old, &reports[0]), (new, &reports[1]));
         let or_dash = |text: Option<String>| text.unwrap_or_else(|| "-".into());
         let format_change = |change: Change| {
-            format!("{}:{} {} > {}", change.line.unwrap_or(0), change.key, or_dash(change.was), or_dash(change.is))
+            format!(
+                "{}:{} {} > {}",
+                change.line.unwrap_or(0),
+                change.key,
+                or_dash(change.was),
+                or_dash(change.is)
+            )
         };
         changes.into_iter().map(format_change).collect()
     }

@@ -98,7 +98,8 @@ impl Redactor<'_> {
             let before = self.text[..offset].chars().next_back();
             let next = self.token_spans.partition_point(|span| span.start <= offset);
             let is_inside_token = next > 0 && self.token_spans[next - 1].end > offset;
-            if offset < comment_end || is_inside_token || before.is_some_and(|before| !before.is_whitespace()) {
+            if offset < comment_end || is_inside_token || before.is_some_and(|before| !before.is_whitespace())
+            {
                 continue;
             }
             comment_end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);

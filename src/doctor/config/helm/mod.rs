@@ -89,7 +89,8 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
     let uses_filesystem = has_object_store(values) == Some(false);
     let components = component_names.iter().filter_map(|name| versions::find_component(name));
     let components = components.filter(|component| !uses_filesystem || component.target == Target::All);
-    let mut pods: Vec<_> = components.map(|component| component_replicas(values, component, chart_version)).collect();
+    let mut pods: Vec<_> =
+        components.map(|component| component_replicas(values, component, chart_version)).collect();
     let zoned_ingesters = pods.iter_mut().find(|pods| is_zoned && pods.target == Target::Ingester);
     if let Some(ingesters) = zoned_ingesters {
         // Each of the three StatefulSets gets a third of the replicas, rounded up.
@@ -169,7 +170,11 @@ pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usi
     }
 }
 
-fn component_replicas(values: Subtree<'_>, component: &'static ComponentSpec, chart_version: Version) -> Replicas {
+fn component_replicas(
+    values: Subtree<'_>,
+    component: &'static ComponentSpec,
+    chart_version: Version,
+) -> Replicas {
     let ComponentSpec { name, target, .. } = component;
     let flag = |path: &str, default| get_bool(values, &format!("{name}.{path}"), default);
     let is_dynamic = flag("autoscaling.enabled", false) != Some(false)

@@ -56,7 +56,9 @@ impl RolloutSettings {
         let default_strategy = "RollingUpdate";
         let zone_strategy = versions::zone_update_strategy(chart_version).filter(|_| component == "ingester");
         let (key, default) = match zone_strategy {
-            _ if chart_version >= STRATEGY_KEY_SINCE => (format!("{component}.strategy.type"), default_strategy),
+            _ if chart_version >= STRATEGY_KEY_SINCE => {
+                (format!("{component}.strategy.type"), default_strategy)
+            }
             Some(strategy) if is_zoned || !strategy.value.is_empty() => {
                 (strategy.value.clone(), strategy.is.as_str())
             }

@@ -152,13 +152,18 @@ pub(crate) fn bundled_loki_version(chart_version: Version) -> Option<(u32, u32)>
 
 /// Guesses the chart version that values were written for, from the keys that are set, the mode and Loki's
 /// version.
-pub(crate) fn guess_from_values(is_set: impl Fn(&str) -> bool, mode: &str, loki_version: Option<(u32, u32)>) -> Version {
+pub(crate) fn guess_from_values(
+    is_set: impl Fn(&str) -> bool,
+    mode: &str,
+    loki_version: Option<(u32, u32)>,
+) -> Version {
     let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
     let modes = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
     let lower_bound = hints().map(|hint| hint.from).chain(modes).max().unwrap_or_default();
     let upper_bound = hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest);
     // Skip the newest Loki version: for it, the newest chart version is the best guess.
-    let older_loki = TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
+    let older_loki =
+        TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
     older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
 }
 
@@ -231,10 +236,9 @@ pub(crate) fn zone_update_strategy(chart_version: Version) -> Option<&'static Ch
 
 /// Whether a chart version rejects values for the given reason.
 pub(crate) fn rejects(chart_version: Version, reason: &str) -> bool {
-    TABLES
-        .refusals
-        .iter()
-        .any(|validation| validation.what == reason && (validation.from..=validation.until).contains(&chart_version))
+    TABLES.refusals.iter().any(|validation| {
+        validation.what == reason && (validation.from..=validation.until).contains(&chart_version)
+    })
 }
 
 /// Returns every reason for which some chart version rejects values.
@@ -264,7 +268,8 @@ mod tests {
             }
         }
         for ModeSpec { name, pods, .. } in &tables.modes {
-            let unknown = pods.iter().find(|component| tables.pods.iter().all(|entry| entry.name != **component));
+            let unknown =
+                pods.iter().find(|component| tables.pods.iter().all(|entry| entry.name != **component));
             assert_eq!(unknown, None, "{name} has pods that are not in `pods`");
         }
         let latest_change = versions_with_changes().next().unwrap();
@@ -287,7 +292,8 @@ mod tests {
 
     #[test]
     fn the_chart_version_is_guessed_from_the_values() {
-        let guess_with = |key: &'static str, mode, loki| guess_from_values(move |value| value == key, mode, loki);
+        let guess_with =
+            |key: &'static str, mode, loki| guess_from_values(move |value| value == key, mode, loki);
         assert_eq!(guess_with("", "", None), newest_chart_version());
         assert_eq!(guess_with("", "", Some((3, 7))), newest_chart_version());
         assert_eq!(guess_with("", "", Some((3, 4))), Version::new(6, 26, 0));

@@ -103,7 +103,9 @@ fn check_ring_only_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         .filter(|address| context.is_explicit(RING_ADDR_KEY) && !address.is_empty())?;
     let lacks_gossip_address =
         context.text(COMMON_ADDR_KEY)?.is_empty() && context.text(ADVERTISE_KEY)?.is_empty();
-    let edits = || [context.edit_to_delete(RING_ADDR_KEY), context.edit_to_set(COMMON_ADDR_KEY, &yaml_scalar(address))];
+    let edits = || {
+        [context.edit_to_delete(RING_ADDR_KEY), context.edit_to_set(COMMON_ADDR_KEY, &yaml_scalar(address))]
+    };
     (lacks_gossip_address && context.store(&RINGS[0]) == Some("inmemory"))
         .then(|| context.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(context.build_fix(edits())))
 }
@@ -167,7 +169,11 @@ fn check_grpc_on_loopback(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let addresses = context.list(BIND_KEY).filter(|addresses| !addresses.is_empty())?;
     if let Some(invalid_address) = addresses.iter().find(|address| address.parse::<IpAddr>().is_err()) {
-        return Some(context.finding_for("BIND-FORM", BIND_KEY, &[("address", &display_value(invalid_address))]));
+        return Some(context.finding_for(
+            "BIND-FORM",
+            BIND_KEY,
+            &[("address", &display_value(invalid_address))],
+        ));
     }
     let is_first = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
     let unique: Vec<_> = addresses.iter().enumerate().filter(is_first).map(|(_, address)| address).collect();
@@ -195,8 +201,8 @@ fn check_ipv6_enabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let joins_over_v6 = !members.is_empty() && members.iter().all(is_v6);
     let common_key = "common.ring.instance_enable_ipv6";
     let ring_key = RINGS[0].key_path("instance_enable_ipv6");
-    let is_ipv6_disabled =
-        context.value(&ring_key).as_bool() == Some(false) && context.value(common_key).as_bool() == Some(false);
+    let is_ipv6_disabled = context.value(&ring_key).as_bool() == Some(false)
+        && context.value(common_key).as_bool() == Some(false);
     let has_address = !context.text(&RINGS[0].key_path("instance_addr"))?.is_empty();
     if !(listens_on_v6 || joins_over_v6) || !is_ipv6_disabled || has_address {
         return None;

@@ -82,7 +82,8 @@ fn check_publish_not_ready(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     // From chart 13.1.0 on, aborting after a failed join and hiding unready pods are both defaults, and most
     // clusters do start with that combination.
-    let is_chart_default = versions::config_default(context.file.chart_version, ABORT_JOIN_KEY) == Some("true");
+    let is_chart_default =
+        versions::config_default(context.file.chart_version, ABORT_JOIN_KEY) == Some("true");
     let (rule, key) = match (context.is_true(ABORT_FAST_JOIN_KEY), context.is_true(ABORT_JOIN_KEY)) {
         (true, _) => ("ABORT-DEADLOCK", ABORT_FAST_JOIN_KEY),
         (false, true) if !is_chart_default => ("ABORT-DEADLOCK/slow", ABORT_JOIN_KEY),

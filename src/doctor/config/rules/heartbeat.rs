@@ -17,7 +17,8 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_rejected_zero(context));
     let mut reported_lines = Vec::new();
     for ring in context.rings() {
-        let (period_key, timeout_key) = (ring.key_path("heartbeat_period"), ring.key_path("heartbeat_timeout"));
+        let (period_key, timeout_key) =
+            (ring.key_path("heartbeat_period"), ring.key_path("heartbeat_timeout"));
         // A problem that several rings inherit from `common.ring` is reported once.
         let source_lines = (context.line(&period_key), context.line(&timeout_key));
         if reported_lines.contains(&source_lines) {
@@ -86,8 +87,9 @@ fn check_rejected_zero(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         "pattern_ingester.lifecycler.heartbeat_period",
     ];
     let is_rejected = context.file.loki_version().is_none_or(|version| version >= STRICT_TIMEOUT_SINCE);
-    let is_zero =
-        |key: &&str| context.is_explicit(key) && context.duration(key).is_some_and(|duration| duration.is_zero());
+    let is_zero = |key: &&str| {
+        context.is_explicit(key) && context.duration(key).is_some_and(|duration| duration.is_zero())
+    };
     let key = KEYS.into_iter().find(is_zero).filter(|_| is_rejected)?;
     Some(context.finding_for("HEARTBEAT-ZERO", key, &[]))
 }

@@ -33,7 +33,8 @@ pub(super) fn check_members(context: &RuleContext<'_>, findings: &mut Vec<Config
         check_missing_dns_prefix,
     ];
 
-    let Some(members) = context.list(JOIN_MEMBERS_KEY).filter(|_| context.is_explicit(JOIN_MEMBERS_KEY)) else {
+    let Some(members) = context.list(JOIN_MEMBERS_KEY).filter(|_| context.is_explicit(JOIN_MEMBERS_KEY))
+    else {
         return;
     };
     let mut by_rule: Vec<(ConfigFinding, Vec<Option<Edit>>)> = Vec::new();
@@ -76,7 +77,12 @@ struct JoinEntry<'a, 'b> {
 
 impl<'a, 'b> JoinEntry<'a, 'b> {
     fn new(context: &'b RuleContext<'a>, members: &'b [String], index: usize) -> Self {
-        Self { context, index, is_only_item: members.len() < 2, member: MemberAddress::parse(&members[index]) }
+        Self {
+            context,
+            index,
+            is_only_item: members.len() < 2,
+            member: MemberAddress::parse(&members[index]),
+        }
     }
 
     fn list_node(&self) -> Option<&'a Node> {

@@ -66,10 +66,12 @@ fn unknown_key_finding(
             .with_fix(context.fix_unknown_key(context.editor().delete_entry(entry), key));
     }
     match suggest_key(key, names).filter(|name| is_unused(name)) {
-        Some(suggestion) => {
-            build_finding("KEY-UNKNOWN/name", line, &[("path", &path), ("name", &name), ("meant", &suggestion)])
-                .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key))
-        }
+        Some(suggestion) => build_finding(
+            "KEY-UNKNOWN/name",
+            line,
+            &[("path", &path), ("name", &name), ("meant", &suggestion)],
+        )
+        .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key)),
         None => build_finding("KEY-UNKNOWN", line, &[("path", &path), ("name", &name)]),
     }
 }
@@ -148,8 +150,10 @@ fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         let key = format!("loki.{loki_name}");
         let Some(entry) = context.file.entry_at(&key) else { continue };
         let has_list = tree.get(entry.value.node, "join_members").is_some();
-        let chart_name = if loki_name == "memberlist" && !has_list { "extraMemberlistConfig" } else { chart_name };
-        let can_rename = context.file.entry_at(&format!("loki.{chart_name}")).is_none() && !chart_name.contains('.');
+        let chart_name =
+            if loki_name == "memberlist" && !has_list { "extraMemberlistConfig" } else { chart_name };
+        let can_rename =
+            context.file.entry_at(&format!("loki.{chart_name}")).is_none() && !chart_name.contains('.');
         let fix = context.build_fix([context.editor().rename_key(entry, chart_name).filter(|_| can_rename)]);
         let rule = if loki_name == "schema_config" { "CHART-IGNORED/schema" } else { "CHART-IGNORED" };
         return Some(context.finding_for(rule, &key, &[("meant", &chart_name)]).with_fix(fix));
@@ -162,7 +166,7 @@ fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFinding {
-    let InvalidValue { key, line, kind, expected: expected, found } = invalid;
+    let InvalidValue { key, line, kind, expected, found } = invalid;
     let lacks_unit = matches!(kind, ValueKind::Span { .. })
         && !found.is_empty()
         && found.chars().all(|c| c.is_ascii_digit());
@@ -226,7 +230,8 @@ fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         && has("auth_enabled")
         && !has("scrape_configs")
         && !context.file.text.lines().any(paste::is_omission_marker);
-    let schema_finding = (is_complete && !has("schema_config")).then(|| build_finding("SCHEMA-NONE", None, &[]))?;
+    let schema_finding =
+        (is_complete && !has("schema_config")).then(|| build_finding("SCHEMA-NONE", None, &[]))?;
     // People who ask about rings often paste only those sections.
     let is_about_rings = ["common", "memberlist", "ingester"].iter().any(|key| has(key));
     Some(if is_about_rings { ConfigFinding { severity: Look, ..schema_finding } } else { schema_finding })
@@ -248,7 +253,11 @@ fn suggest_key<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
 /// Whether two words differ, but only by a typo or two.
 fn is_typo_of(word: &str, candidate: &str) -> bool {
     let (length, max_edits) = (word.len().max(candidate.len()), candidate.len() / 5);
-    if length > 64 || !word.is_ascii() || word.len().abs_diff(candidate.len()) > max_edits.clamp(1, 3) || word == candidate {
+    if length > 64
+        || !word.is_ascii()
+        || word.len().abs_diff(candidate.len()) > max_edits.clamp(1, 3)
+        || word == candidate
+    {
         return false;
     }
     edit_distance(word.as_bytes(), candidate.as_bytes()) <= max_edits.clamp(1, 3)

@@ -91,16 +91,17 @@ fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let port_field = |port: NodeId, key: &str| {
         tree.own_entry(port, key).and_then(|entry| tree.node(entry.value.node).text())
     };
-    let gossip_ports: Vec<_> = ports.into_iter().filter(|port| port_field(*port, "port") == Some("7946")).collect();
+    let gossip_ports: Vec<_> =
+        ports.into_iter().filter(|port| port_field(*port, "port") == Some("7946")).collect();
     let udp_port = gossip_ports.iter().copied().find(|port| port_field(*port, "protocol") == Some("UDP"))?;
     let has_tcp = gossip_ports.iter().any(|port| matches!(port_field(*port, "protocol"), None | Some("TCP")));
     if has_tcp {
         return None;
     }
     let entry = tree.own_entry(udp_port, "protocol")?;
-    let edits = gossip_ports
-        .iter()
-        .map(|port| context.editor().replace(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP"));
+    let edits = gossip_ports.iter().map(|port| {
+        context.editor().replace(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP")
+    });
     Some(build_finding("POLICY-UDP", Some(entry.line), &[]).with_fix(context.build_fix(edits)))
 }
 

@@ -28,7 +28,11 @@ fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     // With an unknown mode, or without an object store, the chart deploys nothing at all, which another rule
     // reports.
     let has_no_ingesters = topology.ingesters == Some(0)
-        && versions::find_mode(context.file.chart_version, helm::mode_name(values, context.file.chart_version)?).is_some()
+        && versions::find_mode(
+            context.file.chart_version,
+            helm::mode_name(values, context.file.chart_version)?,
+        )
+        .is_some()
         && helm::has_object_store(values) != Some(false);
     has_no_ingesters.then(|| {
         let replicas_key = topology.ingesters_key;
@@ -71,7 +75,8 @@ fn check_missing_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// and the mode that would run it.
 fn find_ignored_component(context: &RuleContext<'_>) -> Option<(&'static str, &'static str)> {
     /// Each component, with the index in `versions::mode_names` of the mode that deploys it.
-    const COMPONENT_MODES: [(&str, usize); 4] = [("write", 1), ("read", 1), ("ingester", 2), ("distributor", 2)];
+    const COMPONENT_MODES: [(&str, usize); 4] =
+        [("write", 1), ("read", 1), ("ingester", 2), ("distributor", 2)];
     let (values, topology) = (context.file.values(), context.topology()?);
     let has_replicas = |component: &str| {
         context.file.entry_at(&format!("{component}.replicas")).is_some()
@@ -79,13 +84,19 @@ fn find_ignored_component(context: &RuleContext<'_>) -> Option<(&'static str, &'
     };
     let is_empty_single_binary =
         topology.mode == Mode::SingleBinary && helm::configured_replicas(values, "singleBinary") == Some(0);
-    let (component, mode_index) = COMPONENT_MODES.into_iter().find(|(component, _)| is_empty_single_binary && has_replicas(component))?;
+    let (component, mode_index) = COMPONENT_MODES
+        .into_iter()
+        .find(|(component, _)| is_empty_single_binary && has_replicas(component))?;
     Some((component, versions::mode_names(context.file.chart_version).get(mode_index).copied()?))
 }
 
 fn check_ignored_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (component, mode) = find_ignored_component(context)?;
-    Some(context.finding_for("PODS-IGNORED", &format!("{component}.replicas"), &[("kind", &component), ("mode", &mode)]))
+    Some(context.finding_for(
+        "PODS-IGNORED",
+        &format!("{component}.replicas"),
+        &[("kind", &component), ("mode", &mode)],
+    ))
 }
 
 fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {

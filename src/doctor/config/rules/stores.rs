@@ -30,7 +30,8 @@ fn check_implicit_consul(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         && context.values.get(COMMON_STORE_KEY)?.origin == ValueOrigin::Default
         && context.text(&key) == Some("consul")
         && !context.value(JOIN_MEMBERS_KEY).is_empty();
-    let finding = is_accidental_consul.then(|| context.finding_for("COMMON-RING-STORE", from, &[("from", from)]))?;
+    let finding =
+        is_accidental_consul.then(|| context.finding_for("COMMON-RING-STORE", from, &[("from", from)]))?;
     // The effect of `common.instance_addr` on `common.ring` is only known from Loki's source, so it gets a
     // lower severity than the documented cases.
     let severity = if from.starts_with("common.ring.") { finding.severity } else { Look };
@@ -89,7 +90,8 @@ fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let store = context.store(&RINGS[0])?;
     let uses_other_store = |ring: &&RingSection| context.store(ring).is_some_and(|other| other != store);
     let other_rings: Vec<_> = context.rings().into_iter().filter(uses_other_store).collect();
-    let (ingester_key, other_key) = (RINGS[0].key_path("kvstore.store"), other_rings.first()?.key_path("kvstore.store"));
+    let (ingester_key, other_key) =
+        (RINGS[0].key_path("kvstore.store"), other_rings.first()?.key_path("kvstore.store"));
     // Only explicit settings are a mistake, not defaults that are never used.
     if !other_rings.iter().any(|ring| context.is_explicit(&ring.key_path("kvstore.store")))
         && !context.is_explicit(&ingester_key)
@@ -113,7 +115,8 @@ fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_no_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let key = RINGS[0].key_path("kvstore.store");
     let is_default = context.values.get(key.as_str())?.origin == ValueOrigin::Default;
-    let is_complete = context.file.entry_at("schema_config").is_some() && context.file.entry_at("server").is_some();
+    let is_complete =
+        context.file.entry_at("schema_config").is_some() && context.file.entry_at("server").is_some();
     let is_consul = context.text(&key) == Some("consul") && context.text("target") == Some("all");
     let is_unreplicated = context.replication_factor() == Some(1);
     (is_default && is_consul && is_complete && !context.is_helm()).then(|| {

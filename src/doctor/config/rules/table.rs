@@ -61,9 +61,10 @@ impl ConfigRule {
         line: Option<usize>,
         resolve: &dyn Fn(&str) -> Option<String>,
     ) -> ConfigFinding {
-        let resolve_plain_text = |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
-        let [what, why, advice] =
-            [&self.what, &self.why, &self.advice].map(|text| redact(&fill_template(text, resolve_plain_text)).into_owned());
+        let resolve_plain_text =
+            |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
+        let [what, why, advice] = [&self.what, &self.why, &self.advice]
+            .map(|text| redact(&fill_template(text, resolve_plain_text)).into_owned());
         ConfigFinding {
             rule: entry_id(&self.name),
             severity: self.severity,
@@ -201,7 +202,8 @@ mod tests {
         let facts = ["it", "chart", "ingesters", "program", "store"];
         let is_known =
             |name: &str| facts.contains(&name) || settings::find(name).is_some() || name.contains('.');
-        for (rule, condition) in rules.iter().flat_map(|rule| rule.when.iter().map(move |condition| (rule, condition)))
+        for (rule, condition) in
+            rules.iter().flat_map(|rule| rule.when.iter().map(move |condition| (rule, condition)))
         {
             let tokens: Vec<_> = condition.split(' ').collect();
             let is_valid_test = match tokens[1..] {

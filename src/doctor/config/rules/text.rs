@@ -74,7 +74,11 @@ pub(crate) fn chart_version_finding(
         None if actionable().next().is_none() => "these values work.",
         None => "there are fewer problems.",
     };
-    let base = build_finding("CHART-RELEASE", None, &[("release", &assumed), ("when", &version_range), ("there", &outcome)]);
+    let base = build_finding(
+        "CHART-RELEASE",
+        None,
+        &[("release", &assumed), ("when", &version_range), ("there", &outcome)],
+    );
     // The values work with the assumed version, but an upgrade would break them.
     let severity = if assumed_rules.is_empty() && assumed < other { Look } else { base.severity };
     ConfigFinding { severity, ..base }

@@ -92,12 +92,13 @@ fn check_top_level_config(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_test_without_canary(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (is_canary_enabled, is_test_enabled) =
         (chart_flag(context, "lokiCanary.enabled", true)?, chart_flag(context, "test.enabled", true)?);
-    (!is_canary_enabled && is_test_enabled).then(|| context.finding_for("CHART-CANARY", "lokiCanary.enabled", &[]))
+    (!is_canary_enabled && is_test_enabled)
+        .then(|| context.finding_for("CHART-CANARY", "lokiCanary.enabled", &[]))
 }
 
 fn check_deprecated_minio(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_on =
-        chart_flag(context, "minio.enabled", false)? && !chart_flag(context, "ignoreMinioDeprecation", false)?;
+    let is_on = chart_flag(context, "minio.enabled", false)?
+        && !chart_flag(context, "ignoreMinioDeprecation", false)?;
     is_on.then(|| context.finding_for("CHART-MINIO", "minio.enabled", &[]))
 }
 
@@ -111,14 +112,18 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
     let single_binary_count = helm::configured_replicas(context.file.values(), "singleBinary")?;
     let mut other_components = MODE_GROUPS.iter().skip(1).flat_map(ModeGroup::components);
     let deployed_component = other_components.find(|component| replica_count(context, component) > 0);
-    if !uses_filesystem || single_binary_count == 1 || single_binary_count == 0 && deployed_component.is_none() {
+    if !uses_filesystem
+        || single_binary_count == 1
+        || single_binary_count == 0 && deployed_component.is_none()
+    {
         return None;
     }
     let key = "loki.storage.type";
     Some(match deployed_component.filter(|_| single_binary_count == 0) {
         Some(component) => {
             let pods = plain_plural(replica_count(context, component), &format!("{component} pod"));
-            let mode = versions::mode_names(context.file.chart_version).first().copied().unwrap_or("SingleBinary");
+            let mode =
+                versions::mode_names(context.file.chart_version).first().copied().unwrap_or("SingleBinary");
             context.finding_for("CHART-STORAGE", key, &[("pods", &pods), ("mode", &mode)])
         }
         None => context.finding_for("CHART-STORAGE/single", key, &[("single", &single_binary_count)]),
@@ -127,8 +132,9 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
 
 fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let name = helm::mode_name(context.file.values(), context.file.chart_version)?;
-    let active_groups =
-        MODE_GROUPS.iter().filter(|group| group.components().any(|component| replica_count(context, component) > 0));
+    let active_groups = MODE_GROUPS
+        .iter()
+        .filter(|group| group.components().any(|component| replica_count(context, component) > 0));
     let active_groups: Vec<_> = active_groups.into_iter().collect();
     let is_allowed = match active_groups[..] {
         [] | [_] => true,
@@ -144,9 +150,9 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let matches_mode = |group: &&&ModeGroup| topology.mode_line.is_some() && topology.mode == group.mode;
     // Default replica counts don't show which mode was intended.
     let has_explicit_replicas = |group: &&&ModeGroup| {
-        group
-            .components()
-            .any(|component| replica_count(context, component) > 0 && context.is_explicit(&replicas_key(component)))
+        group.components().any(|component| {
+            replica_count(context, component) > 0 && context.is_explicit(&replicas_key(component))
+        })
     };
     let intended = *active_groups
         .iter()
@@ -156,7 +162,8 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let mode = *versions::mode_names(context.file.chart_version).get(index)?;
     let conflicting_components =
         active_groups.iter().filter(|group| group.mode != intended.mode).flat_map(|group| group.components());
-    let conflicting_keys = conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
+    let conflicting_keys =
+        conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
     let conflicting_keys: Vec<_> = conflicting_keys.into_iter().collect();
     let mut edits: Vec<_> = conflicting_keys.iter().map(|key| context.edit_to_set(key, "0")).collect();
     if topology.mode != intended.mode {
@@ -164,8 +171,12 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let names = active_groups.iter().map(|group| group.description).collect::<Vec<_>>().join(" and for ");
     let explicit_key = intended.components().map(replicas_key).find(|key| context.is_explicit(key));
-    let args: &TemplateArgs<'_> =
-        &[("names", &names), ("wanted", &intended.description), ("mode", &mode), ("others", &format_list(&conflicting_keys))];
+    let args: &TemplateArgs<'_> = &[
+        ("names", &names),
+        ("wanted", &intended.description),
+        ("mode", &mode),
+        ("others", &format_list(&conflicting_keys)),
+    ];
     Some(
         context
             .finding_for("CHART-MODES", &explicit_key.unwrap_or_default(), args)
@@ -178,8 +189,13 @@ fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         chart_flag(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
     };
     let mut components = MODE_GROUPS.iter().flat_map(ModeGroup::components);
-    let component = components.find(|component| is_on(component, "autoscaling") && is_on(component, "kedaAutoscaling"))?;
-    Some(context.finding_for("CHART-SCALERS", &format!("{component}.kedaAutoscaling"), &[("pods", &component)]))
+    let component = components
+        .find(|component| is_on(component, "autoscaling") && is_on(component, "kedaAutoscaling"))?;
+    Some(context.finding_for(
+        "CHART-SCALERS",
+        &format!("{component}.kedaAutoscaling"),
+        &[("pods", &component)],
+    ))
 }
 
 fn has_schema(context: &RuleContext<'_>) -> bool {
@@ -190,7 +206,8 @@ fn has_schema(context: &RuleContext<'_>) -> bool {
 
 fn check_conflicting_schemas(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let uses_test_schema = chart_flag(context, "loki.useTestSchema", false)?;
-    (uses_test_schema && has_schema(context)).then(|| context.finding_for("CHART-SCHEMA", "loki.useTestSchema", &[]))
+    (uses_test_schema && has_schema(context))
+        .then(|| context.finding_for("CHART-SCHEMA", "loki.useTestSchema", &[]))
 }
 
 fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -215,7 +232,8 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         .entry_at("loki.rulerConfig.storage.type")
         .is_some_and(|entry| file.tree.node(entry.value.node).text() == Some("local"));
     let buckets = [("chunks", has_aws_bucket), ("ruler", is_ruler_local)];
-    let missing = buckets.into_iter().find(|(name, has_alternative)| !has_alternative && !has_bucket_name(name));
+    let missing =
+        buckets.into_iter().find(|(name, has_alternative)| !has_alternative && !has_bucket_name(name));
     let (name, _) = missing.filter(|_| !needs_no_buckets && is_complete_file(context))?;
     Some(context.finding_for("CHART-BUCKETS", "loki.storage", &[("name", &name)]))
 }
@@ -227,11 +245,16 @@ fn check_max_unavailable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             && replica_count(context, component) > 1
             && helm::get_scalar(values, &format!("{component}.maxUnavailable")).is_none()
     };
-    let components: Vec<_> = context.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
+    let components: Vec<_> =
+        context.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
     let first = components.first()?;
-    let edits = components.iter().map(|component| context.edit_to_set(&format!("{component}.maxUnavailable"), "1"));
-    let budget_finding =
-        context.finding_for("CHART-BUDGET", &format!("{first}.replicas"), &[("pods", &format_list(&components))]);
+    let edits =
+        components.iter().map(|component| context.edit_to_set(&format!("{component}.maxUnavailable"), "1"));
+    let budget_finding = context.finding_for(
+        "CHART-BUDGET",
+        &format!("{first}.replicas"),
+        &[("pods", &format_list(&components))],
+    );
     Some(budget_finding.with_fix(context.build_fix(edits)))
 }
 

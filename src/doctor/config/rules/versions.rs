@@ -54,8 +54,12 @@ fn check_removed_key(context: &RuleContext<'_>, change: &'static KeyChange) -> V
     };
     let findings = change.paths().filter_map(|path| {
         let line = context.file.explicit_entry(&path)?.line;
-        let args: &TemplateArgs<'_> =
-            &[("release", &change.release), ("key", &path), ("own", &version_text), ("instead", &replacement_note)];
+        let args: &TemplateArgs<'_> = &[
+            ("release", &change.release),
+            ("key", &path),
+            ("own", &version_text),
+            ("instead", &replacement_note),
+        ];
         Some(build_finding(rule, Some(line), args).with_fix(delete_fix(context, &path)))
     });
     findings.collect()

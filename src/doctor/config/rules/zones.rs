@@ -85,7 +85,8 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_operator = has_operator == Some(true);
     let per_zone =
         context.ingester_count().map(|per_zone| per_zone / CHART_ZONE_COUNT).filter(|per_zone| *per_zone > 0);
-    let push_failure_text = match per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT)) {
+    let push_failure_text = match per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT))
+    {
         None => "pushes to some streams fail".to_owned(),
         Some(1) => "every push fails".to_owned(),
         // A push fails if two of its three replicas are on restarting pods.

@@ -47,5 +47,6 @@ fn find_missing_tool(tree: &YamlTree, service: NodeId) -> Option<ConfigFinding> 
     let (_, tag) = text_at(tree, service, &["image"])?.rsplit_once(':')?;
     let version = Version::from_tag(tag)?;
     let tool = ["wget", "curl"].into_iter().find(|tool| command.contains(tool))?;
-    (version >= FIRST_DISTROLESS_VERSION).then(|| build_finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))
+    (version >= FIRST_DISTROLESS_VERSION)
+        .then(|| build_finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))
 }

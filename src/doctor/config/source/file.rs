@@ -120,7 +120,8 @@ impl<'a> ConfigFile<'a> {
             ChartRef { name: chart.name.or(from_text.name), version: chart.version.or(from_text.version) };
         let is_before_v3 = path == "config"
             && tree.own_entry(first, "persistence").or(tree.own_entry(first, "image")).is_some();
-        let mut legacy_chart = if is_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
+        let mut legacy_chart =
+            if is_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
         if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
             let nested = entry.value.node;
             let subchart_keys = ["loki", "deploymentMode", "singleBinary"];
@@ -165,8 +166,9 @@ impl<'a> ConfigFile<'a> {
                 file.chart.version.unwrap_or_else(|| helm::guess_chart_version(file.values())),
             );
             file.flags = helm::extra_arg_names(file.values());
-            file.has_config_template =
-                file.entry_at("loki.config").is_some_and(|entry| file.tree.node(entry.value.node).text().is_some());
+            file.has_config_template = file
+                .entry_at("loki.config")
+                .is_some_and(|entry| file.tree.node(entry.value.node).text().is_some());
         }
         Ok(file)
     }

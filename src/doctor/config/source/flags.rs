@@ -84,7 +84,8 @@ impl CommandLine {
 
 /// Returns all ring-related settings with their full paths.
 fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
-    let sections = [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHER_SETTINGS)];
+    let sections =
+        [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHER_SETTINGS)];
     let general = sections.into_iter().flat_map(|(path, settings)| {
         settings.iter().map(move |setting| (format!("{path}{}", setting.name), setting.kind))
     });
@@ -147,7 +148,8 @@ mod tests {
 
     #[test]
     fn flags_that_differ_between_processes_are_left_out() {
-        let two_commands = "loki -target=read -memberlist.bind-port=1\nloki -target=write -memberlist.bind-port=1\n";
+        let two_commands =
+            "loki -target=read -memberlist.bind-port=1\nloki -target=write -memberlist.bind-port=1\n";
         assert_eq!(parse(two_commands).unwrap().yaml, "memberlist:\n  bind_port: 1\n");
         assert!(parse("a: b\n- c\nls -l --all=x\n").is_none());
     }

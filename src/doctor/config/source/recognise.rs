@@ -21,8 +21,11 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         ["ingester", "zoneAwareReplication"],
     ];
     let nested_chart_keys = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
-    let (loki_score, chart_score, shared_score) =
-        (count(&KEYS.only_loki), count(&KEYS.only_chart) + 2 * nested_chart_keys, count(&KEYS.loki_and_chart));
+    let (loki_score, chart_score, shared_score) = (
+        count(&KEYS.only_loki),
+        count(&KEYS.only_chart) + 2 * nested_chart_keys,
+        count(&KEYS.loki_and_chart),
+    );
     if let Some(product) = product::detect(tree, root) {
         return Some((ConfigFlavour::Sibling(product), loki_score + shared_score + 1));
     }
@@ -86,7 +89,8 @@ pub(crate) fn has_section(text: &str) -> bool {
         let Some((key, "")) = line.trim().split_once(':') else { continue };
         let is_key = |word: &str| !word.is_empty() && !word.contains([' ', '"', '{']);
         let has_keys = |next: &&str| {
-            indent_of(next) > indent_of(line) && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
+            indent_of(next) > indent_of(line)
+                && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
         };
         if is_known_section(key) && lines.peek().is_some_and(has_keys) {
             return true;

@@ -16,13 +16,19 @@ pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[Change]) 
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
         let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == "chart"));
-        return find_change_in_tokens(&tokenize(old, |_| true), &tokenize(new, |_| true), changes, chart_versions);
+        return find_change_in_tokens(
+            &tokenize(old, |_| true),
+            &tokenize(new, |_| true),
+            changes,
+            chart_versions,
+        );
     };
     let chart_versions =
         before.chart.version.zip(after.chart.version).filter(|_| after.flavour == ConfigFlavour::Helm);
     let is_either_incomplete = is_incomplete(&before) || is_incomplete(&after);
-    let [old_tokens, new_tokens] = [&before, &after]
-        .map(|file| tokenize(file.text, |offset| is_either_incomplete || !file.parsed_range.contains(&offset)));
+    let [old_tokens, new_tokens] = [&before, &after].map(|file| {
+        tokenize(file.text, |offset| is_either_incomplete || !file.parsed_range.contains(&offset))
+    });
     find_change_outside_root(&before, &after, chart_versions)
         .or_else(|| find_change_in_templates(&before, &after))
         .or_else(|| find_change_in_tokens(&old_tokens, &new_tokens, changes, chart_versions))
@@ -82,7 +88,8 @@ fn find_change_outside_root(
 
 /// The nodes from which the chart version was read.
 fn version_nodes(file: &ConfigFile<'_>, version: Version) -> impl Iterator<Item = NodeId> {
-    let version_entries = all_entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
+    let version_entries =
+        all_entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
     let nodes = version_entries.map(|entry| entry.value.node);
     nodes.filter(move |node| file.tree.node(*node).text().and_then(Version::parse) == Some(version))
 }
@@ -92,8 +99,11 @@ fn find_change_in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Optio
     let mut differ = Differ::new(old, new);
     differ.diff_maps("", Some(old.root), Some(new.root), None, 0);
     let has_config_template = old.has_config_template || new.has_config_template;
-    let config_key =
-        differ.changes.into_iter().map(|change| change.key).find(|key| has_config_template && key == "loki.config");
+    let config_key = differ
+        .changes
+        .into_iter()
+        .map(|change| change.key)
+        .find(|key| has_config_template && key == "loki.config");
     // Credentials don't affect the ring, whatever their value is.
     config_key.or_else(|| differ.template_keys.into_iter().find(|key| !may_be_secret(key)))
 }
@@ -127,7 +137,10 @@ fn find_change_in_tokens(
         .filter_map(|change| Some((change.line?, change.was.as_deref()?, change.is.as_deref()?)))
         .collect();
     let differing = old.iter().zip(new).find(|&(&(_, old_token), &(line, new_token))| {
-        let is_version_change = || chart_versions.is_some() && Version::parse(old_token).zip(Version::parse(new_token)) == chart_versions;
+        let is_version_change = || {
+            chart_versions.is_some()
+                && Version::parse(old_token).zip(Version::parse(new_token)) == chart_versions
+        };
         old_token != new_token && !is_version_change() && !known_changes.remove(&(line, old_token, new_token))
     });
     match differing.map(|(_, token)| token).or(new.get(old.len())) {

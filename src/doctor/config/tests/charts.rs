@@ -57,7 +57,8 @@ impl ValuesCase {
             self.chart_version, self.store
         );
         let mut add = |line: String| text.push_str(&(line + "\n"));
-        let replicas = |component: &str, count: usize| format!("{component}: {{replicas: {count}, maxUnavailable: 1}}");
+        let replicas =
+            |component: &str, count: usize| format!("{component}: {{replicas: {count}, maxUnavailable: 1}}");
         if let Some(factor) = self.factor {
             add(format!("  commonConfig: {{replication_factor: {factor}}}"));
         }
@@ -122,8 +123,7 @@ fn only_rejected_or_broken_values_need_action() {
         let text = values.to_yaml();
         let report = examine(&text).unwrap();
         let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
-        let actionable: Vec<_> =
-            actionable.map(|finding| (finding.rule, finding.what.as_str())).into_iter().collect();
+        let actionable: Vec<_> = actionable.map(|finding| (finding.rule, finding.what.as_str())).collect();
         let deployed = values.deployed_ingesters();
         let works = deployed.is_some_and(|count| count > values.factor.unwrap_or(3) / 2);
         assert_eq!(actionable.is_empty(), works, "{deployed:?} ingesters: {actionable:?}\n{text}");

@@ -112,7 +112,8 @@ fn every_rule_name_in_the_code_is_in_rules_json() {
     for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "rs")) {
         let source = std::fs::read_to_string(&path).unwrap();
         let code = source.split("#[cfg(test)]").next().unwrap_or_default();
-        let unknown = code.split('"').filter(is_rule_name).find(|name| rule_names().all(|rule| rule != *name));
+        let unknown =
+            code.split('"').filter(is_rule_name).find(|name| rule_names().all(|rule| rule != *name));
         assert_eq!(unknown, None, "{} names a rule that is not in rules.json", path.display());
     }
 }

@@ -14,7 +14,6 @@ fn read_fixtures(name: &str) -> Vec<(String, String)> {
             let name = path.file_name().unwrap().to_str().unwrap().to_owned();
             (name, std::fs::read_to_string(path).unwrap())
         })
-        .into_iter()
         .collect();
     files.sort();
     assert!(files.len() > 10, "{}", files.len());

@@ -2,10 +2,10 @@
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::time::Instant;
-use crate::doctor::config::{Severity, examine, rules, scenario};
+use crate::doctor::config::{Severity, build_scenario, examine, rules};
 use crate::doctor::finding::scenarios;
 use crate::sim::experiment::catalog;
-use crate::sim::{Simulation, GoDuration, StoreKind, Target};
+use crate::sim::{GoDuration, Simulation, StoreKind, Target};
 
 /// Returns the number of ready pods after `seconds` of simulated time, and the total number of pods.
 fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
@@ -21,7 +21,9 @@ fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
 fn every_example_runs_or_is_rejected_with_a_reason() {
     for (rule, text) in EXAMPLES {
         match build_scenario(&examine(text).unwrap()) {
-            Ok(config_scenario) => assert!(Simulation::from_scenario(&config_scenario.scenario).is_ok(), "{rule}"),
+            Ok(config_scenario) => {
+                assert!(Simulation::from_scenario(&config_scenario.scenario).is_ok(), "{rule}")
+            }
             Err(error) => assert!(!error.to_string().is_empty()),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::snapshots::assert_snapshots;
-use crate::doctor::config::{compare, examine, scenario};
+use crate::doctor::config::{build_scenario, compare, examine};
 
 /// Each of these is rejected for a different reason.
 const REJECTED_INPUTS: &[&str] = &[
@@ -57,7 +57,10 @@ fn configuration_texts_match_their_snapshots() {
         record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
     for config_scenario in reports.iter().filter_map(|report| build_scenario(report).ok()) {
-        config_scenario.assumed.into_iter().for_each(|text| record("assumed in simulations", format!("{text}\n")));
+        config_scenario
+            .assumed
+            .into_iter()
+            .for_each(|text| record("assumed in simulations", format!("{text}\n")));
         config_scenario
             .left_out
             .into_iter()

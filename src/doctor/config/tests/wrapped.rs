@@ -209,7 +209,10 @@ fn sibling_products_are_detected_by_their_keys() {
     assert_eq!(examine_ok(chart).flavour, ConfigFlavour::Sibling(Product::Mimir));
     let old_cortex_values = "config:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n  limits: {reject_old_samples: true}\n  schema: {configs: []}\n";
     assert_eq!(examine_ok(old_cortex_values).flavour, ConfigFlavour::Sibling(Product::Cortex));
-    assert_eq!(examine_ok(&old_cortex_values.replace("schema:", "schema_config:")).flavour, ConfigFlavour::Loki);
+    assert_eq!(
+        examine_ok(&old_cortex_values.replace("schema:", "schema_config:")).flavour,
+        ConfigFlavour::Loki
+    );
     let loki = "schema_config: {}\nstorage: {trace: {}}\ningester: {ring: {}}\n";
     assert_eq!(examine_ok(loki).flavour, ConfigFlavour::Loki);
 }

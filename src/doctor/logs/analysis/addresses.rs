@@ -22,7 +22,10 @@ const FALLBACK_PHRASES: [&str; 2] = ["fails", "fail"];
 
 /// Describes how each address of an incident responded: `10.0.0.7:7946 refuses connections, 10.0.0.8:7946
 /// isn't responding`.
-pub(crate) fn describe_connection_failures(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+pub(crate) fn describe_connection_failures(
+    analysis: &LogAnalysis<'_>,
+    incident: &Incident,
+) -> Option<String> {
     let mut peers_by_failure = BTreeMap::<usize, BTreeSet<String>>::new();
     for group in &analysis.groups.all {
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
@@ -33,13 +36,15 @@ pub(crate) fn describe_connection_failures(analysis: &LogAnalysis<'_>, incident:
             && incident.pods.iter().any(|incident_pod| incident_pod == pod);
         let Some(line) = group.evidence.last().filter(|_| belongs_to_incident) else { continue };
         let text = line.text.to_ascii_lowercase();
-        let failure_index =
-            CONNECTION_FAILURES.iter().position(|(needles, _)| needles.iter().any(|needle| text.contains(needle)));
+        let failure_index = CONNECTION_FAILURES
+            .iter()
+            .position(|(needles, _)| needles.iter().any(|needle| text.contains(needle)));
         let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
         peers_by_failure.entry(failure_index.unwrap_or(CONNECTION_FAILURES.len())).or_default().insert(peer);
     }
     let clauses = peers_by_failure.into_iter().map(|(failure_index, peers)| {
-        let phrases = CONNECTION_FAILURES.get(failure_index).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
+        let phrases =
+            CONNECTION_FAILURES.get(failure_index).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
         let peers: Vec<_> = peers.into_iter().collect();
         format!(
             "{} {}",

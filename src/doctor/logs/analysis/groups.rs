@@ -137,7 +137,8 @@ impl LineGroups {
             _ => true,
         };
         // The latest group nearly always fits. A few older ones are checked for logs that are not in order.
-        let existing = indexes.iter().rev().take(8).copied().find(|index| is_within_gap(&self.all[*index as usize]));
+        let existing =
+            indexes.iter().rev().take(8).copied().find(|index| is_within_gap(&self.all[*index as usize]));
         let group_index = existing.unwrap_or_else(|| {
             indexes.push(self.all.len() as u32);
             self.all.push(LineGroup {

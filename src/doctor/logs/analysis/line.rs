@@ -44,7 +44,12 @@ fn shorten_json(object: &Map<String, Value>) -> String {
 }
 
 impl LogAnalysis<'_> {
-    pub(crate) fn record_line(&mut self, unwrapped: &UnwrappedLine, fields: &LogFields<'_>, line_number: u64) {
+    pub(crate) fn record_line(
+        &mut self,
+        unwrapped: &UnwrappedLine,
+        fields: &LogFields<'_>,
+        line_number: u64,
+    ) {
         let catalogue = self.catalogue;
         let time = fields.time.or(unwrapped.time);
         let (classified, hash, is_new) = self.message_cache.classify(catalogue, fields);
@@ -88,15 +93,21 @@ impl LogAnalysis<'_> {
                 }
             };
             self.totals.matched += u64::from(entry.is_some());
-            for (index, EntryMatch { entry, rule_bits: rule_bits, peer, is_inner }) in
+            for (index, EntryMatch { entry, rule_bits, peer, is_inner }) in
                 classified.matches.iter().enumerate()
             {
                 if self.groups.is_full() {
                     self.groups.evict(|entry| catalogue.is_routine(entry as usize));
                 }
                 let peer = self.groups.intern_peer(peer);
-                let key =
-                    GroupKey { process, run, entry: *entry, rule_bits: *rule_bits, peer, is_inner: *is_inner };
+                let key = GroupKey {
+                    process,
+                    run,
+                    entry: *entry,
+                    rule_bits: *rule_bits,
+                    peer,
+                    is_inner: *is_inner,
+                };
                 let inner = classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
                 let group =
                     self.groups.add_line(key, time, self.totals.lines + line_number, inner, write_evidence);
@@ -129,7 +140,8 @@ impl LogAnalysis<'_> {
             && other.is_pod
             && process.name != other.name
         {
-            occurrence = self.duplicates.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
+            occurrence =
+                self.duplicates.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
         }
         let original_process = match occurrence {
             Occurrence::New => None,
@@ -181,7 +193,8 @@ impl LogAnalysis<'_> {
                 LineBody::Text(text) => text,
                 LineBody::Json(_) => String::new(),
             };
-            let error = if has_separate_error { &format!("{}\n{error}", previous_line_text()) } else { error };
+            let error =
+                if has_separate_error { &format!("{}\n{error}", previous_line_text()) } else { error };
             let root_error = RootError::extract(error, fields.get("module"));
             if let Some((reason, run)) = root_error.zip(self.processes[process as usize].run_mut(run)) {
                 RunFacts::push_unique(&mut run.facts.exit_errors, reason);

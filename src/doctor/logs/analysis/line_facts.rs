@@ -120,9 +120,11 @@ impl LineFacts {
         let texts = || std::iter::once(fields.msg.as_ref()).chain(fields.errors());
         let store = texts().find_map(store_address).or_else(|| store_name(fields));
         let error = fields.errors().next().unwrap_or(&fields.msg);
-        let after_unhealthy = texts().find_map(|text| text.split_once("- unhealthy instances").map(|(_, rest)| rest));
+        let after_unhealthy =
+            texts().find_map(|text| text.split_once("- unhealthy instances").map(|(_, rest)| rest));
         let address_list = after_unhealthy.and_then(|rest| rest.strip_prefix(':')).map(str::trim_start);
-        let address_list = address_list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
+        let address_list =
+            address_list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
         let is_push = request.or(effect) == Some(FailureEffect::PushesFail);
         let quorum = texts().find_map(parse_quorum).filter(|_| is_push && address_list.is_none());
         Self {
@@ -398,7 +400,8 @@ mod tests {
             ("POST /loki/api/v1/push (204) 1ms", None),
             ("GET /ready (503) 1ms", None),
         ] {
-            let observations = observations_from(&format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{msg}\""), None);
+            let observations =
+                observations_from(&format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{msg}\""), None);
             assert_eq!(
                 observations.failure_windows.keys().next().map(|(_, effect)| *effect),
                 effect,

@@ -63,7 +63,9 @@ fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
             .iter()
             .filter(|overlap| overlap.is_conclusive || overlap.shared_lines > overlap.unshared_lines);
         let same_name_index = *by_name.entry(process.name.as_str()).or_insert(index);
-        for other in significant_overlaps.map(|overlap| overlap.other_process as usize).chain([same_name_index]) {
+        for other in
+            significant_overlaps.map(|overlap| overlap.other_process as usize).chain([same_name_index])
+        {
             let (a, b) = (roots[index], roots[other]);
             if a != b && !are_distinct(&processes[other], process) {
                 roots.iter_mut().filter(|root| **root == a.max(b)).for_each(|root| *root = a.min(b));
@@ -79,7 +81,8 @@ fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
     let share_address = a.addresses.iter().any(|address| b.addresses.contains(address));
     let have_addresses = !a.addresses.is_empty() && !b.addresses.is_empty();
     let run_concurrently = || {
-        let overlap = |a: &ProcessRun, b: &ProcessRun| a.first_time < b.last_time && b.first_time < a.last_time;
+        let overlap =
+            |a: &ProcessRun, b: &ProcessRun| a.first_time < b.last_time && b.first_time < a.last_time;
         a.runs.iter().any(|a| b.runs.iter().any(|b| overlap(a, b)))
     };
     a.is_mixed != b.is_mixed

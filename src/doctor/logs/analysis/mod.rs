@@ -251,7 +251,9 @@ impl<'o> LogAnalysis<'o> {
     /// Returns the latest timestamp in the files that contain this pod's lines. It may be later than the
     /// pod's own last line, because other pods can share the file.
     pub(super) fn stream_end(&self, pod: &str) -> Option<LogTime> {
-        self.processes_of_pod(pod).filter_map(|process| *self.file_end_times.get(process.file_index as usize)?).max()
+        self.processes_of_pod(pod)
+            .filter_map(|process| *self.file_end_times.get(process.file_index as usize)?)
+            .max()
     }
 
     pub(super) fn processes_of_pod(&self, pod: &str) -> impl Iterator<Item = &LogProcess> {

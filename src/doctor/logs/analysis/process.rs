@@ -146,7 +146,11 @@ impl LogProcess {
             let oldest = self.runs.iter().enumerate().min_by_key(|(_, run)| run.first_time);
             self.runs.remove(oldest.map_or(0, |(index, _)| index));
         }
-        self.runs.push(ProcessRun { number: self.total_run_count, started_at: start, ..ProcessRun::default() });
+        self.runs.push(ProcessRun {
+            number: self.total_run_count,
+            started_at: start,
+            ..ProcessRun::default()
+        });
         self.total_run_count += 1;
     }
 
@@ -223,7 +227,8 @@ impl LogProcess {
     /// Handles the line with which a process announces its start.
     fn handle_start(&mut self, time: Option<LogTime>) {
         let Some(run) = self.runs.last_mut() else { return };
-        let is_reversed = time.zip(run.first_time).is_some_and(|(time, first)| time < first) && !run.has_start_line;
+        let is_reversed =
+            time.zip(run.first_time).is_some_and(|(time, first)| time < first) && !run.has_start_line;
         let is_pre_start = !run.has_start_line
             && !run.has_logged_exit()
             && run.up_at.or(run.joined_at).is_none()

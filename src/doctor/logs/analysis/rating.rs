@@ -56,7 +56,9 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
         _ => other.first_position < group.first_position,
     };
     let is_still_seen = |other: &LineGroup| {
-        first.zip(other.last_time).is_some_and(|(first, other_last)| other_last >= first.plus_secs(condition.within))
+        first
+            .zip(other.last_time)
+            .is_some_and(|(first, other_last)| other_last >= first.plus_secs(condition.within))
     };
 
     is_followed_as_required(analysis, group, condition)
@@ -64,13 +66,18 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
             || any_related_group(analysis, group, &condition.preceded_by, &comes_before))
         && (condition.still_seen.is_empty()
             || any_related_group(analysis, group, &condition.still_seen, &is_still_seen))
-        && condition.at_start.is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
+        && condition
+            .at_start
+            .is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
         && condition.after_start.is_none_or(|seconds| is_long_after_start(run, first, seconds))
         && (!condition.timeless || first.is_none())
         && (!condition.joined || run.is_some_and(|run| run.facts.reached_seed_count > 1))
         && (!condition.ended || has_ended(process, run, last))
         && (!condition.queries_fail
-            || analysis.observations.failure_windows.contains_key(&(group.key.process, FailureEffect::QueriesFail)))
+            || analysis
+                .observations
+                .failure_windows
+                .contains_key(&(group.key.process, FailureEffect::QueriesFail)))
         && condition.at_stop.is_none_or(|seconds| {
             is_just_after(run.and_then(|run| run.stopping_at.or(run.stopped_at)), group, seconds)
         })
@@ -80,7 +87,9 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
         && condition.lasts_at_most.is_none_or(|seconds| duration_nanos <= seconds * NANOS_PER_SEC)
         && condition.repeats.is_none_or(|times| is_frequent(analysis, group, times, condition.within))
         && condition.peers.is_none_or(|peers| peer_count(analysis, group) >= peers)
-        && condition.pods.is_none_or(|pods| matching_pod_count(analysis, group, rule_index, condition) >= pods)
+        && condition
+            .pods
+            .is_none_or(|pods| matching_pod_count(analysis, group, rule_index, condition) >= pods)
         && condition.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
 }
 
@@ -103,7 +112,8 @@ fn is_followed_as_required(analysis: &LogAnalysis<'_>, group: &LineGroup, condit
         }
         _ => other.last_position > group.last_position,
     };
-    condition.followed_by.is_empty() || any_related_group(analysis, group, &condition.followed_by, &comes_after)
+    condition.followed_by.is_empty()
+        || any_related_group(analysis, group, &condition.followed_by, &comes_after)
 }
 
 /// Whether all of the group's lines are within `seconds` after `begin`.
@@ -164,7 +174,8 @@ fn is_frequent(analysis: &LogAnalysis<'_>, group: &LineGroup, min_count: u64, wi
         .map_or(0, |(last, first)| last.0 - first.0);
     count >= min_count
         && (window_secs == 0
-            || i128::from(duration_nanos) * i128::from(min_count) <= i128::from(window_secs * NANOS_PER_SEC) * i128::from(count))
+            || i128::from(duration_nanos) * i128::from(min_count)
+                <= i128::from(window_secs * NANOS_PER_SEC) * i128::from(count))
 }
 
 fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
@@ -184,7 +195,11 @@ fn matching_pod_count(
     let groups = analysis.groups.all.iter().filter(|other| other.key.entry == group.key.entry);
     let pod_name = |other: &LineGroup| analysis.processes[other.key.process as usize].display_name();
     if groups.clone().all(|other| other.key.rule_bits & (1 << rule_index) != 0) {
-        groups.filter(|other| is_followed_as_required(analysis, other, condition)).map(pod_name).collect::<BTreeSet<_>>().len()
+        groups
+            .filter(|other| is_followed_as_required(analysis, other, condition))
+            .map(pod_name)
+            .collect::<BTreeSet<_>>()
+            .len()
     } else {
         0
     }

@@ -68,7 +68,8 @@ impl RoutineLines {
         // When the time goes backwards, the previous line ended a section of the log.
         let deferred = (slot.is_deferred && (is_first || date < slot.date)).then(|| take(&mut slot.line));
         slot.lines_seen = if is_first { 0 } else { slot.lines_seen.wrapping_add(1) };
-        let must_parse_now = slot.lines_seen.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
+        let must_parse_now =
+            slot.lines_seen.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
         (slot.sender, slot.generation, slot.date, slot.is_deferred) =
             (sender, self.generation, date, !must_parse_now);
         if !must_parse_now {

@@ -28,7 +28,9 @@ pub(crate) fn match_fragment(catalogue: &Catalogue, fields: &LogFields<'_>) -> O
         return None;
     }
     let fragment_words = lowercase_words(&fields.msg);
-    if fragment_words.iter().filter(|word| !COMMON_WORDS.contains(&word.as_str())).count() < MIN_DISTINCTIVE_WORDS {
+    if fragment_words.iter().filter(|word| !COMMON_WORDS.contains(&word.as_str())).count()
+        < MIN_DISTINCTIVE_WORDS
+    {
         return None;
     }
     let mut candidates = Vec::new();
@@ -36,7 +38,10 @@ pub(crate) fn match_fragment(catalogue: &Catalogue, fields: &LogFields<'_>) -> O
         for pattern in &entry.patterns {
             // The pieces alternate between literal text and placeholder names.
             let literals: Vec<_> = pattern.split(['{', '}']).step_by(2).map(lowercase_words).collect();
-            if literals.iter().any(|literal| literal.windows(fragment_words.len()).any(|window| window == fragment_words)) {
+            if literals
+                .iter()
+                .any(|literal| literal.windows(fragment_words.len()).any(|window| window == fragment_words))
+            {
                 candidates.push((index, literals.concat()));
             }
         }

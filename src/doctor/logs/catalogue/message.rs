@@ -95,7 +95,8 @@ impl ClassifiedLine {
             .iter()
             .any(|name| fields.get(name).is_some_and(|value| value.to_ascii_lowercase().contains("pattern")));
         let effect_hit = recognised.primary.as_ref().filter(|_| !is_about_patterns);
-        classified.facts = LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry)), fields);
+        classified.facts =
+            LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry)), fields);
         let mut peer_failed_hits = hits().filter(|hit| entry(hit).mark == Some(LifecycleMark::PeerFailed));
         classified.declared_dead = peer_failed_hits.find_map(CatalogueHit::peer).map(str::to_owned);
         // Only lines about a memberlist push/pull have both the member's name and its address.
@@ -118,8 +119,9 @@ impl ClassifiedLine {
                 || is_mild && catalogue.is_decisive(inner.entry)
         });
         let inner_matches = inner.iter().enumerate();
-        let inner_matches = inner_matches
-            .map(|(index, hit)| EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root_cause_index));
+        let inner_matches = inner_matches.map(|(index, hit)| {
+            EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root_cause_index)
+        });
         classified.matches.extend(inner_matches);
         classified
     }

@@ -415,8 +415,14 @@ impl Catalogue {
 
     /// Parses and checks a catalogue.
     pub fn parse(json: &str) -> Result<Self, CatalogueError> {
-        let CatalogueFile { judges: shared_rules, effects: ids_by_effect, roles, configs: explained_by_config_rule, entries, .. } =
-            serde_json::from_str(json)?;
+        let CatalogueFile {
+            judges: shared_rules,
+            effects: ids_by_effect,
+            roles,
+            configs: explained_by_config_rule,
+            entries,
+            ..
+        } = serde_json::from_str(json)?;
         let (mut index_by_id, mut patterns) = (BTreeMap::new(), Vec::new());
         for (index, entry) in entries.iter().enumerate() {
             let invalid = |message: String| CatalogueError::Entry { id: entry.id.clone(), what: message };
@@ -451,11 +457,11 @@ impl Catalogue {
             entries,
             patterns,
             matcher,
-            index_by_id: index_by_id,
-            shared_rules: shared_rules,
+            index_by_id,
+            shared_rules,
             effects,
             roles,
-            explained_by_config_rule: explained_by_config_rule,
+            explained_by_config_rule,
             canonical_indexes,
         };
         catalogue.validate()?;
@@ -561,7 +567,9 @@ impl Catalogue {
             }
             let rule_references = self.rules(index).flat_map(|rule| {
                 let condition = &rule.when;
-                [&condition.followed_by, &condition.preceded_by, &condition.still_seen, &condition.inner].into_iter().flatten()
+                [&condition.followed_by, &condition.preceded_by, &condition.still_seen, &condition.inner]
+                    .into_iter()
+                    .flatten()
             });
             let references = rule_references.chain(&entry.follows_from).chain(&entry.same_as);
             if let Some(id) = references.into_iter().find(|id| self.index_of(id).is_none()) {

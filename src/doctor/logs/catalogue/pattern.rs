@@ -115,7 +115,8 @@ impl Pattern {
         let mut found = PatternMatch { start: 0, end: 0, length: 0, captures: Vec::new() };
         for (index, block) in self.blocks.iter().enumerate() {
             let is_anchored = self.anchored_start && index == 0 && !self.starts_with_gap;
-            let (start, last_literal_end) = block.find(text, lowercase_text.as_bytes(), is_anchored, &mut found)?;
+            let (start, last_literal_end) =
+                block.find(text, lowercase_text.as_bytes(), is_anchored, &mut found)?;
             if index == 0 {
                 found.start = start;
             }
@@ -146,8 +147,8 @@ impl Block {
             found.captures.truncate(capture_count);
             let mut cursor = start + first.needle().len();
             for (literal, name) in rest.iter().zip(&self.capture_names) {
-                let window =
-                    &lowercase_text[cursor..lowercase_text.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
+                let window = &lowercase_text
+                    [cursor..lowercase_text.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
                 let Some(length) = literal.find(window) else { continue 'starts };
                 let Some(word) = text
                     .get(cursor..cursor + length)
@@ -208,7 +209,10 @@ mod tests {
     #[test]
     fn named_gaps_match_one_word_and_empty_gaps_match_anything() {
         let text = "failed to join cluster on startup: failed to join 10.0.0.1:7946: dial tcp";
-        assert_eq!(find_match("failed to join {addr}: dial", text).unwrap().captures, [("addr", "10.0.0.1:7946")]);
+        assert_eq!(
+            find_match("failed to join {addr}: dial", text).unwrap().captures,
+            [("addr", "10.0.0.1:7946")]
+        );
         assert!(find_match("failed to join {}: dial", text).unwrap().start == 0);
         assert!(find_match("failed {a} join {b} on startup: x", text).is_none());
     }

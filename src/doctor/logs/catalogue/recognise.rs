@@ -83,7 +83,8 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
         }
     }
     // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
-    candidates.sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry));
+    candidates
+        .sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry));
     // If another match ends with a colon before the best one, the best one is only its nested error, so the
     // outer match wins.
     let (best_field, best_start) =
@@ -103,6 +104,7 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
             Some(_) => hits.inner.push(hit),
         }
     }
-    hits.primary = hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
+    hits.primary =
+        hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
     hits
 }

@@ -33,7 +33,8 @@ fn message_texts_match_their_snapshots() {
             let check = check.map(|incident| format!("First: {}", incident.check));
             let headline = format!("{}: {}", report.verdict.key(), report.headline);
             let fix = Some(format_follow_up(report.fix())).filter(|text| !text.is_empty());
-            let explanation = join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
+            let explanation =
+                join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
             let parts = [headline].into_iter().chain(check).chain(fix).chain([explanation]);
             // Sample lines of the same message share most of their texts.
             for part in parts.filter(|part| seen.insert(part.clone())) {

@@ -53,15 +53,16 @@ fn detect_clock_ahead(
     let mut stale: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
-        let early =
-            groups.filter(move |group| group.first_time.is_some_and(|time| time <= start.plus_secs(window_secs)));
+        let early = groups
+            .filter(move |group| group.first_time.is_some_and(|time| time <= start.plus_secs(window_secs)));
         let peers = early.map(|group| host_of(analysis.groups.peer_name(group.key.peer)).to_owned());
         peers.filter(|peer| !peer.is_empty() && !is_own(peer)).collect::<BTreeSet<_>>()
     };
     stale.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
     let forgotten = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
     let is_reached = |address: &String| run.facts.seeds.contains(address);
-    let reached_all_seeds = run.facts.seeds.len() > 2 && run.facts.reached_seed_count >= run.facts.seeds.len();
+    let reached_all_seeds =
+        run.facts.seeds.len() > 2 && run.facts.reached_seed_count >= run.facts.seeds.len();
     let alive = if reached_all_seeds {
         stale.into_iter().filter(is_reached).collect::<Vec<_>>()
     } else if run.facts.reached_seed_count > 2 && stale.len() + 1 >= run.facts.reached_seed_count {
@@ -107,13 +108,19 @@ fn detect_ignored_writes(
     let first_time = groups.iter().filter_map(|group| group.first_time).min();
     let name = subject_name(analysis, process);
     let cause_name = if is_starting(run, first_time) { "clock/behind" } else { "clock/future" };
-    let args: &TemplateArgs<'_> =
-        &[("name", &name), ("at", &time_phrase("at", first_time)), ("since", &time_phrase("since", first_time))];
+    let args: &TemplateArgs<'_> = &[
+        ("name", &name),
+        ("at", &time_phrase("at", first_time)),
+        ("since", &time_phrase("since", first_time)),
+    ];
     let cause = Cause::new(cause_name, args).with_pods([name.clone()]);
     Some(cause.with_times(first_time, run.last_time).with_evidence(analysis, Some(process_index)))
 }
 
 fn is_starting(run: &ProcessRun, first_time: Option<LogTime>) -> bool {
     run.has_crashed
-        || run.started_at.zip(first_time).is_some_and(|(start, first_time)| first_time <= start.plus_secs(STARTUP_WINDOW_SECS))
+        || run
+            .started_at
+            .zip(first_time)
+            .is_some_and(|(start, first_time)| first_time <= start.plus_secs(STARTUP_WINDOW_SECS))
 }

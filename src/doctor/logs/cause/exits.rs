@@ -46,7 +46,8 @@ fn exit_cause(
     let groups_with =
         |role: EntryRole| analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
     let first_with = |role: EntryRole| groups_with(role).next();
-    let has_recovered = process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
+    let has_recovered =
+        process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
     let failed_runs = process.runs.iter().filter(|run| run.has_crashed).count();
     let name = subject_name(analysis, process);
     let cause = if let Some(group) = first_with(EntryRole::Panic) {
@@ -60,12 +61,20 @@ fn exit_cause(
     } else {
         match run.facts.exit_errors.first() {
             _ if has_specific_entry(analysis, process_index, run_index as u32) => return None,
-            Some(root_error) => {
-                error_exit_cause(&name, run, root_error, has_recovered, first_with(EntryRole::PortTaken).is_some())
-            }
+            Some(root_error) => error_exit_cause(
+                &name,
+                run,
+                root_error,
+                has_recovered,
+                first_with(EntryRole::PortTaken).is_some(),
+            ),
             None if first_with(EntryRole::Sigterm).is_some() => {
                 let last_time = |role: EntryRole| groups_with(role).filter_map(|group| group.last_time).max();
-                sigterm_cause(&name, run, last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds))
+                sigterm_cause(
+                    &name,
+                    run,
+                    last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds),
+                )
             }
             None => unexplained_exit_cause(&name, run),
         }
@@ -90,7 +99,8 @@ fn has_specific_entry(analysis: &LogAnalysis<'_>, process: u32, run: u32) -> boo
         let is_generic =
             entry.verdict == Rating::Secondary || CauseTemplate::by_name("exit").explains(&entry.id);
         !is_generic
-            && (entry.mark == Some(LifecycleMark::Crashed) || is_nested_error && entry.weight > MAX_GENERIC_WEIGHT)
+            && (entry.mark == Some(LifecycleMark::Crashed)
+                || is_nested_error && entry.weight > MAX_GENERIC_WEIGHT)
     };
     let is_crash = |group: &LineGroup| {
         analysis.catalogue.entries[group.key.entry as usize].mark == Some(LifecycleMark::Crashed)

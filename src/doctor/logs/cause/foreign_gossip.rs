@@ -64,9 +64,10 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     nodes.dedup();
     let first_time = rejections.iter().filter_map(|group| group.first_time).min();
     let last_time = rejections.iter().filter_map(|group| group.last_time).max();
-    let is_persistent =
-        first_time.zip(last_time).is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
-            || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
+    let is_persistent = first_time
+        .zip(last_time)
+        .is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
+        || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
     let runs = analysis.processes.iter().flat_map(|process| &process.runs);
     let peers: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
     let (known_peers, unknown_peers) =

@@ -49,7 +49,8 @@ pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
     });
     let specific_errors: Vec<_> = specific_errors.copied().collect();
     let keys: Vec<_> = specific_errors.iter().filter_map(|error| UnknownKey::parse(error)).collect();
-    let quoted_errors = if specific_errors.is_empty() { &errors[..errors.len().min(1)] } else { &specific_errors[..] };
+    let quoted_errors =
+        if specific_errors.is_empty() { &errors[..errors.len().min(1)] } else { &specific_errors[..] };
     let message = quoted_errors.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
     let advice = match keys.first() {
@@ -97,8 +98,11 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             removed_keys.iter().map(|(_, change)| change.instead.as_str()).filter(|text| !text.is_empty());
         let mut replacements: Vec<_> = replacements.into_iter().collect();
         replacements.dedup();
-        let replacement_note =
-            if replacements.is_empty() { String::new() } else { format!(" {}.", capitalize(&replacements.join("; "))) };
+        let replacement_note = if replacements.is_empty() {
+            String::new()
+        } else {
+            format!(" {}.", capitalize(&replacements.join("; ")))
+        };
         let affected_lines = list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>());
         let previous_version = if release == "3.0" { "2.9" } else { "the version before" };
         let (delete_step, downgrade_step) = (

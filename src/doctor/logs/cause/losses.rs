@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use super::members::{MemberLossKind, MemberLoss, find_losses};
+use super::members::{MemberLoss, MemberLossKind, find_losses};
 use super::template::{Cause, time_phrase};
 use super::user_impact::UserImpact;
 use crate::base::text::format_short_list;
@@ -20,14 +20,19 @@ use crate::doctor::logs::report::wording::format_times;
 const MAX_LISTED_NAMES: usize = 4;
 
 /// Builds a cause for the lost members that no cause in `reported` names yet.
-pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[Cause]) -> Option<Cause> {
+pub(super) fn find_cause(
+    analysis: &LogAnalysis<'_>,
+    impact: &UserImpact,
+    reported: &[Cause],
+) -> Option<Cause> {
     let is_reported =
         |loss: &MemberLoss| reported.iter().any(|cause| cause.incident.pods.contains(&loss.name));
     let mut losses = find_losses(analysis);
     losses.retain(|loss| !is_reported(loss));
     // Only the latest loss of each member counts.
-    let is_latest =
-        |loss: &&MemberLoss| !losses.iter().any(|other| other.name == loss.name && other.lost_at > loss.lost_at);
+    let is_latest = |loss: &&MemberLoss| {
+        !losses.iter().any(|other| other.name == loss.name && other.lost_at > loss.lost_at)
+    };
     let gone = losses.iter().filter(is_latest).filter(|loss| loss.back_at.is_none());
     // A member whose own log is missing is probably back if requests failed after its loss and have
     // recovered.
@@ -82,7 +87,8 @@ fn still_gone_cause(
     };
     let consequence = impact.describe_for_cause(since);
     let mut reasons: Vec<_> = explain_losses(gone).collect();
-    let is_gone = |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.lost_at == loss.lost_at);
+    let is_gone =
+        |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.lost_at == loss.lost_at);
     let earlier: Vec<_> =
         all_losses.iter().filter(|loss| loss.kind != MemberLossKind::Stopped && !is_gone(loss)).collect();
     if !earlier.is_empty() {
@@ -209,7 +215,11 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
     };
     let subject = format!("{} {was_or_were} {verb}{time_text}", format_short_list(&names, MAX_LISTED_NAMES));
     let cause = new_cause("lost/stopped", &stopped, &[("who", &subject), ("then", &outcome)]);
-    Some(cause.with_consequence(impact.describe_for_cause(first.lost_at)).with_times(first.lost_at, last.lost_at))
+    Some(
+        cause
+            .with_consequence(impact.describe_for_cause(first.lost_at))
+            .with_times(first.lost_at, last.lost_at),
+    )
 }
 
 /// Returns text such as `2 of 3 ingesters were lost`. The total is omitted if the logs don't show all
@@ -217,8 +227,9 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
 fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
     let strip_ordinal = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
     let statefulset_prefix = lost.first().map(|name| strip_ordinal(name)).unwrap_or_default();
-    let same_statefulset =
-        !statefulset_prefix.is_empty() && statefulset_prefix.ends_with('-') && lost.iter().all(|name| strip_ordinal(name) == statefulset_prefix);
+    let same_statefulset = !statefulset_prefix.is_empty()
+        && statefulset_prefix.ends_with('-')
+        && lost.iter().all(|name| strip_ordinal(name) == statefulset_prefix);
     let mut names: Vec<_> = analysis.processes.iter().map(|process| process.display_name()).collect();
     let has_logs = names.iter().filter(|name| strip_ordinal(name) == statefulset_prefix).count() > 1;
     names.extend(lost);
@@ -241,9 +252,9 @@ fn describe_single_loss(loss: &MemberLoss, all_losses: &[MemberLoss]) -> String 
             loss.lost_at.map_or_else(String::new, |time| format!(", last at {}", time.time_of_day()))
         );
     }
-    let earlier = all_losses
-        .iter()
-        .filter(|other| other.name == *name && other.lost_at < loss.lost_at && other.kind == MemberLossKind::Killed);
+    let earlier = all_losses.iter().filter(|other| {
+        other.name == *name && other.lost_at < loss.lost_at && other.kind == MemberLossKind::Killed
+    });
     let earlier_note = match earlier.count() {
         0 => String::new(),
         count => format!(", and {} before that", format_times(count as u64)),
@@ -254,7 +265,9 @@ fn describe_single_loss(loss: &MemberLoss, all_losses: &[MemberLoss]) -> String 
 /// Returns the verb phrase for a sentence about a loss: `stopped without a clean shutdown at 10:16:12`.
 fn loss_phrase(loss: &MemberLoss) -> String {
     match loss.kind {
-        MemberLossKind::Killed => format!("stopped without a clean shutdown{}", time_phrase("at", loss.lost_at)),
+        MemberLossKind::Killed => {
+            format!("stopped without a clean shutdown{}", time_phrase("at", loss.lost_at))
+        }
         MemberLossKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.lost_at)),
         MemberLossKind::Crashed => format!("crashed{}", time_phrase("at", loss.lost_at)),
         MemberLossKind::Unreachable => format!("didn’t respond to the others{}", format_period(loss)),
@@ -264,7 +277,9 @@ fn loss_phrase(loss: &MemberLoss) -> String {
         MemberLossKind::DeclaredDead => {
             format!("hasn’t responded{} and was declared dead", time_phrase("since", loss.lost_at))
         }
-        MemberLossKind::Stale => format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.lost_at)),
+        MemberLossKind::Stale => {
+            format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.lost_at))
+        }
     }
 }
 

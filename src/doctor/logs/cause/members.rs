@@ -97,8 +97,10 @@ impl PeerReports {
     /// Returns for how many seconds a run must be silent to count as ended. The time is longer if the others
     /// already lost contact while the run still logged, because it may only be partitioned.
     fn required_silence(&self, run: &ProcessRun, end: LogTime) -> i64 {
-        let since =
-            run.first_time.map_or(end, |first| first.plus_secs(SILENCE_SECS)).max(end.plus_secs(-DETECTION_SECS));
+        let since = run
+            .first_time
+            .map_or(end, |first| first.plus_secs(SILENCE_SECS))
+            .max(end.plus_secs(-DETECTION_SECS));
         if self.first_report_after(since).is_some_and(|time| time < end.plus_secs(-2)) {
             2 * SILENCE_SECS
         } else {
@@ -199,12 +201,15 @@ fn losses_from_own_log(
         let stays_up = |next: &&&ProcessRun| {
             next.started_at.is_some_and(|start| next.last_time >= Some(start.plus_secs(STARTUP_SECS)))
         };
-        let back_at =
-            back_at.or_else(|| next.filter(|next| !next.has_crashed).filter(stays_up).and_then(|next| next.started_at));
-        let starting_since = next.filter(|next| !next.has_crashed && back_at.is_none()).and_then(|next| next.started_at);
+        let back_at = back_at.or_else(|| {
+            next.filter(|next| !next.has_crashed).filter(stays_up).and_then(|next| next.started_at)
+        });
+        let starting_since =
+            next.filter(|next| !next.has_crashed && back_at.is_none()).and_then(|next| next.started_at);
         let Some(end) = run.last_time else { continue };
         // Reports that the member later refuted say nothing about when it ended.
-        let refutation_times = refuting_groups.iter().filter_map(|group| group.last_time).filter(|time| *time <= end);
+        let refutation_times =
+            refuting_groups.iter().filter_map(|group| group.last_time).filter(|time| *time <= end);
         let since = refutation_times.map(|time| time.plus_secs(1)).fold(end.plus_secs(-2), LogTime::max);
         let noticed_at = reports.and_then(|reports| reports.first_report_after(since));
         // A process may log an error during a requested shutdown.
@@ -214,17 +219,18 @@ fn losses_from_own_log(
             losses.push(new_loss(MemberLossKind::Crashed, run.crashed_at.or(run.last_time), back_at));
         } else if let Some(stop) = run.stopping_at.or(run.stopped_at) {
             if shutdown_at.is_none_or(|shutdown_at| stop < shutdown_at) {
-                let has_leftover_entry = !run.facts.is_unregistered && run.stopped_at.is_some() && run.up_at.is_some();
+                let has_leftover_entry =
+                    !run.facts.is_unregistered && run.stopped_at.is_some() && run.up_at.is_some();
                 losses.push(MemberLoss {
                     has_leftover_entry,
-                    starting_since: starting_since,
+                    starting_since,
                     ..new_loss(MemberLossKind::Stopped, Some(stop), back_at)
                 });
             }
         } else if next.is_some_and(|next| is_unclean_restart(run, next)) {
             let precise_time = noticed_at.filter(|time| time.seconds_since(end) < SILENCE_SECS);
             losses.push(MemberLoss {
-                starting_since: starting_since,
+                starting_since,
                 ..new_loss(MemberLossKind::Killed, precise_time.or(Some(end)), back_at)
             });
         } else if next.is_none()
@@ -244,7 +250,8 @@ fn losses_from_own_log(
         }
         if let Some((since, until)) = reports.and_then(|reports| unreachable_period(run, reports)) {
             let refutation_times = refuting_groups.iter().filter_map(|group| group.first_time);
-            let refuted_at = refutation_times.filter(|time| *time > since && Some(*time) <= run.last_time).min();
+            let refuted_at =
+                refutation_times.filter(|time| *time > since && Some(*time) <= run.last_time).min();
             losses.push(new_loss(MemberLossKind::Unreachable, Some(since), refuted_at.or(until)));
         }
     }
@@ -258,8 +265,12 @@ fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTim
     let end = run.stopping_at.map_or(last, |stop| stop.min(last));
     let declared_at =
         reports.declared_dead_at.iter().find(|time| **time > first && time.plus_secs(SILENCE_SECS) < end)?;
-    let connection_failures = reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
-    let since = connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min().unwrap_or(*declared_at);
+    let connection_failures =
+        reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
+    let since = connection_failures
+        .filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS)
+        .min()
+        .unwrap_or(*declared_at);
     let until = reports.last_report().filter(|until| until.plus_secs(SILENCE_SECS) < end);
     Some((since, until))
 }
@@ -275,8 +286,10 @@ fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerRepor
     let restart_count = analysis.observations.dead_name_count(name);
     let new_loss = |kind, lost_at| MemberLoss { restart_count, ..MemberLoss::new(name, kind, lost_at) };
     if let Some(declared_at) = reports.declared_dead_at.iter().max() {
-        let connection_failures = reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
-        let first = connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min();
+        let connection_failures =
+            reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
+        let first =
+            connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min();
         return Some(new_loss(MemberLossKind::DeclaredDead, first.or(Some(*declared_at))));
     }
     if reports.declared_without_time {
@@ -313,7 +326,10 @@ fn reconnected_at(
     let groups =
         analysis.groups_with_role(EntryRole::Reconnects).filter(|group| is_same_member(group.key.peer));
     // Until the heartbeat expires, the ring may still list a dead member as ACTIVE.
-    groups.filter_map(|group| group.last_time).filter(|last| *last >= lost_at.plus_secs(HEARTBEAT_EXPIRY_SECS)).min()
+    groups
+        .filter_map(|group| group.last_time)
+        .filter(|last| *last >= lost_at.plus_secs(HEARTBEAT_EXPIRY_SECS))
+        .min()
 }
 
 fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerReports> {

@@ -18,7 +18,7 @@ mod timeouts;
 mod too_few_ingesters;
 mod user_impact;
 
-pub(super) use error_meanings::advice_for_error as meaning;
+pub(super) use error_meanings::advice_for_error;
 pub(super) use members::unclean_restarts;
 pub(super) use template::{Cause, CauseTemplate};
 pub(super) use user_impact::UserImpact;

@@ -11,7 +11,8 @@ pub(super) const DEFAULT_CONSUL_ADDR: &str = "localhost:8500";
 const RECOVERY_SECS: i64 = 45;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let (address, outage) = analysis.observations.store_outages.iter().max_by_key(|(_, store)| store.count)?;
+    let (address, outage) =
+        analysis.observations.store_outages.iter().max_by_key(|(_, store)| store.count)?;
     let end = analysis.observed_until(outage.process);
     let is_over = end.zip(outage.last_time).is_some_and(|(end, last)| last.plus_secs(RECOVERY_SECS) < end);
     let store_kind = match address.as_str() {

@@ -10,12 +10,14 @@ use crate::doctor::logs::analysis::process::host_of;
 const MIN_PERSISTENT_SECS: i64 = 45;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let (name, since) = analysis.observations.unhealthy.iter().find_map(|((process, address), instance)| {
-        let reporter = analysis.processes.get(*process as usize)?;
-        let is_persistent = instance.last_time?.seconds_since(instance.first_time?) >= MIN_PERSISTENT_SECS;
-        let is_own = reporter.addresses.iter().any(|own_address| host_of(own_address) == address);
-        (is_persistent && is_own).then(|| (subject_name(analysis, reporter), instance.first_time))
-    })?;
+    let (name, since) =
+        analysis.observations.unhealthy.iter().find_map(|((process, address), instance)| {
+            let reporter = analysis.processes.get(*process as usize)?;
+            let is_persistent =
+                instance.last_time?.seconds_since(instance.first_time?) >= MIN_PERSISTENT_SECS;
+            let is_own = reporter.addresses.iter().any(|own_address| host_of(own_address) == address);
+            (is_persistent && is_own).then(|| (subject_name(analysis, reporter), instance.first_time))
+        })?;
     let cause = Cause::new("time-out", &[("name", &name), ("since", &time_phrase("since", since))]);
     Some(cause.with_pods([name]).with_times(since, None).with_evidence(analysis, None))
 }

@@ -35,7 +35,7 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
     }
     // Cortex, Tempo and Mimir log the same message.
     let seen_by = if program::is_program_name(&pod) { program::UNKNOWN_PROGRAM } else { pod.as_str() };
-    let MissedQuorum { required: required, found, is_zone_aware: is_zone_aware, missing: missing } = *quorum;
+    let MissedQuorum { required, found, is_zone_aware, missing } = *quorum;
     let case = match missing {
         MissingReplicas::EmptyRing => "few/none",
         _ if found == 0 => "few/dead",
@@ -80,9 +80,11 @@ fn resolved_by_joins(
 ) -> Option<Cause> {
     let end = impact.ended_at()?;
     let others = analysis.processes.iter().zip(0_u32..).filter(|(_, index)| *index != process);
-    let mut starts = others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined_at.or(run.started_at));
+    let mut starts =
+        others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined_at.or(run.started_at));
     let own_runs = analysis.processes.get(process as usize)?.runs.iter();
-    let joined = own_runs.filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max();
+    let joined =
+        own_runs.filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max();
     if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && joined < Some(end) {
         return None;
     }

@@ -249,7 +249,8 @@ fn unstructured_prefix_len(text: &str, follows_timestamp: bool) -> usize {
         return before.len() + 3;
     }
     // `loki-0 loki ` (stern).
-    let start = UNSTRUCTURED_STARTS.iter().filter_map(|beginning| leading_text.find(beginning)).min().unwrap_or(0);
+    let start =
+        UNSTRUCTURED_STARTS.iter().filter_map(|beginning| leading_text.find(beginning)).min().unwrap_or(0);
     let is_prefix = leading_text[..start].ends_with(' ')
         && leading_text[..start].split_whitespace().count() <= 3
         && leading_text[..start].split_whitespace().all(is_name)
@@ -315,7 +316,8 @@ fn structured_start(text: &str) -> usize {
     // A quoted value cannot contain the start of the line.
     let first_quote = leading_text.find("=\"").unwrap_or(leading_text.len());
     let word_starts = leading_text.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
-    let starts_line = |offset: &usize| LINE_STARTS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
+    let starts_line =
+        |offset: &usize| LINE_STARTS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
     word_starts.take_while(|offset| *offset <= first_quote).find(starts_line).unwrap_or(0)
 }
 

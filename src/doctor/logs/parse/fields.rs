@@ -223,7 +223,7 @@ mod tests {
         ] {
             let fields = LogFields::parse(line);
             assert_eq!((fields.level, fields.msg.as_ref()), (Level::Warn, "x \"y\""), "{line}");
-            assert_eq!(fields.errors().into_iter().collect::<Vec<_>>(), ["z"]);
+            assert_eq!(fields.errors().collect::<Vec<_>>(), ["z"]);
             assert_eq!(fields.time, LogTime::parse("2026-11-22T10:15:37Z"));
             assert!(!fields.is_incomplete);
         }

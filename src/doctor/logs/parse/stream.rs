@@ -73,7 +73,9 @@ impl FileStream {
     fn decompress(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         let text_decoder = &mut self.text_decoder;
         match &mut self.compression {
-            Compression::Gzip(gunzip) => gunzip.feed(bytes, &mut |bytes| text_decoder.feed(matcher, bytes, sink)),
+            Compression::Gzip(gunzip) => {
+                gunzip.feed(bytes, &mut |bytes| text_decoder.feed(matcher, bytes, sink))
+            }
             _ => text_decoder.feed(matcher, bytes, sink),
         }
     }
@@ -161,7 +163,13 @@ struct JsonArraySplitter {
 }
 
 impl JsonArraySplitter {
-    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], line_splitter: &mut LineSplitter, sink: &mut impl LineSink) {
+    fn feed(
+        &mut self,
+        matcher: &Matcher,
+        bytes: &[u8],
+        line_splitter: &mut LineSplitter,
+        sink: &mut impl LineSink,
+    ) {
         for &byte in bytes {
             if self.depth > 0 && self.object.len() < 4 * MAX_LINE_BYTES {
                 self.object.push(byte);
@@ -185,7 +193,9 @@ impl JsonArraySplitter {
                     if self.depth == 0 {
                         line_splitter.count += 1;
                         match matcher.find_from(&self.object, 0) {
-                            Some(_) => _ = sink.line(&self.object, line_splitter.count, ParseReason::Candidate),
+                            Some(_) => {
+                                _ = sink.line(&self.object, line_splitter.count, ParseReason::Candidate)
+                            }
                             None => sink.routine(&self.object, line_splitter.count),
                         }
                     }

@@ -22,13 +22,17 @@ type TimeRange = (Option<LogTime>, Option<LogTime>);
 pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
     let mut ranges_by_failure = BTreeMap::<LoggedFailure, Vec<TimeRange>>::new();
     let mut record = |failure: Option<LoggedFailure>, time_range| {
-        failure.into_iter().for_each(|failure| ranges_by_failure.entry(failure).or_default().push(time_range));
+        failure
+            .into_iter()
+            .for_each(|failure| ranges_by_failure.entry(failure).or_default().push(time_range));
     };
     for (effect, time_range) in &analysis.observations.failed_requests {
         let is_push = *effect == FailureEffect::PushesFail;
         record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *time_range);
     }
-    for ((_, host), instance) in analysis.observations.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring) {
+    for ((_, host), instance) in
+        analysis.observations.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring)
+    {
         record(Some(LoggedFailure::Unhealthy(host.clone())), (instance.first_time, instance.last_time));
     }
     for group in &analysis.groups.all {
@@ -111,7 +115,12 @@ mod tests {
         let line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
         lines.iter().enumerate().for_each(|numbered| analyzer.feed(line(numbered).as_bytes()));
         let duration = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
-        analyzer.finish().failing.into_iter().map(|failure| (failure.what.clone(), duration(&failure))).collect()
+        analyzer
+            .finish()
+            .failing
+            .into_iter()
+            .map(|failure| (failure.what.clone(), duration(&failure)))
+            .collect()
     }
 
     #[test]

@@ -110,8 +110,10 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     // An unknown error isn't necessarily harmless.
     let has_errors = unknown.iter().any(|line| line.level == "error");
     let verdict = if has_errors { verdict.max(Urgency::Look) } else { verdict };
-    let (headline, explanation) = wording::headline_and_explanation(verdict, &incidents, &unknown, totals.unknown);
-    let avoid = incidents.first().filter(|_| verdict == Urgency::Act).and_then(|incident| incident.avoid.clone());
+    let (headline, explanation) =
+        wording::headline_and_explanation(verdict, &incidents, &unknown, totals.unknown);
+    let avoid =
+        incidents.first().filter(|_| verdict == Urgency::Act).and_then(|incident| incident.avoid.clone());
     let report = LogReport {
         verdict,
         headline: headline.text,
@@ -225,9 +227,15 @@ impl IncidentDraft {
         self.pods.extend(other.pods);
         let add = |(total, count): (&mut u64, u64)| *total += count;
         other.peers.into_iter().for_each(|(name, n)| add((self.peers.entry(name).or_default(), n)));
-        other.nested_errors.into_iter().for_each(|(entry, n)| add((self.nested_errors.entry(entry).or_default(), n)));
+        other
+            .nested_errors
+            .into_iter()
+            .for_each(|(entry, n)| add((self.nested_errors.entry(entry).or_default(), n)));
         other.symptoms.into_iter().for_each(|(entry, n)| add((self.symptoms.entry(entry).or_default(), n)));
-        other.lines_by_rule.into_iter().for_each(|(rule, n)| add((self.lines_by_rule.entry(rule).or_default(), n)));
+        other
+            .lines_by_rule
+            .into_iter()
+            .for_each(|(rule, n)| add((self.lines_by_rule.entry(rule).or_default(), n)));
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
@@ -323,8 +331,13 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
     incident.pods.truncate(MAX_PODS);
     peers.truncate(MAX_PEERS);
     incident.peers = peers;
-    incident.reasons =
-        sort_by_count(draft.nested_errors.into_iter().map(|(entry, count)| to_related_lines((entry as usize, count))).collect());
+    incident.reasons = sort_by_count(
+        draft
+            .nested_errors
+            .into_iter()
+            .map(|(entry, count)| to_related_lines((entry as usize, count)))
+            .collect(),
+    );
     incident.symptoms = sort_by_count(draft.symptoms.into_iter().map(to_related_lines).collect());
     let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
     let rule = main_rule.and_then(|index| analysis.catalogue.rules(draft.entry).nth(index));

@@ -70,8 +70,10 @@ pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
     });
     let Some((first, _)) = key_parts.first() else { return truncate(text, max_chars) };
     let beginning = &text[..end.min(*first)];
-    let beginning =
-        beginning.rsplit_once(' ').map_or(beginning, |(words, _)| words).trim_end_matches(TRAILING_PUNCTUATION);
+    let beginning = beginning
+        .rsplit_once(' ')
+        .map_or(beginning, |(words, _)| words)
+        .trim_end_matches(TRAILING_PUNCTUATION);
     let rest = key_parts.iter().map(|(from, to)| &text[*from..*to]);
     let parts = std::iter::once(beginning).chain(rest).filter(|part| !part.is_empty());
     let joined = parts.into_iter().collect::<Vec<_>>().join(" … ");

@@ -82,7 +82,7 @@ pub(crate) fn rank(
         .into_iter()
         .filter(|cause| !cause.template.is_guess || !has_better_message(cause));
     let causes = causes.map(|cause| {
-        let Cause { incident, template: template, .. } = cause;
+        let Cause { incident, template, .. } = cause;
         RankedIncident { incident, entry: None, weight: template.weight, template: Some(template) }
     });
     let is_symptom =
@@ -118,7 +118,8 @@ pub(crate) fn rank(
         };
         if !is_request(&top_incident.id) {
             let explains_requests = top_incident.symptoms.iter().any(|symptom| is_request(&symptom.id));
-            let since = top_incident.first.filter(|_| !explains_requests).map(|time| time.plus_secs(-CAUSE_LAG_SECS));
+            let since =
+                top_incident.first.filter(|_| !explains_requests).map(|time| time.plus_secs(-CAUSE_LAG_SECS));
             top_incident.consequence = UserImpact::from_analysis(analysis).describe(since);
         }
     }
@@ -335,7 +336,7 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
             || error.ends_with("errors occurred")
     };
     let Some(error) = fields.errors().find(|error| !is_empty_error(error)) else { return };
-    let advice = cause::meaning(error);
+    let advice = cause::advice_for_error(error);
     let detail = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let detail = detail.unwrap_or_else(|| shorten(error, MAX_QUOTE_CHARS));
     // The rule already has a title and advice, but doesn't say which tenant's limit was hit.
@@ -356,7 +357,8 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
         return;
     }
     let nested_entries = incident.reasons.iter().filter_map(|reason| analysis.catalogue.index_of(&reason.id));
-    let nested_entry = nested_entries.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
+    let nested_entry =
+        nested_entries.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
     match (advice, nested_entry) {
         (Some(advice), _) => {
             (incident.check, incident.asks_rings) = (advice.check, false);

@@ -51,7 +51,8 @@ pub(crate) fn headline_and_explanation(
     unknown_count: u64,
 ) -> (Headline, String) {
     let unknown_errors_note = describe_unknown_errors(unknown);
-    let top_incident = incidents.first().filter(|first| first.verdict > Urgency::Harmless || unknown_errors_note.is_none());
+    let top_incident =
+        incidents.first().filter(|first| first.verdict > Urgency::Harmless || unknown_errors_note.is_none());
     let Some(top_incident) = top_incident else {
         let text = no_match_headline(incidents, unknown_errors_note, unknown_count);
         let error = unknown.iter().find(|line| line.level == "error").map_or("", |line| line.text.as_str());
@@ -72,12 +73,16 @@ pub(crate) fn headline_and_explanation(
         Some(note) if verdict < Urgency::Act => join_sentences([&*also_note, &note]),
         _ => also_note,
     };
-    let pods = Some(list_names(&top_incident.pods)).filter(|_| !top_incident.names_pod && !top_incident.pods.is_empty());
+    let pods = Some(list_names(&top_incident.pods))
+        .filter(|_| !top_incident.names_pod && !top_incident.pods.is_empty());
     let time = top_incident.first.map(|at| format!("{} UTC", at.time_of_day()));
     let origin = pods.into_iter().chain(time).collect::<Vec<_>>().join(", ");
     let origin = if origin.is_empty() { origin } else { format!(" ({origin})") };
-    let consequence =
-        if top_incident.consequence.is_empty() { String::new() } else { format!("; {}", top_incident.consequence) };
+    let consequence = if top_incident.consequence.is_empty() {
+        String::new()
+    } else {
+        format!("; {}", top_incident.consequence)
+    };
     let report_headline = match verdict {
         _ if top_incident.told => Headline::new(format!("{}{consequence}.", top_incident.title), &also_note),
         Urgency::NothingFound if top_incident.routine => {
@@ -95,7 +100,11 @@ pub(crate) fn headline_and_explanation(
     };
     let explanation = match verdict {
         Urgency::Wait => {
-            format!("{} Wait until {}.", top_incident.why, top_incident.until.as_deref().unwrap_or("these lines stop"))
+            format!(
+                "{} Wait until {}.",
+                top_incident.why,
+                top_incident.until.as_deref().unwrap_or("these lines stop")
+            )
         }
         // The advice is left out, because it is always shown separately.
         Urgency::Look | Urgency::Act => top_incident.why.clone(),
@@ -127,7 +136,11 @@ fn describe_unknown_errors(unknown: &[UnknownLine]) -> Option<String> {
     })
 }
 
-fn no_match_headline(incidents: &[Incident], unknown_errors_note: Option<String>, unknown_count: u64) -> String {
+fn no_match_headline(
+    incidents: &[Incident],
+    unknown_errors_note: Option<String>,
+    unknown_count: u64,
+) -> String {
     match unknown_errors_note {
         Some(errors) => errors,
         None if incidents.is_empty() && unknown_count > 0 => {

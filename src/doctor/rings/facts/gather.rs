@@ -200,7 +200,8 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
 
 /// Adds the state of each source at the end of a recording.
 pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
-    let recorded = recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
+    let recorded =
+        recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
     let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
     // Pages without a timestamp are valid at any time.
     let end = sources.iter().filter_map(|source| source.history.last_poll_at()).max();
@@ -345,7 +346,8 @@ impl ProcessEvidence {
             (Some(failure), _) => Err(failure.why.to_string()),
             (None, Some(frame)) if is_recent(frame.at) => {
                 let premature_timeouts = history::premature_timeouts(&source.history, frame);
-                let mut pages = ProcessPages { at: Some(frame.at), wavering: premature_timeouts, ..non_ring_pages() };
+                let mut pages =
+                    ProcessPages { at: Some(frame.at), wavering: premature_timeouts, ..non_ring_pages() };
                 pages.add_ring(&source.address, frame.to_page());
                 Ok(pages)
             }
@@ -376,10 +378,14 @@ impl RingAssumptions {
         if let Some(factor) = factor.filter(|factor| (1..=1_000).contains(factor)) {
             (assumptions.ring.replication_factor, assumptions.is_factor_known) = (factor as usize, true);
         }
-        if let Some(ConfigValue::Bool(is_zone_aware)) = setting_value("ingester.lifecycler.ring.zone_awareness_enabled") {
-            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (*is_zone_aware, true);
+        if let Some(ConfigValue::Bool(is_zone_aware)) =
+            setting_value("ingester.lifecycler.ring.zone_awareness_enabled")
+        {
+            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) =
+                (*is_zone_aware, true);
         }
-        if let Some(ConfigValue::Span(timeout)) = setting_value("ingester.lifecycler.ring.heartbeat_timeout") {
+        if let Some(ConfigValue::Span(timeout)) = setting_value("ingester.lifecycler.ring.heartbeat_timeout")
+        {
             assumptions.ring.heartbeat_timeout = *timeout;
         }
         if let Some(ConfigValue::Span(period)) = setting_value("ingester.lifecycler.heartbeat_period") {

@@ -92,7 +92,10 @@ impl InstanceEvidence {
     /// from memberlist aren't enough alone, because they travel by gossip and requests don't.
     pub(crate) fn is_down(&self) -> bool {
         let is_conclusive = |evidence: &DownEvidence| {
-            matches!(evidence, DownEvidence::Unhealthy(_) | DownEvidence::Stopping | DownEvidence::PortClosed(_))
+            matches!(
+                evidence,
+                DownEvidence::Unhealthy(_) | DownEvidence::Stopping | DownEvidence::PortClosed(_)
+            )
         };
         let is_unresponsive_or_starting = self.connection_failure().is_some() || self.is_starting();
         let is_reported_down = self.down_pod.is_some();
@@ -204,7 +207,10 @@ pub(crate) fn collect_evidence(
             Ok(ProcessPages { pod: Some(pod), .. }) => {
                 instance.down_pod = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
                 instance.down_evidence.extend(
-                    instance.down_pod.is_some().then_some(DownEvidence::Unresponsive(ConnectionFailure::Refused)),
+                    instance
+                        .down_pod
+                        .is_some()
+                        .then_some(DownEvidence::Unresponsive(ConnectionFailure::Refused)),
                 );
             }
             Ok(_) if process.readiness == Some(Readiness::Stopping) => {
@@ -281,10 +287,14 @@ fn apply_log_evidence(
         && !responded_without_time
         && last_alive_at + timeout <= last + TOLERANCE_SECS
     {
-        instance.down_evidence.push(DownEvidence::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
+        instance
+            .down_evidence
+            .push(DownEvidence::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
     }
-    instance.is_responding &=
-        !instance.down_evidence.iter().any(|evidence| matches!(evidence, DownEvidence::PortClosed(_) | DownEvidence::Unhealthy(_)));
+    instance.is_responding &= !instance
+        .down_evidence
+        .iter()
+        .any(|evidence| matches!(evidence, DownEvidence::PortClosed(_) | DownEvidence::Unhealthy(_)));
 }
 
 /// Whether the instance is missing from every memberlist that is known.
@@ -331,7 +341,12 @@ fn false_alarm_cutoffs(
         let heartbeat = |instance: &InstanceEvidence| {
             view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
         };
-        by_id.values().filter(is_false_alarm).filter_map(heartbeat).max().map(|newest_heartbeat| newest_heartbeat - period)
+        by_id
+            .values()
+            .filter(is_false_alarm)
+            .filter_map(heartbeat)
+            .max()
+            .map(|newest_heartbeat| newest_heartbeat - period)
     };
     views.iter().map(cutoff).collect()
 }

@@ -108,8 +108,9 @@ impl<'w> ClusterEvidence<'w> {
         let relevant = all_outcomes
             .iter()
             .filter(|(view, _)| is_relevant(view) && !(has_current_view && self.is_lagging(view)));
-        let outcomes: Vec<_> =
-            relevant.map(|(view, own_outcome)| (*view, combine_with_queriers(view, *own_outcome, &all_outcomes))).collect();
+        let outcomes: Vec<_> = relevant
+            .map(|(view, own_outcome)| (*view, combine_with_queriers(view, *own_outcome, &all_outcomes)))
+            .collect();
         let [pushes, queries] = split_by_role(&outcomes);
         let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
         let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
@@ -117,8 +118,8 @@ impl<'w> ClusterEvidence<'w> {
         let gets_traffic = |view: &ProcessView<'_>| !has_ready || is_ready(view);
         let working = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
         let failing_queriers = working.flat_map(|(view, _)| reachable_queriers(view, &all_outcomes));
-        let failing_queriers =
-            failing_queriers.filter(|(view, own_outcome)| own_outcome.query == Availability::Fails && view.takes_queries);
+        let failing_queriers = failing_queriers
+            .filter(|(view, own_outcome)| own_outcome.query == Availability::Fails && view.takes_queries);
         Some(WorstOutcome {
             outcome,
             push_processes: names_with_outcome(&pushes, gets_traffic, |other| other.push == outcome.push),
@@ -151,10 +152,7 @@ impl<'w> ClusterEvidence<'w> {
 
     /// Returns a sentence such as `2 of 3 ingesters are down: loki-1 and loki-2.`
     pub(crate) fn describe_lost(&self, lost: &[&InstanceEvidence]) -> String {
-        self.describe_subset(
-            lost,
-            &format!("{} {}", is_or_are(lost.len()), state_label(lost)),
-        )
+        self.describe_subset(lost, &format!("{} {}", is_or_are(lost.len()), state_label(lost)))
     }
 
     /// Returns a sentence such as `2 of 3 ingesters aren't responding: loki-1 and loki-2.`
@@ -237,7 +235,12 @@ fn split_by_role<'v, 'w>(
         outcomes.iter().filter(|(view, _)| has_role(view)).copied().collect::<Vec<_>>()
     };
     let best = |availability_of: fn(&RequestOutcome) -> Availability| {
-        outcomes.iter().max_by_key(|(_, outcome)| availability_of(outcome)).copied().into_iter().collect::<Vec<_>>()
+        outcomes
+            .iter()
+            .max_by_key(|(_, outcome)| availability_of(outcome))
+            .copied()
+            .into_iter()
+            .collect::<Vec<_>>()
     };
     match (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries)) {
         (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
@@ -389,21 +392,28 @@ mod tests {
         for (push, failing_share) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
             let mut table = String::new();
             for query in availabilities {
-                let outcome = RequestOutcome { push: availabilities[push], failing_share: failing_share, query };
-                let _ = writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push]);
+                let outcome = RequestOutcome { push: availabilities[push], failing_share, query };
+                let _ =
+                    writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push]);
                 for [push_processes, query_processes, failing_queriers] in process_sets {
                     let failing_queriers: BTreeSet<_> = failing_queriers.iter().copied().collect();
                     let worst = WorstOutcome {
                         outcome,
                         push_processes: push_processes.to_vec(),
                         query_processes: query_processes.to_vec(),
-                        failing_queriers: failing_queriers,
+                        failing_queriers,
                     };
-                    assert_eq!(worst.is_everywhere(), push_processes.is_empty() && query_processes.is_empty());
+                    assert_eq!(
+                        worst.is_everywhere(),
+                        push_processes.is_empty() && query_processes.is_empty()
+                    );
                     let _ = writeln!(table, "  {}", worst.describe());
                 }
             }
-            cases.push((format!("pushes {:?}, {} percent refused", availabilities[push], failing_share * 100.0), table));
+            cases.push((
+                format!("pushes {:?}, {} percent refused", availabilities[push], failing_share * 100.0),
+                table,
+            ));
         }
         assert_snapshots("doctor/requests", cases);
     }

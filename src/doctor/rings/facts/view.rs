@@ -69,8 +69,9 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
     });
     let with_ring: Vec<_> = with_ring.into_iter().collect();
     let entries: Vec<_> = with_ring.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
-    let find_own_id =
-        |process: &ProcessEvidence| instance_id_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)));
+    let find_own_id = |process: &ProcessEvidence| {
+        instance_id_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)))
+    };
     let views = with_ring.iter().map(|(process, page, now)| {
         let own_id = find_own_id(process);
         let name =

@@ -62,8 +62,9 @@ pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame
     findings.extend(check_local_clock_skew(name, frame));
     findings.extend(check_flapping(history, frame));
     findings.extend(check_alternating_address(history, frame));
-    findings
-        .extend(TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)));
+    findings.extend(
+        TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)),
+    );
     findings
 }
 
@@ -121,7 +122,10 @@ fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame)
         Finding::new(
             "frozen",
             Verdict::CantTell,
-            format!("{name} has returned the same page for {}, even with the same time.", format_age(elapsed)),
+            format!(
+                "{name} has returned the same page for {}, even with the same time.",
+                format_age(elapsed)
+            ),
             "A cache or a proxy keeps returning an old page. The ring may look different now.",
             fetch_all_rings_step(),
         )
@@ -278,7 +282,10 @@ mod tests {
     #[test]
     fn state_present_in_the_first_frame_is_timed_from_registration() {
         let from_registration = history_of(&[(1000, 1000, "PENDING", 100)]);
-        assert_eq!((finding_keys(&from_registration), headline_contains(&from_registration, "15m0s")), (vec!["long-pending"], true));
+        assert_eq!(
+            (finding_keys(&from_registration), headline_contains(&from_registration, "15m0s")),
+            (vec!["long-pending"], true)
+        );
         assert_eq!(finding_keys(&history_of(&[(1000, 1000, "PENDING", 990)])), [""; 0]);
         let unknown_registration = history_of(&[(1000, 1000, "PENDING", 0), (1070, 1070, "PENDING", 0)]);
         assert_eq!(

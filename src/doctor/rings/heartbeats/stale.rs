@@ -46,7 +46,7 @@ impl ClusterEvidence<'_> {
     }
 
     fn clock_finding(&self, skew: &ClockSkew) -> Finding {
-        let ClockSkew { id, seconds, isolation: isolation } = skew;
+        let ClockSkew { id, seconds, isolation } = skew;
         let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
         let ambiguity = match isolation {
             Isolation::Connected => None,
@@ -278,7 +278,10 @@ impl ClusterEvidence<'_> {
         let headline = match late_by {
             Some(age) => Headline::new(
                 format!("{ids} {verb} running, but {possessive} heartbeats are late."),
-                &format!("The ring marks {pronoun} UNHEALTHY in {}.", format_age(timeout.saturating_sub(age))),
+                &format!(
+                    "The ring marks {pronoun} UNHEALTHY in {}.",
+                    format_age(timeout.saturating_sub(age))
+                ),
             ),
             None if are_all_expired && affected.len() < self.instances.len() => {
                 format!("{ids} {verb} running, but all {} ingesters show as UNHEALTHY.", self.instances.len())

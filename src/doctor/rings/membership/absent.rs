@@ -49,7 +49,8 @@ impl ClusterEvidence<'_> {
         let is_down_ring_member =
             |process: &&ProcessEvidence| process.is_unresponsive() && role::runs_loki(&process.name);
         let unresponsive = self.processes.iter().filter(is_down_ring_member);
-        let absent = unresponsive.filter(|process| instance_id_of(process, addresses.iter().copied()).is_none());
+        let absent =
+            unresponsive.filter(|process| instance_id_of(process, addresses.iter().copied()).is_none());
         let names = PodNames::new(self);
         let absent: Vec<_> = absent.map(|process| (names.resolve(&process.name), process.pod())).collect();
         let (first_name, pod) = absent.first()?;

@@ -163,7 +163,8 @@ fn has_no_memberlist(process: &ProcessEvidence) -> bool {
 pub(crate) fn check_no_memberlist(processes: &[ProcessEvidence]) -> Option<Finding> {
     let matching: Vec<_> = processes.iter().filter(|process| has_no_memberlist(process)).collect();
     let first = matching.first()?;
-    let (negation, possessive) = if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
+    let (negation, possessive) =
+        if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
     let names = format_names(matching.iter().map(|process| &process.name));
     Some(Finding::new(
         "no-memberlist",

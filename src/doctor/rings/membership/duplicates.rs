@@ -39,7 +39,8 @@ impl ClusterEvidence<'_> {
             let own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(id));
             own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)).collect::<BTreeSet<_>>()
         };
-        let hosts_by_id = self.instances.iter().map(|instance| (&instance.id, responding_hosts(&instance.id)));
+        let hosts_by_id =
+            self.instances.iter().map(|instance| (&instance.id, responding_hosts(&instance.id)));
         let duplicate = hosts_by_id
             .into_iter()
             .find(|(_, hosts)| hosts.len() > 1)
@@ -98,7 +99,9 @@ impl ClusterEvidence<'_> {
     pub(crate) fn check_duplicate_member(&self) -> Option<Finding> {
         let memberlists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
         let mut addrs = BTreeMap::<&str, BTreeSet<&str>>::new();
-        for member in memberlists.flat_map(|memberlist| &memberlist.members).filter(|member| !member.addr.is_empty()) {
+        for member in
+            memberlists.flat_map(|memberlist| &memberlist.members).filter(|member| !member.addr.is_empty())
+        {
             addrs.entry(&member.name).or_default().insert(&member.addr);
         }
         let responding = self.processes.iter().filter(|process| process.pages().is_some());

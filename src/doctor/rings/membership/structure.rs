@@ -369,7 +369,11 @@ mod tests {
         ("loki-2", "c:1", "", 3, &[500_000_000, 2_000_000_000, 4_000_000_000]),
     ];
 
-    fn expected(verdict: Verdict, key: &'static str, instance_ids: &[&str]) -> (Verdict, &'static str, Vec<String>) {
+    fn expected(
+        verdict: Verdict,
+        key: &'static str,
+        instance_ids: &[&str],
+    ) -> (Verdict, &'static str, Vec<String>) {
         (verdict, key, instance_ids.iter().map(|id| (*id).to_owned()).collect())
     }
 

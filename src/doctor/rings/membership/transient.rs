@@ -25,7 +25,10 @@ impl ClusterEvidence<'_> {
         };
         let is_any_unresponsive =
             self.instances.iter().any(|instance| instance.connection_failure().is_some());
-        if is_any_unresponsive || !self.views.iter().all(is_waiting) || self.check_readiness_blocked().is_some() {
+        if is_any_unresponsive
+            || !self.views.iter().all(is_waiting)
+            || self.check_readiness_blocked().is_some()
+        {
             return None;
         }
         let age = |view: &ProcessView<'_>| {

@@ -11,10 +11,12 @@ use crate::doctor::finding::Headline;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::pods::next_step::{describe_pod_command, step_for_lost_instance};
-use crate::doctor::rings::wording::{all_instances_subject, fetch_ring_command, format_names, shell_safe_name};
+use crate::doctor::rings::wording::{
+    all_instances_subject, fetch_ring_command, format_names, shell_safe_name,
+};
 use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
-use crate::loki::partitions::{owner_instance_id, is_queried, extract_partition_id};
+use crate::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
 use crate::loki::service::Availability;
 
 /// An owner that has just registered activates its partition within this time.
@@ -154,8 +156,9 @@ impl ClusterEvidence<'_> {
         let total = self.instances.len();
         let are_active =
             down.is_empty() && self.instances.iter().all(|instance| instance.state == InstanceState::Active);
-        let active_text = are_active
-            .then(|| format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total)));
+        let active_text = are_active.then(|| {
+            format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total))
+        });
         // The ingester ring may block requests that would work if they were routed by partition.
         let ring_failure = self
             .worst_if_down(InstanceEvidence::is_unreachable)
@@ -174,7 +177,10 @@ impl ClusterEvidence<'_> {
         let explanation =
             format!("Pushes go to Kafka, and a query asks an owner of every partition.{settings_note}");
         let step = down.first().map_or_else(NextStep::default, |instance| step_for_lost_instance(instance));
-        self.with_loss_details(Finding::new("service", availability.into(), headline, explanation, step), down)
+        self.with_loss_details(
+            Finding::new("service", availability.into(), headline, explanation, step),
+            down,
+        )
     }
 
     fn owner_health(&self, id: &str) -> OwnerHealth {
@@ -202,9 +208,9 @@ impl ClusterEvidence<'_> {
         let standalone = process_partitions
             .filter(|_| self.views.is_empty())
             .map(|partitions| diagnose_without_ring(partitions, now, process));
-        let anomalies = process_partitions
-            .into_iter()
-            .flat_map(move |partitions| [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]);
+        let anomalies = process_partitions.into_iter().flat_map(move |partitions| {
+            [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]
+        });
         standalone.into_iter().chain(anomalies.flatten()).map(|finding| (finding.key, finding))
     }
 }
@@ -289,8 +295,10 @@ fn diagnose_without_ring(
 fn owner_step(partitions: &[Partition], lost: &Partition) -> Option<NextStep> {
     let registered_name = lost.owners().first().map(|owner| owner_instance_id(owner).to_owned());
     let guess_name = || {
-        let other =
-            partitions.iter().flat_map(Partition::owners).find(|owner| extract_partition_id(owner).is_some())?;
+        let other = partitions
+            .iter()
+            .flat_map(Partition::owners)
+            .find(|owner| extract_partition_id(owner).is_some())?;
         Some(format!("{}-{}", other.rsplit_once('-')?.0, lost.id))
     };
     let name = registered_name.or_else(guess_name)?;
@@ -334,15 +342,22 @@ fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Optio
 fn check_unknown_partitions(partitions: &[Partition]) -> Option<Finding> {
     let missing: Vec<_> =
         partitions.iter().filter(|partition| partition.state == PartitionState::Unknown).collect();
-    let owners: Vec<_> =
-        missing.iter().flat_map(|partition| partition.owners()).map(|owner| owner_instance_id(owner)).collect();
+    let owners: Vec<_> = missing
+        .iter()
+        .flat_map(|partition| partition.owners())
+        .map(|owner| owner_instance_id(owner))
+        .collect();
     let first_owner = owners.first()?;
     let owns_verb = if owners.len() == 1 { "owns" } else { "own" };
     let exist_phrase = if missing.len() == 1 { "doesn’t exist" } else { "don’t exist" };
     let finding = Finding::new(
         "partition-unknown",
         Verdict::CantTell,
-        format!("{} {owns_verb} {}, which {exist_phrase}.", format_names(&owners), format_partitions(&missing)),
+        format!(
+            "{} {owns_verb} {}, which {exist_phrase}.",
+            format_names(&owners),
+            format_partitions(&missing)
+        ),
         "Pushes and queries skip such a partition, so its owner gets no logs from Kafka.",
         partition_logs_step(first_owner),
     );

@@ -82,10 +82,12 @@ impl ClusterEvidence<'_> {
             return special_case;
         }
         let certain_outcome = self.worst_if_down(InstanceEvidence::is_unreachable)?;
-        let has_suspects = self.instances.iter().any(|instance| instance.may_be_down() && !instance.is_down());
+        let has_suspects =
+            self.instances.iter().any(|instance| instance.may_be_down() && !instance.is_down());
         let possible_outcome =
             if has_suspects { self.worst_if_down(InstanceEvidence::may_be_unreachable) } else { None };
-        let possible_outcome = possible_outcome.filter(|possible| possible.outcome.worst() < certain_outcome.outcome.worst());
+        let possible_outcome =
+            possible_outcome.filter(|possible| possible.outcome.worst() < certain_outcome.outcome.worst());
         let is_uncertain = possible_outcome.is_some();
         let worst = possible_outcome.unwrap_or(certain_outcome);
         let logged_failure = self.failure_only_in_log(&worst.outcome);
@@ -98,7 +100,8 @@ impl ClusterEvidence<'_> {
         let down = self.instances_where(InstanceEvidence::is_down);
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let request_text = logged_failure.map_or_else(|| worst.describe(), str::to_owned);
-        let state = ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, request_text };
+        let state =
+            ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, request_text };
         let headline = match (is_uncertain, state.down.is_empty()) {
             (true, _) => self.uncertain_headline(&state.down, &state.maybe_down, &state.request_text),
             (false, false) => self.headline_with_losses(&state),
@@ -132,7 +135,9 @@ impl ClusterEvidence<'_> {
             (starting_count, down_count) if starting_count == down_count => {
                 format_until("they are ready", request_text)
             }
-            (1.., _) if let Some(lasting_text) = lasting_outcome().filter(|lasting| lasting != request_text) => {
+            (1.., _)
+                if let Some(lasting_text) = lasting_outcome().filter(|lasting| lasting != request_text) =>
+            {
                 format!(
                     "{}. Until {ids} {} ready, {request_text}",
                     capitalize(&lasting_text),
@@ -141,7 +146,8 @@ impl ClusterEvidence<'_> {
             }
             _ => capitalize(request_text),
         };
-        let other_causes = if availability == Availability::Fails { self.describe_other_causes() } else { String::new() };
+        let other_causes =
+            if availability == Availability::Fails { self.describe_other_causes() } else { String::new() };
         Headline::new(
             self.describe_lost(down),
             &join_sentences([&*other_causes, &state.describe_others(&[]), &format!("{request_text}.")]),
@@ -253,7 +259,7 @@ impl ClusterEvidence<'_> {
 
     /// The next step if requests fail and no ring shows why.
     fn unexplained_failure_step(&self) -> NextStep {
-        let RecentLogFailures { last_failure_at, newest_page_at: newest_page_at, .. } = self.log_failures;
+        let RecentLogFailures { last_failure_at, newest_page_at, .. } = self.log_failures;
         let fetch_all_step = fetch_all_rings_step();
         if last_failure_at > newest_page_at {
             NextStep {
@@ -275,10 +281,12 @@ impl ClusterEvidence<'_> {
 
     /// Describes the requests that a log shows failing although the rings say that they should work.
     fn failure_only_in_log(&self, outcome: &RequestOutcome) -> Option<&'static str> {
-        let (ring_fails_pushes, ring_fails_queries) = (outcome.push == Availability::Fails, outcome.query == Availability::Fails);
+        let (ring_fails_pushes, ring_fails_queries) =
+            (outcome.push == Availability::Fails, outcome.query == Availability::Fails);
         let RecentLogFailures { pushes_fail, queries_fail, .. } = self.log_failures;
         let contradicts_rings = pushes_fail && !ring_fails_pushes || queries_fail && !ring_fails_queries;
-        contradicts_rings.then(|| describe_failures(ring_fails_pushes || pushes_fail, ring_fails_queries || queries_fail))
+        contradicts_rings
+            .then(|| describe_failures(ring_fails_pushes || pushes_fail, ring_fails_queries || queries_fail))
     }
 
     /// Explains why a ring may show an ingester as healthy although it takes no requests.
@@ -333,25 +341,36 @@ impl ClusterEvidence<'_> {
         let is_harmful = ["fail", "time out"].iter().any(|phrase| request_text.contains(*phrase));
         let conjunction = if is_harmful { "If" } else { "Even if" };
         // An ingester that wasn't queried may also be hung, which only a request to it would show.
-        let hung_note =
-            if are_unresponsive { String::new() } else { format!(" If {subject_and_verb} hung, queries time out.") };
+        let hung_note = if are_unresponsive {
+            String::new()
+        } else {
+            format!(" If {subject_and_verb} hung, queries time out.")
+        };
         match loss_text {
             None => {
-                let consequence = format!("{conjunction} {subject_and_verb} down, {request_text}.{hung_note}");
+                let consequence =
+                    format!("{conjunction} {subject_and_verb} down, {request_text}.{hung_note}");
                 Headline::new(self.describe_subset(maybe_down, state_text), &consequence)
             }
             Some(loss_text) => Headline::new(
                 loss_text,
-                &format!("{ids} {state_text}. {conjunction} {subject_and_verb} also down, {request_text}.{hung_note}"),
+                &format!(
+                    "{ids} {state_text}. {conjunction} {subject_and_verb} also down, {request_text}.{hung_note}"
+                ),
             ),
         }
     }
 
     /// Warnings against actions that would turn a loss into an outage, or that wouldn't help.
-    fn warnings(&self, availability: Availability, is_any_lost: bool) -> impl Iterator<Item = String> + use<> {
+    fn warnings(
+        &self,
+        availability: Availability,
+        is_any_lost: bool,
+    ) -> impl Iterator<Item = String> + use<> {
         let factor = self.assumptions.ring.replication_factor;
-        let has_no_spare =
-            availability == Availability::NoSpare && factor > 2 && (is_any_lost || self.instances.len() < factor);
+        let has_no_spare = availability == Availability::NoSpare
+            && factor > 2
+            && (is_any_lost || self.instances.len() < factor);
         let candidates = [has_no_spare.then_some(RESTART_WARNING), is_any_lost.then_some(FORGET_WARNING)];
         candidates.into_iter().flatten().map(str::to_owned)
     }
@@ -359,7 +378,9 @@ impl ClusterEvidence<'_> {
     /// Capitalizes `request_text`, and adds a note if requests work with fewer ingesters than the replication
     /// factor.
     fn with_shortage_note(&self, availability: Availability, request_text: &str) -> String {
-        if self.instances.len() >= self.assumptions.ring.replication_factor || availability == Availability::Fails {
+        if self.instances.len() >= self.assumptions.ring.replication_factor
+            || availability == Availability::Fails
+        {
             return capitalize(request_text);
         }
         format!(
@@ -422,8 +443,9 @@ impl ClusterEvidence<'_> {
     /// The headline if no ingester is known to be down.
     fn headline_without_losses(&self, worst: &WorstOutcome<'_>, request_text: &str) -> Headline {
         let (total, factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
-        let all_active =
-            || format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total));
+        let all_active = || {
+            format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total))
+        };
         if worst.outcome.worst() == Availability::Works {
             return Headline::new(all_active(), "Pushes and queries work.");
         }
@@ -448,8 +470,11 @@ impl ClusterEvidence<'_> {
                 &format!("{}.", format_until(&format!("{subject_and_verb} ACTIVE"), request_text)),
             );
         }
-        let other_causes =
-            if worst.outcome.worst() == Availability::Fails { self.describe_other_causes() } else { String::new() };
+        let other_causes = if worst.outcome.worst() == Availability::Fails {
+            self.describe_other_causes()
+        } else {
+            String::new()
+        };
         if !other_causes.is_empty() {
             return Headline::new(other_causes, &format!("{}.", capitalize(request_text)));
         }
@@ -465,7 +490,8 @@ impl ClusterEvidence<'_> {
             let (subject_and_verb, possessive) =
                 if rejoining.len() == 1 { ("It shows", "its") } else { ("They show", "their") };
             let until_text = format_until("then", request_text);
-            let consequence = format!("{subject_and_verb} as UNHEALTHY until {possessive} first heartbeat. {until_text}.");
+            let consequence =
+                format!("{subject_and_verb} as UNHEALTHY until {possessive} first heartbeat. {until_text}.");
             return Headline::new(format!("{ids} {} back.", is_or_are(rejoining.len())), &consequence);
         }
         if !transient.is_empty() {
@@ -478,7 +504,8 @@ impl ClusterEvidence<'_> {
                 _ => "any of them",
             };
             let affected = requests_at_risk(&worst.outcome, "pushes and queries");
-            let consequence = format!("With replication factor {factor}, losing {object_phrase} breaks {affected}.");
+            let consequence =
+                format!("With replication factor {factor}, losing {object_phrase} breaks {affected}.");
             return Headline::new(all_active(), &consequence);
         }
         format!("{}.", capitalize(request_text)).into()
@@ -619,9 +646,12 @@ fn describe_down_evidence(instance: &InstanceEvidence) -> String {
         DownEvidence::LateHeartbeat(age) => Some(format_age(*age)),
         _ => None,
     });
-    let other_evidence =
-        instance.down_evidence.iter().filter(|evidence| !matches!(evidence, DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving));
-    let evidence_text = format_list(&other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect::<Vec<_>>());
+    let other_evidence = instance
+        .down_evidence
+        .iter()
+        .filter(|evidence| !matches!(evidence, DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving));
+    let evidence_text =
+        format_list(&other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect::<Vec<_>>());
     let id = &instance.id;
     let sentence = if instance.down_evidence.contains(&DownEvidence::Leaving) {
         if evidence_text.is_empty() {

@@ -25,7 +25,12 @@ struct IngesterCondition {
 }
 
 impl IngesterCondition {
-    const fn new(name: &'static str, error: Option<&'static str>, state: &'static str, heartbeat_age_secs: i64) -> Self {
+    const fn new(
+        name: &'static str,
+        error: Option<&'static str>,
+        state: &'static str,
+        heartbeat_age_secs: i64,
+    ) -> Self {
         Self { name, error, state: Some(state), heartbeat_age_secs, skew_secs: 0, is_member: error.is_none() }
     }
 }
@@ -57,7 +62,8 @@ fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<Pro
             return unresponsive_process(name, error);
         }
         let rows = NAMES.into_iter().zip(conditions).filter_map(|(id, other)| {
-            let (state, age) = (other.state?, other.heartbeat_age_secs + own_condition.skew_secs - other.skew_secs);
+            let (state, age) =
+                (other.state?, other.heartbeat_age_secs + own_condition.skew_secs - other.skew_secs);
             Some((id, if age > 60 { "UNHEALTHY" } else { state }, age))
         });
         let members =
@@ -130,7 +136,8 @@ fn diagnoses_of_every_count_in_metrics_match_their_snapshots() {
     for (factor, is_zone_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
         let mut assumptions =
             RingAssumptions { is_factor_known: true, is_awareness_known: true, ..RingAssumptions::default() };
-        (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) = (factor, is_zone_aware);
+        (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) =
+            (factor, is_zone_aware);
         tables.begin_family(format_args!(
             "replication factor {factor}{}",
             if is_zone_aware { ", with zones" } else { "" }

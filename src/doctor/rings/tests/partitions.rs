@@ -55,8 +55,10 @@ fn combine(partition_process: ProcessEvidence, ingesters: &[ProcessEvidence]) ->
 
 #[test]
 fn a_partition_without_a_healthy_owner_stops_queries_and_not_pushes() {
-    let both_owners_down = combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-2", "loki-5"]));
-    let diagnosis = assert_diagnosis(&both_owners_down, Verdict::Act, ("service", &["loki-2", "loki-5"]), &[FORGET]);
+    let both_owners_down =
+        combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-2", "loki-5"]));
+    let diagnosis =
+        assert_diagnosis(&both_owners_down, Verdict::Act, ("service", &["loki-2", "loki-5"]), &[FORGET]);
     assert!(diagnosis.headline.contains("partition 1"), "{diagnosis:#?}");
     let healthy = combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&[]));
     assert_diagnosis(&healthy, Verdict::Healthy, ("service", &[]), &[]);
@@ -67,7 +69,10 @@ fn losing_one_owner_or_a_whole_zone_leaves_no_spare() {
     let one_down = combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-5"]));
     let diagnosis = assert_diagnosis(&one_down, Verdict::NoSpare, ("service", &["loki-5"]), &[FORGET]);
     assert!(diagnosis.headline.contains("partition 1"), "{diagnosis:#?}");
-    let zone_down = combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-4", "loki-5", "loki-6"]));
+    let zone_down = combine(
+        process_with_partitions(TWO_OWNERS_EACH),
+        &responding_ingesters(&["loki-4", "loki-5", "loki-6"]),
+    );
     assert_diagnosis(&zone_down, Verdict::NoSpare, ("service", &["loki-4", "loki-5", "loki-6"]), &[FORGET]);
 }
 
@@ -114,18 +119,31 @@ fn unusual_partitions_are_reported_and_those_of_other_components_ignored() {
     const PENDING: u8 = 1;
     const UNKNOWN: u8 = 0;
 
-    let rows =
-        [TWO_OWNERS_EACH[0], TWO_OWNERS_EACH[1], TWO_OWNERS_EACH[2], (PENDING, 7_500, &["loki-7"][..]), (UNKNOWN, 0, &["loki-8"][..])];
-    let diagnosis = diagnose(&combine(process_with_partitions(&rows), &responding_ingesters(&[])), &Default::default());
+    let rows = [
+        TWO_OWNERS_EACH[0],
+        TWO_OWNERS_EACH[1],
+        TWO_OWNERS_EACH[2],
+        (PENDING, 7_500, &["loki-7"][..]),
+        (UNKNOWN, 0, &["loki-8"][..]),
+    ];
+    let diagnosis =
+        diagnose(&combine(process_with_partitions(&rows), &responding_ingesters(&[])), &Default::default());
     let instances_of_finding = |key: &str| {
         let finding = diagnosis.findings.iter().find(|finding| finding.key == key).unwrap();
         finding.about.join(" ")
     };
-    assert_eq!([instances_of_finding("partition-pending"), instances_of_finding("partition-unknown")], ["3", "loki-8"]);
+    assert_eq!(
+        [instances_of_finding("partition-pending"), instances_of_finding("partition-unknown")],
+        ["3", "loki-8"]
+    );
 
     let dataobj_partitions = process_with_partitions(&[(ACTIVE, 90_000, &["dataobj-consumer-0"])]);
-    let diagnosis =
-        assert_diagnosis(&combine(dataobj_partitions, &responding_ingesters(&[])), Verdict::Healthy, ("service", &[]), &[]);
+    let diagnosis = assert_diagnosis(
+        &combine(dataobj_partitions, &responding_ingesters(&[])),
+        Verdict::Healthy,
+        ("service", &[]),
+        &[],
+    );
     assert!(!diagnosis.headline.contains("partition"), "{diagnosis:#?}");
 }
 
@@ -135,8 +153,11 @@ fn log_of_failing_pushes_overrides_healthy_partitions() {
     let lines = format!(
         "level=warn ts={timestamp} caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: no active partition found\\n\"\n"
     );
-    let diagnosis =
-        diagnose_with_log(&combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&[])), "distributor.log", &lines);
+    let diagnosis = diagnose_with_log(
+        &combine(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&[])),
+        "distributor.log",
+        &lines,
+    );
     assert_eq!(diagnosis.verdict, Verdict::Act, "{diagnosis:#?}");
 }
 

@@ -285,7 +285,8 @@ fn clock_skew_is_the_top_finding_and_forget_is_not_advised() {
         let assumptions = RingAssumptions::default();
         assert_eq!(ClusterEvidence::new(&all, &assumptions, None).skews[0].seconds, skew_secs);
         // Responses give the same result under any file name.
-        let nameless = all.clone().map(|process| ProcessEvidence { name: "page".into(), host: None, ..process });
+        let nameless =
+            all.clone().map(|process| ProcessEvidence { name: "page".into(), host: None, ..process });
         assert_diagnosis(&nameless, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
         assert_eq!(
             ClusterEvidence::new(&nameless, &assumptions, None).skews[0].seconds.signum(),
@@ -464,8 +465,9 @@ fn missing_process_supplies_the_first_step_unless_a_log_has_one() {
         [true, false]
     );
     let timestamp = WallTime::from_unix_secs(NOW - 20).to_rfc3339();
-    let line =
-        format!("level=error ts={timestamp} msg=\"error running loki\" err=\"mkdir : no such file or directory\"\n");
+    let line = format!(
+        "level=error ts={timestamp} msg=\"error running loki\" err=\"mkdir : no such file or directory\"\n"
+    );
     let log_diagnosis = diagnose_with_log(&processes, "loki-3.log", &line);
     assert!(log_diagnosis.first.what.contains("path_prefix"), "{log_diagnosis:#?}");
 }

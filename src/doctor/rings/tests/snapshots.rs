@@ -36,7 +36,8 @@ pub(super) fn without_digits(text: &str) -> String {
 
 /// Formats a finding's explanation, its first step and its follow-up on one line.
 pub(super) fn format_reason(finding: &Finding) -> String {
-    let (explanation, NextStep { what: step_description, command }) = (finding.reason_without(None), &finding.first);
+    let (explanation, NextStep { what: step_description, command }) =
+        (finding.reason_without(None), &finding.first);
     let follow_up = finding.follow_up().map_or_else(String::new, |(label, fix)| format!(" > {label}: {fix}"));
     format!("{explanation} > {step_description}: {}{follow_up}", command.as_deref().unwrap_or("-"))
 }

@@ -206,7 +206,8 @@ impl IngesterLifecycler {
         self.readiness = Readiness::PASSED;
         self.phase = Phase::Looping;
         self.heartbeat_count = heartbeats;
-        self.heartbeat_ticker = Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
+        self.heartbeat_ticker =
+            Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
             auto_forget.resume(period, next_heartbeat, effects);
         }

@@ -34,14 +34,16 @@ fn the_first_poll_usually_misses_the_active_state() {
 
 #[test]
 fn an_instance_with_a_ring_manager_stays_joining_for_one_second() {
-    for (kind, token_count) in [(RingKind::Scheduler, 1), (RingKind::IndexGateway, 128), (RingKind::Compactor, 1)]
+    for (kind, token_count) in
+        [(RingKind::Scheduler, 1), (RingKind::IndexGateway, 128), (RingKind::Compactor, 1)]
     {
         let mut world = TestWorld::new();
         let a = world.start_basic(kind, "a", |_| {});
         world.run_to(999);
         assert_eq!((world.state("a"), world.nodes[a].running_at), (Some(Joining), None));
         world.run_to(16_000);
-        let expected = [(0, Joining, token_count), (1000, Active, token_count), (15_000, Active, token_count)];
+        let expected =
+            [(0, Joining, token_count), (1000, Active, token_count), (15_000, Active, token_count)];
         assert_eq!(world.writes_for("a"), expected);
         assert!(matches!(world.nodes[a].running_at, Some(1000 | 1100..1200)));
     }
@@ -207,7 +209,8 @@ fn a_forgotten_live_instance_registers_again_at_its_next_heartbeat() {
     let before = world.entry("a").unwrap().clone();
     world.forget("a");
     world.run_to(15_000);
-    let expected = InstanceDesc { timestamp: START_SECS + 15, registered_timestamp: START_SECS + 15, ..before };
+    let expected =
+        InstanceDesc { timestamp: START_SECS + 15, registered_timestamp: START_SECS + 15, ..before };
     assert_eq!(world.entry("a"), Some(&expected));
     let warning = "level=warn caller=basic_lifecycler.go:480 msg=\"instance is missing in the ring (e.g. the ring \
                    backend storage has been reset), registering the instance with an updated registration \
@@ -217,7 +220,9 @@ fn a_forgotten_live_instance_registers_again_at_its_next_heartbeat() {
 
 #[test]
 fn dead_entries_are_forgotten_at_the_first_heartbeat_after_the_forget_period() {
-    for (kind, forget_periods, heartbeat_secs) in [(RingKind::Distributor, 2, 5), (RingKind::Scheduler, 10, 15)] {
+    for (kind, forget_periods, heartbeat_secs) in
+        [(RingKind::Distributor, 2, 5), (RingKind::Scheduler, 10, 15)]
+    {
         let mut world = TestWorld::new();
         // The entry's age equals the forget period at the first heartbeat, and exceeds it at the second.
         world.put("dead", entry("dead", Leaving, forget_periods * 60 - heartbeat_secs, 1..=1));

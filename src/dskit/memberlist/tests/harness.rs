@@ -119,7 +119,11 @@ impl TestNode {
         self.receive_packet(None, updates)
     }
 
-    pub(super) fn receive_packet(&mut self, probe_message: Option<ProbeMessage>, updates: &[MemberUpdate]) -> &mut Self {
+    pub(super) fn receive_packet(
+        &mut self,
+        probe_message: Option<ProbeMessage>,
+        updates: &[MemberUpdate],
+    ) -> &mut Self {
         let packet = Packet { head: probe_message, rumours: updates.to_vec(), batch: None, bytes: 0 };
         self.memberlist.handle_packet(self.now, address(9), &packet, &mut self.delegate, &mut self.out);
         self

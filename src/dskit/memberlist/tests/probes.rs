@@ -32,7 +32,9 @@ fn each_round_probes_every_member_once() {
     let mut cluster = TestCluster::with_default_config(1, 7);
     cluster.run_to(6 * 5 * 10);
     let targets = cluster.log.iter().filter_map(|&(_, sender, event)| match event {
-        ObservedEvent::Sent { to, probe_message: Some(ProbeMessage::Ping { .. }), .. } if sender == 0 => Some(to),
+        ObservedEvent::Sent { to, probe_message: Some(ProbeMessage::Ping { .. }), .. } if sender == 0 => {
+            Some(to)
+        }
         _ => None,
     });
     let targets: Vec<usize> = targets.collect();
@@ -54,10 +56,14 @@ fn an_unreachable_node_is_suspect_after_5_seconds_and_dead_after_20_more() {
     cluster.run_to(60);
     let first_ping_at = cluster.event_times(0, is_ping_to(2))[0];
     assert_eq!(cluster.event_times(0, is_probe_failure(2))[0], first_ping_at + 5_000);
-    let first_accuser = if cluster.event_times(1, is_probe_failure(2))[0] < first_ping_at + 5_000 { 1 } else { 0 };
+    let first_accuser =
+        if cluster.event_times(1, is_probe_failure(2))[0] < first_ping_at + 5_000 { 1 } else { 0 };
     let suspect_at = cluster.event_times(first_accuser, becomes(2, MemberState::Suspect))[0];
     assert_eq!(cluster.event_times(first_accuser, becomes(2, MemberState::Dead))[0], suspect_at + 20_000);
-    assert_eq!((cluster.state(0, 2), cluster.state(1, 2)), (Some(MemberState::Dead), Some(MemberState::Dead)));
+    assert_eq!(
+        (cluster.state(0, 2), cluster.state(1, 2)),
+        (Some(MemberState::Dead), Some(MemberState::Dead))
+    );
 }
 
 #[test]
@@ -92,7 +98,10 @@ fn a_tick_missed_during_a_failed_probe_starts_the_next_probe_immediately() {
     cluster.run_to(40);
     let failure_times = cluster.event_times(0, is_probe_failure(2));
     let ping_times = cluster.event_times(0, is_ping);
-    assert!(failure_times.len() > 1 && failure_times.iter().all(|at| ping_times.contains(at)), "{failure_times:?} {ping_times:?}");
+    assert!(
+        failure_times.len() > 1 && failure_times.iter().all(|at| ping_times.contains(at)),
+        "{failure_times:?} {ping_times:?}"
+    );
 }
 
 #[test]
@@ -125,8 +134,14 @@ fn an_indirect_ack_keeps_the_target_alive() {
     let mut cluster = TestCluster::with_default_config(1, 3);
     cluster.cut(0, 2);
     cluster.run_to(120);
-    assert!(cluster.event_times(0, is_probe_failure(2)).is_empty() && cluster.event_times(2, is_probe_failure(0)).is_empty());
-    assert_eq!((cluster.state(0, 2), cluster.state(2, 0)), (Some(MemberState::Alive), Some(MemberState::Alive)));
+    assert!(
+        cluster.event_times(0, is_probe_failure(2)).is_empty()
+            && cluster.event_times(2, is_probe_failure(0)).is_empty()
+    );
+    assert_eq!(
+        (cluster.state(0, 2), cluster.state(2, 0)),
+        (Some(MemberState::Alive), Some(MemberState::Alive))
+    );
 }
 
 #[test]
@@ -138,7 +153,15 @@ fn a_suspect_learns_of_the_suspicion_from_the_ping_and_refutes() {
     cluster.heal();
     cluster.run_to(25);
     let is_ping_with_suspicion = |event: &ObservedEvent| {
-        matches!(event, ObservedEvent::Sent { to: 1, probe_message: Some(ProbeMessage::Ping { .. }), update_count: 1, .. })
+        matches!(
+            event,
+            ObservedEvent::Sent {
+                to: 1,
+                probe_message: Some(ProbeMessage::Ping { .. }),
+                update_count: 1,
+                ..
+            }
+        )
     };
     assert!(!cluster.event_times(0, is_ping_with_suspicion).is_empty());
     assert_eq!(cluster.state(0, 1), Some(MemberState::Alive));

@@ -21,7 +21,8 @@ fn alive_at_port(name: NodeName, incarnation: u32, port: u16) -> MemberUpdate {
 #[test]
 fn a_node_starts_alive_in_its_own_table_and_announces_itself() {
     let mut test_node = TestNode::new();
-    test_node.memberlist = Memberlist::new(Config::dskit().into(), LOCAL, address(0), Prng::stream(1, "x", 0));
+    test_node.memberlist =
+        Memberlist::new(Config::dskit().into(), LOCAL, address(0), Prng::stream(1, "x", 0));
     test_node.memberlist.start(test_node.now, &mut test_node.out);
     assert_eq!(test_node.state(LOCAL), Some((MemberState::Alive, 1)));
     assert_eq!(test_node.queued_updates(), [alive(LOCAL, 1)]);
@@ -122,7 +123,12 @@ fn an_alive_message_about_self_is_refuted_unless_it_matches() {
     assert_eq!((test_node.queued_updates(), test_node.memberlist.health_score()), (vec![alive(LOCAL, 8)], 1));
 
     let meta = NodeMeta { zone: Zone(3), role: NodeRole::Bridge };
-    test_node.receive_updates(&[MemberUpdate::Alive { name: LOCAL, address: address(0), incarnation: 8, meta }]);
+    test_node.receive_updates(&[MemberUpdate::Alive {
+        name: LOCAL,
+        address: address(0),
+        incarnation: 8,
+        meta,
+    }]);
     assert_eq!(test_node.queued_updates(), [alive(LOCAL, 9)]);
 }
 
@@ -148,7 +154,8 @@ fn an_accusation_is_refuted_with_a_higher_incarnation() {
 #[test]
 fn a_refutation_only_replaces_the_previous_refutation() {
     let mut test_node = TestNode::new();
-    test_node.memberlist = Memberlist::new(Config::dskit().into(), LOCAL, address(0), Prng::stream(1, "x", 0));
+    test_node.memberlist =
+        Memberlist::new(Config::dskit().into(), LOCAL, address(0), Prng::stream(1, "x", 0));
     test_node.memberlist.start(test_node.now, &mut test_node.out);
     test_node.receive_packet(None, &[suspect(LOCAL, 1, ANN)]).receive_packet(None, &[suspect(LOCAL, 2, ANN)]);
     assert_eq!(test_node.queued_updates(), [alive(LOCAL, 3), alive(LOCAL, 1)]);
@@ -201,9 +208,16 @@ fn new_accusers_shorten_the_timeout_and_are_rebroadcast() {
     assert_eq!(deadline_millis(&test_node), Some(120_000));
 
     test_node.set_time(2).receive_updates(&[suspect(ANN, 1, LOCAL)]);
-    assert_eq!((deadline_millis(&test_node), test_node.queued_updates()), (None, vec![]), "we accused it already");
+    assert_eq!(
+        (deadline_millis(&test_node), test_node.queued_updates()),
+        (None, vec![]),
+        "we accused it already"
+    );
     test_node.receive_updates(&[suspect(ANN, 1, BOB)]);
-    assert_eq!((deadline_millis(&test_node), test_node.queued_updates()), (Some(56_907), vec![suspect(ANN, 1, BOB)]));
+    assert_eq!(
+        (deadline_millis(&test_node), test_node.queued_updates()),
+        (Some(56_907), vec![suspect(ANN, 1, BOB)])
+    );
     test_node.receive_updates(&[suspect(ANN, 1, BOB)]);
     assert_eq!((deadline_millis(&test_node), test_node.queued_updates()), (None, vec![]));
     test_node.receive_updates(&[suspect(ANN, 1, EVE)]);

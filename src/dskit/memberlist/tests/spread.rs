@@ -76,7 +76,10 @@ fn member_updates_precede_delegate_messages_and_empty_packets_are_not_sent() {
     node.delegate.broadcast(8);
     node.fire_timer(MemberlistTimer::Gossip);
     let (_, first_packet) = &node.packets()[0];
-    assert_eq!((first_packet.rumours.as_slice(), first_packet.batch.is_some()), (&[suspect(ANN, 1, BOB)][..], true));
+    assert_eq!(
+        (first_packet.rumours.as_slice(), first_packet.batch.is_some()),
+        (&[suspect(ANN, 1, BOB)][..], true)
+    );
 }
 
 #[test]
@@ -139,7 +142,8 @@ fn a_node_wrongly_declared_dead_refutes_and_recovers() {
     cluster.heal();
     cluster.run_to(120);
     assert!(
-        (0..3).all(|observer| (0..3).all(|member| cluster.state(observer, member) == Some(MemberState::Alive)))
+        (0..3)
+            .all(|observer| (0..3).all(|member| cluster.state(observer, member) == Some(MemberState::Alive)))
     );
 }
 
@@ -149,9 +153,15 @@ fn members_gossip_within_their_zone_and_bridges_also_with_other_bridges() {
     let zones = || [(1, Bridge), (1, Member), (1, Member), (2, Bridge), (2, Member), (2, Member)];
     let configs = || zones().map(|(zone, role)| zoned_config(zone, role)).to_vec();
     let (sent_by_member, _) = gossip_counts(configs(), 1, None);
-    assert!(sent_by_member[0] > 0 && sent_by_member[2] > 0 && sent_by_member[3..] == [0, 0, 0], "{sent_by_member:?}");
+    assert!(
+        sent_by_member[0] > 0 && sent_by_member[2] > 0 && sent_by_member[3..] == [0, 0, 0],
+        "{sent_by_member:?}"
+    );
     let (sent_by_bridge, _) = gossip_counts(configs(), 0, None);
-    assert!(sent_by_bridge[1] > 0 && sent_by_bridge[2] > 0 && sent_by_bridge[4..] == [0, 0], "{sent_by_bridge:?}");
+    assert!(
+        sent_by_bridge[1] > 0 && sent_by_bridge[2] > 0 && sent_by_bridge[4..] == [0, 0],
+        "{sent_by_bridge:?}"
+    );
     assert!(
         sent_by_bridge[3] > sent_by_bridge[1].max(sent_by_bridge[2]),
         "the other bridge is always aimed at: {sent_by_bridge:?}"
@@ -166,8 +176,9 @@ fn zone_aware_routing_is_skipped_if_a_zone_has_no_alive_bridge() {
     let configs = zones.map(|(zone, role)| zoned_config(zone, role)).to_vec();
     let (sent_by_member, cluster) = gossip_counts(configs, 1, Some(2));
     assert!(sent_by_member[3] > 0, "{sent_by_member:?}");
-    let is_routing_skipped =
-        |event: &ObservedEvent| *event == ObservedEvent::Event(NodeEvent::ZoneWithoutBridge { zone: Zone(2) });
+    let is_routing_skipped = |event: &ObservedEvent| {
+        *event == ObservedEvent::Event(NodeEvent::ZoneWithoutBridge { zone: Zone(2) })
+    };
     assert!(!cluster.event_times(1, is_routing_skipped).is_empty());
 }
 

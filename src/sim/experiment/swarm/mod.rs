@@ -10,8 +10,8 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::sim::{
-    Checker, Command, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError, GoDuration, StoreKind,
-    TimedCommand,
+    Checker, Command, GoDuration, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError,
+    StoreKind, TimedCommand,
 };
 
 /// The result of one seed.
@@ -197,9 +197,11 @@ impl ScenarioGenerator {
             19 => Command::WalReplay { pod, takes: GoDuration::secs(self.up_to(60)) },
             20 => Command::Rollout { group: options.groups[0].name.clone() },
             21 => Command::Heal {},
-            22 => {
-                Command::Init { pod, takes: GoDuration::secs(self.up_to(20)), modules: GoDuration::secs(self.up_to(5)) }
-            }
+            22 => Command::Init {
+                pod,
+                takes: GoDuration::secs(self.up_to(20)),
+                modules: GoDuration::secs(self.up_to(5)),
+            },
             23 => Command::FinalSleep { pod, takes: GoDuration::secs(self.up_to(20)) },
             24 => Command::Push { via: pod, labels: "{app=\"one\"}".into(), lines: 1 + self.up_to(30) },
             25 => Command::Query { via: pod },

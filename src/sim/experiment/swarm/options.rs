@@ -2,7 +2,7 @@
 //! default.
 
 use super::ScenarioGenerator;
-use crate::sim::{MemberlistOptions, Options, PodGroup, PodManagement, GoDuration, StoreKind, Target};
+use crate::sim::{GoDuration, MemberlistOptions, Options, PodGroup, PodManagement, StoreKind, Target};
 
 impl ScenarioGenerator {
     pub(super) fn random_options(&mut self) -> Options {
@@ -63,7 +63,8 @@ impl ScenarioGenerator {
             let mut foreign_group = group("other", 1 + self.up_to(2), Target::All);
             foreign_group.foreign = true;
             foreign_group.cluster_label = self.one_of(&[None, Some("other".into())]);
-            foreign_group.join_members = self.one_of(&[None, Some(Vec::new()), Some(vec!["10.244.0.10".into()])]);
+            foreign_group.join_members =
+                self.one_of(&[None, Some(Vec::new()), Some(vec!["10.244.0.10".into()])]);
             groups.push(foreign_group);
         }
         groups
@@ -77,29 +78,41 @@ impl ScenarioGenerator {
             3 => vec!["dns+gossip-ring".into(), "nowhere:7946".into(), "gossip-ring.loki.svc".into()],
             _ => memberlist.join_members,
         };
-        memberlist.rejoin_interval = self.one_of(&[GoDuration::ZERO, GoDuration::secs(20), GoDuration::secs(60)]);
+        memberlist.rejoin_interval =
+            self.one_of(&[GoDuration::ZERO, GoDuration::secs(20), GoDuration::secs(60)]);
         memberlist.randomize_node_name = !self.one_in(5);
         memberlist.gossip_nodes = self.one_of(&[3, 3, 3, 1, 6]);
-        memberlist.pull_push_interval = self.one_of(&[GoDuration::secs(30), GoDuration::secs(30), GoDuration::secs(10)]);
-        memberlist.left_ingesters_timeout = self.one_of(&[GoDuration::secs(300), GoDuration::secs(300), GoDuration::secs(30)]);
+        memberlist.pull_push_interval =
+            self.one_of(&[GoDuration::secs(30), GoDuration::secs(30), GoDuration::secs(10)]);
+        memberlist.left_ingesters_timeout =
+            self.one_of(&[GoDuration::secs(300), GoDuration::secs(300), GoDuration::secs(30)]);
         memberlist.cluster_label = self.one_of(&[String::new(), "prod".to_owned()]);
         memberlist.zone_aware_routing = options.groups[0].zones.len() == 3 && self.one_in(3);
         memberlist.cluster_label_verification_disabled = self.one_in(10);
         memberlist.abort_if_cluster_fast_join_fails = self.one_in(12);
         memberlist.abort_if_cluster_join_fails = self.one_in(12);
         self.maybe_override(&mut memberlist.abort_if_cluster_fast_join_fails_min_nodes, &[0, 2]);
-        self.maybe_override(&mut memberlist.min_join_backoff, &[GoDuration::millis(100), GoDuration::secs(5)]);
+        self.maybe_override(
+            &mut memberlist.min_join_backoff,
+            &[GoDuration::millis(100), GoDuration::secs(5)],
+        );
         self.maybe_override(&mut memberlist.max_join_backoff, &[GoDuration::secs(5), GoDuration::secs(20)]);
         self.maybe_override(&mut memberlist.max_join_retries, &[1, 3, 30]);
         self.maybe_override(&mut memberlist.leave_timeout, &[GoDuration::millis(200), GoDuration::secs(5)]);
         let broadcast_timeout = &mut memberlist.broadcast_timeout_for_local_updates_on_shutdown;
         self.maybe_override(broadcast_timeout, &[GoDuration::ZERO, GoDuration::millis(1)]);
         self.maybe_override(&mut memberlist.gossip_interval, &[GoDuration::millis(50), GoDuration::secs(1)]);
-        self.maybe_override(&mut memberlist.gossip_to_dead_nodes_time, &[GoDuration::ZERO, GoDuration::secs(90)]);
+        self.maybe_override(
+            &mut memberlist.gossip_to_dead_nodes_time,
+            &[GoDuration::ZERO, GoDuration::secs(90)],
+        );
         self.maybe_override(&mut memberlist.dead_node_reclaim_time, &[GoDuration::secs(5)]);
         self.maybe_override(&mut memberlist.retransmit_factor, &[1, 2, 8]);
         self.maybe_override(&mut memberlist.stream_timeout, &[GoDuration::secs(10)]);
-        self.maybe_override(&mut memberlist.packet_dial_timeout, &[GoDuration::millis(500), GoDuration::secs(5)]);
+        self.maybe_override(
+            &mut memberlist.packet_dial_timeout,
+            &[GoDuration::millis(500), GoDuration::secs(5)],
+        );
         self.maybe_override(&mut memberlist.max_concurrent_writes, &[1, 20]);
         self.maybe_override(&mut memberlist.acquire_writer_timeout, &[GoDuration::ZERO, GoDuration::secs(1)]);
         memberlist
@@ -108,10 +121,12 @@ impl ScenarioGenerator {
     fn randomize_lifecycler(&mut self, options: &mut Options) {
         let lifecycler = &mut options.lifecycler;
         lifecycler.num_tokens = self.one_of(&[1, 4, 16, 64]);
-        lifecycler.heartbeat_period = self.one_of(&[GoDuration::secs(5), GoDuration::secs(5), GoDuration::secs(15)]);
+        lifecycler.heartbeat_period =
+            self.one_of(&[GoDuration::secs(5), GoDuration::secs(5), GoDuration::secs(15)]);
         self.maybe_override(&mut lifecycler.heartbeat_timeout, &[GoDuration::secs(120)]);
         lifecycler.join_after = self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(3)]);
-        lifecycler.observe_period = self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(4)]);
+        lifecycler.observe_period =
+            self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(4)]);
         self.maybe_override(&mut lifecycler.min_ready_duration, &[GoDuration::ZERO, GoDuration::secs(30)]);
         lifecycler.final_sleep = self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(10)]);
         lifecycler.unregister_on_shutdown = !self.one_in(4);
@@ -124,7 +139,8 @@ impl ScenarioGenerator {
         };
         options.ingester.autoforget_unhealthy = self.one_in(3);
         options.ingester.wal = !self.one_in(3);
-        options.ingester.wal_replay = self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(20)]);
+        options.ingester.wal_replay =
+            self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(20)]);
         options.ingester.flush_on_shutdown = self.one_in(4);
         self.maybe_override(&mut options.ingester.flush_duration, &[GoDuration::ZERO, GoDuration::secs(30)]);
         self.maybe_override(&mut options.ingester.flush_after, &[GoDuration::secs(20)]);
@@ -132,10 +148,14 @@ impl ScenarioGenerator {
 
     fn randomize_environment(&mut self, options: &mut Options) {
         let network = &mut options.network;
-        network.latency_max = self.one_of(&[GoDuration::millis(1), GoDuration::millis(20), GoDuration::millis(200)]);
+        network.latency_max =
+            self.one_of(&[GoDuration::millis(1), GoDuration::millis(20), GoDuration::millis(200)]);
         network.loss = self.one_of(&[0, 0, 0, 1_000, 20_000]);
         network.duplication = self.one_of(&[0, 0, 0, 10_000]);
-        self.maybe_override(&mut network.latency_between_zones, &[GoDuration::millis(2), GoDuration::millis(80)]);
+        self.maybe_override(
+            &mut network.latency_between_zones,
+            &[GoDuration::millis(2), GoDuration::millis(80)],
+        );
         options.dns.publish_not_ready_addresses = !self.one_in(3);
         options.dns.cache = self.one_of(&[GoDuration::ZERO, GoDuration::ZERO, GoDuration::secs(30)]);
         self.maybe_override(&mut options.dns.latency, &[GoDuration::ZERO, GoDuration::millis(300)]);

@@ -74,7 +74,15 @@ impl MenuItem {
         action: MenuAction,
     ) -> Self {
         let (label, description) = (label.to_owned(), description.into());
-        Self { group, key, label, about: description, act: action, danger: risk == Risk::Danger, disabled_reason: None }
+        Self {
+            group,
+            key,
+            label,
+            about: description,
+            act: action,
+            danger: risk == Risk::Danger,
+            disabled_reason: None,
+        }
     }
 
     /// Disables the item if there is a reason. An earlier reason takes precedence.

@@ -12,7 +12,7 @@ pub use prompt::MenuPrompt;
 
 use super::partition::partition_command;
 use crate::base::text;
-use crate::sim::{Command, Pod, Simulation, GoDuration, StoreKind};
+use crate::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
 use crate::simulator::story::ingester_names::in_zone;
 
 /// The element of the diagram that a menu's actions apply to.
@@ -87,7 +87,8 @@ fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
     let is_in_flight = simulation.check_now(&Command::Drop { message }).is_ok();
     let item = |key_and_label, description, action| {
         let disabled_reason = (!is_in_flight).then(|| "it is no longer in flight".to_owned());
-        MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action).disabled_if(disabled_reason)
+        MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action)
+            .disabled_if(disabled_reason)
     };
     let delay_by = |seconds| MenuAction::Do(vec![Command::Delay { message, by: GoDuration::secs(seconds) }]);
     vec![
@@ -111,8 +112,11 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
         name => in_zone(name),
     };
     let all_down = up.is_empty().then(|| format!("all pods {location} are down"));
-    let kill_all =
-        |is_node_lost| up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark: is_node_lost }).collect::<Vec<_>>();
+    let kill_all = |is_node_lost| {
+        up.iter()
+            .map(|pod| Command::Kill { pod: pod.name.to_string(), dark: is_node_lost })
+            .collect::<Vec<_>>()
+    };
     let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
     let is_only_zone = pods().count() == simulation.pods.len();
     let format_pod_count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
@@ -139,7 +143,10 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             ('g', "Lose the zone"),
             match up.len() {
                 1 => "Takes down the node of 1 pod: its address stops answering.".to_owned(),
-                _ => format!("Takes down the nodes of {}: their addresses stop answering.", format_pod_count(&up)),
+                _ => format!(
+                    "Takes down the nodes of {}: their addresses stop answering.",
+                    format_pod_count(&up)
+                ),
             },
             Danger,
             kill_all(true),

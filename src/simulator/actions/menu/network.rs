@@ -4,12 +4,17 @@ use Risk::{Danger, Harmless};
 
 use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
 use super::prompt::MenuPrompt;
-use crate::sim::{Command, Simulation, GoDuration};
+use crate::sim::{Command, GoDuration, Simulation};
 
 /// The maximum number of pods that the partition prompt suggests.
 const MAX_SUGGESTED_PODS: usize = 6;
 
-fn item(key_and_label: (char, &str), description: impl Into<String>, risk: Risk, action: MenuAction) -> MenuItem {
+fn item(
+    key_and_label: (char, &str),
+    description: impl Into<String>,
+    risk: Risk,
+    action: MenuAction,
+) -> MenuItem {
     MenuItem::new(MenuGroup::Network, key_and_label, description, risk, action)
 }
 
@@ -96,7 +101,8 @@ pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
     };
     let first_group = simulation.pods.iter().filter(|pod| pod.group == 0);
     let suggested_count = (first_group.clone().count() / 2).clamp(1, MAX_SUGGESTED_PODS);
-    let names = first_group.take(suggested_count).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
+    let names =
+        first_group.take(suggested_count).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
     vec![
         item(
             ('x', "Cut in two…"),

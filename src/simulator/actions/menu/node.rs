@@ -7,7 +7,7 @@ use super::network::heal_network_item;
 use super::prompt::MenuPrompt;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, Pod, Process, Simulation, GoDuration};
+use crate::sim::{Command, GoDuration, Pod, Process, Simulation};
 use crate::simulator::actions::partition::partition_command;
 use crate::simulator::view::ring_view::next_heartbeat;
 
@@ -42,7 +42,7 @@ impl PodMenu<'_> {
     }
 
     fn process_items(&self) -> Vec<MenuItem> {
-        let Self { pod, simulation, down_reason: down_reason, .. } = self;
+        let Self { pod, simulation, down_reason, .. } = self;
         let options = &simulation.world.options;
         let is_stopping = pod.process.as_ref().is_some_and(|process| process.stop_received);
         let restart_note = match options.deployment.restart_backoff {
@@ -182,8 +182,9 @@ impl PodMenu<'_> {
     }
 
     fn request_items(&self) -> Vec<MenuItem> {
-        let item =
-            |key_and_label, description, action| MenuItem::new(MenuGroup::Ask, key_and_label, description, Harmless, action);
+        let item = |key_and_label, description, action| {
+            MenuItem::new(MenuGroup::Ask, key_and_label, description, Harmless, action)
+        };
         vec![
             item(
                 ('h', "Is it ready?"),
@@ -212,15 +213,16 @@ impl PodMenu<'_> {
     fn follow_item(&self) -> MenuItem {
         let Self { pod, simulation, .. } = self;
         let followed = simulation.world.followed.as_ref();
-        let (label, description, pod_to_follow) = if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
-            ("Stop following", "All messages are shown again.", None)
-        } else {
-            (
-                "Follow a heartbeat",
-                "Shows the next heartbeat of this pod in slow motion, until all pods have it.",
-                Some(self.name()),
-            )
-        };
+        let (label, description, pod_to_follow) =
+            if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
+                ("Stop following", "All messages are shown again.", None)
+            } else {
+                (
+                    "Follow a heartbeat",
+                    "Shows the next heartbeat of this pod in slow motion, until all pods have it.",
+                    Some(self.name()),
+                )
+            };
         let no_gossip = || format!("{} sends no gossip about a ring", pod.name);
         let reason =
             next_heartbeat(pod).is_none().then(|| self.down_reason.clone().unwrap_or_else(no_gossip));

@@ -71,7 +71,9 @@ impl MenuPrompt {
             parse_percent(text).ok_or_else(error)
         };
         let parse_duration = |text: &str| {
-            duration::parse(text).map(GoDuration).map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
+            duration::parse(text)
+                .map(GoDuration)
+                .map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
         };
         Ok(match self {
             Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: parse_duration(text)? },

@@ -161,7 +161,12 @@ fn forget_uses_the_observers_endpoint_and_warns_that_a_running_pod_registers_aga
 fn a_message_can_only_be_dropped_or_delayed_in_flight() {
     let mut timeline = healthy_timeline();
     let in_flight = |timeline: &Timeline| {
-        timeline.simulation().world.scheduler.iter().find_map(|(at, event)| Some((at, event.what.message_id()?)))
+        timeline
+            .simulation()
+            .world
+            .scheduler
+            .iter()
+            .find_map(|(at, event)| Some((at, event.what.message_id()?)))
     };
     let (original_arrival, message) = loop {
         match in_flight(&timeline) {
@@ -187,7 +192,8 @@ fn a_message_can_only_be_dropped_or_delayed_in_flight() {
 #[test]
 fn a_link_is_healed_both_ways() {
     let mut timeline = healthy_timeline();
-    let link_menu = |timeline: &Timeline| menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation());
+    let link_menu =
+        |timeline: &Timeline| menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation());
     assert!(find_item(&link_menu(&timeline), 'm').disabled_reason.is_some());
     for key in ['x', 'd', 'l'] {
         choose(&find_item(&link_menu(&timeline), key), &mut timeline);

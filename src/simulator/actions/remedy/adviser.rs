@@ -7,7 +7,7 @@ use crate::base::time::Instant;
 use crate::draw::ring::{IngesterView, RingEntry};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{AdvanceResult, Simulation, GoDuration, TimedCommand};
+use crate::sim::{AdvanceResult, GoDuration, Simulation, TimedCommand};
 use crate::simulator::actions::script::executed_count;
 use crate::simulator::run::health_history::HealthProbe;
 use crate::simulator::story::events;
@@ -143,7 +143,12 @@ impl Adviser {
         self.tried_count += 1;
     }
 
-    fn start_trial(&self, remedy: &Remedy, simulation: &Simulation, steps: &[TimedCommand]) -> Option<RemedyTrial> {
+    fn start_trial(
+        &self,
+        remedy: &Remedy,
+        simulation: &Simulation,
+        steps: &[TimedCommand],
+    ) -> Option<RemedyTrial> {
         let now = simulation.now();
         let mut trial_simulation = simulation.clone();
         trial_simulation.world.watch_packets = false;
@@ -159,6 +164,11 @@ impl Adviser {
         // Stop before the next scheduled command, so that the remedy doesn't get the credit for it.
         let next_event = events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
         let deadline = next_event.map_or(now + timeout, |next_event| next_event.min(now + timeout));
-        Some(RemedyTrial { simulation: trial_simulation, probe: HealthProbe::default(), next_check_at: now + CHECK_INTERVAL, deadline })
+        Some(RemedyTrial {
+            simulation: trial_simulation,
+            probe: HealthProbe::default(),
+            next_check_at: now + CHECK_INTERVAL,
+            deadline,
+        })
     }
 }

@@ -7,7 +7,7 @@ pub use adviser::Adviser;
 
 use super::menu::pod_serving_ring;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, Pod, Simulation, GoDuration, TimedCommand};
+use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use crate::simulator::run::health_history::is_missing;
 use crate::simulator::story::phrases::store_name;
 use crate::simulator::story::{events, ingester_names};
@@ -103,7 +103,8 @@ impl Remedy {
             .extend(orphaned_entries(simulation, steps).iter().filter_map(|id| Self::forget(id, simulation)));
         if remedies.is_empty() {
             let islands = find_islands(simulation);
-            let smallest = islands.iter().filter(|_| islands.len() > 1).min_by_key(|island| island.pods.len());
+            let smallest =
+                islands.iter().filter(|_| islands.len() > 1).min_by_key(|island| island.pods.len());
             let pod = smallest.and_then(|island| simulation.pods.get(*island.pods.first()? as usize));
             if let Some(pod) = pod {
                 // The empty remedy (waiting) comes first, because pods that have just started find each other
@@ -135,7 +136,9 @@ impl Remedy {
             && !options.ingester.autoforget_unhealthy
             && (world.network.is_healthy() || world.network.cuts().next().is_some())
             && !world.is_store_down();
-        (is_permanent && are_others_healthy(simulation)).then(|| Self::first_actionable(simulation, steps)).flatten()
+        (is_permanent && are_others_healthy(simulation))
+            .then(|| Self::first_actionable(simulation, steps))
+            .flatten()
     }
 }
 

@@ -65,8 +65,10 @@ fn the_remedy_for_the_selected_ingester_takes_precedence() {
     assert_eq!(offered_label(&two_missing, Some(1)), "Resume ingester-1");
     assert_ne!(offered_label(&two_missing, None), "", "one of them is enough");
     let partitions = vec![vec!["ingester-0".into()], vec!["ingester-1".into()]];
-    let partitioned =
-        run_commands("six-ingesters", vec![kill("ingester-4"), (60, Command::Partition { parts: partitions })]);
+    let partitioned = run_commands(
+        "six-ingesters",
+        vec![kill("ingester-4"), (60, Command::Partition { parts: partitions })],
+    );
     assert_eq!(offered_label(&partitioned, Some(4)), "Heal the network");
 }
 
@@ -102,7 +104,8 @@ fn a_remedy_is_needed_only_if_the_failure_cannot_recover_by_itself() {
     let simulator = run_commands("six-ingesters", kill_two());
     assert_eq!(needed_label(&simulator, simulator.current().steps()), "Start ingester-4");
     let start = Command::Start { pod: "ingester-4".into(), rename: None, address: None };
-    let scheduled_start = TimedCommand { at: GoDuration::secs(90), command: start.clone(), note: String::new() };
+    let scheduled_start =
+        TimedCommand { at: GoDuration::secs(90), command: start.clone(), note: String::new() };
     assert_eq!(needed_label(&simulator, &[scheduled_start]), "");
     let recovering = run_commands("six-ingesters", [kill_two(), vec![(130, start)]].concat());
     assert_eq!(

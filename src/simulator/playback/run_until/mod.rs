@@ -19,7 +19,7 @@ use crate::base::time::Instant;
 use crate::draw::snapshot::MilestoneTopic;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
-use crate::sim::{JournalEntry, JournalEvent, Simulation, GoDuration, Timeline};
+use crate::sim::{GoDuration, JournalEntry, JournalEvent, Simulation, Timeline};
 use crate::simulator::actions::remedy::Remedy;
 use crate::simulator::run::branch::Branch;
 
@@ -151,10 +151,14 @@ impl ConditionSearch {
                 let (description, pod) = latest_failure(simulation, "a query", query_error);
                 hit(description, pod)
             }
-            StopCondition::Served => self.availability.check(simulation).and_then(|description| hit(description, None)),
+            StopCondition::Served => {
+                self.availability.check(simulation).and_then(|description| hit(description, None))
+            }
             StopCondition::ViewsAgree => {
                 let has_changes = self.poll_changes(simulation);
-                self.agreement.check(simulation, has_changes || is_first).and_then(|description| hit(description, None))
+                self.agreement
+                    .check(simulation, has_changes || is_first)
+                    .and_then(|description| hit(description, None))
             }
             StopCondition::Unhealthy { .. } => {
                 let has_changes = self.poll_changes(simulation);
@@ -166,7 +170,8 @@ impl ConditionSearch {
             StopCondition::Suspected { pod } if is_first => {
                 let pod = pod.clone();
                 self.entries_checked = simulation.world.journal.total_written();
-                existing_suspicion(&pod, simulation).and_then(|(description, pod)| hit(description, Some(pod)))
+                existing_suspicion(&pod, simulation)
+                    .and_then(|(description, pod)| hit(description, Some(pod)))
             }
             StopCondition::Suspected { .. } | StopCondition::LogLine { .. } => self.check_journal(simulation),
             // Milestones come from the record: see `run_to_milestone`.
@@ -202,7 +207,8 @@ impl ConditionSearch {
             let work_before = branch.simulation().work();
             let milestones = &branch.record().history.milestones;
             let first_index = milestones.partition_point(|milestone| milestone.at <= self.started_at);
-            let next = milestones[first_index..].iter().find(|milestone| milestone.topic != MilestoneTopic::Detail);
+            let next =
+                milestones[first_index..].iter().find(|milestone| milestone.topic != MilestoneTopic::Detail);
             match (next, branch.simulation().next_event_at()) {
                 (Some(next), _) if next.at <= branch.now() => {
                     return SearchProgress::Found(SearchHit {
@@ -263,7 +269,8 @@ impl ConditionSearch {
             }
             let pod_count = timeline.simulation().pods.len() as u64;
             // Comparing all copies of the ring counts as work too.
-            let check_cost = if self.entries_checked == checked_before { 1 } else { 1 + pod_count * pod_count / 100 };
+            let check_cost =
+                if self.entries_checked == checked_before { 1 } else { 1 + pod_count * pod_count / 100 };
             remaining = remaining.saturating_sub(timeline.simulation().work() - work_before + check_cost);
         }
         SearchProgress::Going

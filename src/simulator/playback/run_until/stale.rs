@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::RING;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::ring::{HeartbeatHealth, InstanceState};
-use crate::sim::{Pod, Process, Simulation, GoDuration, StoreKind};
+use crate::sim::{GoDuration, Pod, Process, Simulation, StoreKind};
 
 /// Finds out when a process will next see an instance as UNHEALTHY.
 ///
@@ -94,7 +94,8 @@ fn expires_at(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
     let process = watching_process(pod)?;
     let entry = process.desc(RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
     let timeout = process.heartbeat_timeout;
-    let last_healthy_nanos = WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
+    let last_healthy_nanos =
+        WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
     let start_nanos = simulation.world.clock(process.clock_offset).at(Instant::START).unix_nanos();
     let nanos = u64::try_from((last_healthy_nanos - start_nanos + 1).max(0)).unwrap_or(u64::MAX);
     Some(Instant::START + Duration::from_nanos(nanos))

@@ -38,8 +38,8 @@ fn a_killed_ingester_is_unhealthy_a_nanosecond_after_the_heartbeat_timeout() {
     let mut reference = new_timeline(KILL_AT_30);
     reference.seek(at_secs(40));
     let process = reference.simulation().pods[0].process.as_ref().unwrap();
-    let last_heartbeat =
-        process.desc(RING).unwrap().ingesters["loki-1"].timestamp - reference.simulation().world.options.epoch;
+    let last_heartbeat = process.desc(RING).unwrap().ingesters["loki-1"].timestamp
+        - reference.simulation().world.options.epoch;
     assert!((25..=30).contains(&last_heartbeat), "{last_heartbeat}");
     for (start, budget) in [(0, 1000), (40, 1), (89, u64::MAX)] {
         let mut timeline = new_timeline(KILL_AT_30);
@@ -55,7 +55,9 @@ fn a_killed_ingester_is_unhealthy_a_nanosecond_after_the_heartbeat_timeout() {
 fn a_clock_that_is_ahead_sees_the_timeout_earlier() {
     let mut timeline = new_timeline(KILL_AT_30);
     let clock = Command::Clock { pod: "loki-2".into(), step_ms: 20_000 };
-    timeline.schedule(TimedCommand { at: GoDuration::secs(50), command: clock, note: String::new() }).unwrap();
+    timeline
+        .schedule(TimedCommand { at: GoDuration::secs(50), command: clock, note: String::new() })
+        .unwrap();
     let hit = run_search(&mut timeline, unhealthy("loki-1"), 1000).unwrap();
     assert_eq!(hit.pod, Some(2));
     assert_eq!((hit.at.nanos() - 1) % 1_000_000_000, 0);
@@ -152,14 +154,9 @@ fn naive_views_agree(simulation: &Simulation) -> bool {
     let live_entries = |pod: &Pod| {
         let desc = pod.process.as_ref()?.desc(RING)?;
         let entries = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
-        Some(
-            entries
-                .map(|(id, entry)| (id.clone(), entry.state, entry.tokens.clone()))
-                .into_iter()
-                .collect::<Vec<_>>(),
-        )
+        Some(entries.map(|(id, entry)| (id.clone(), entry.state, entry.tokens.clone())).collect::<Vec<_>>())
     };
-    let views: Vec<_> = observers(simulation).map(live_entries).into_iter().collect();
+    let views: Vec<_> = observers(simulation).map(live_entries).collect();
     let is_yet_to_start = |pod: &Pod| {
         let group = &simulation.world.options.groups[pod.group as usize];
         let is_due = simulation.now() >= Instant::START + group.start_at.0;
@@ -222,7 +219,12 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
                 assert_eq!(is_stale, naive_is_stale(&simulation, &id, due), "{}", context(&simulation));
             }
             let just_before_next = Instant::from_nanos(next.nanos().max(1) - 1).max(simulation.now());
-            assert_eq!(is_stale, naive_is_stale(&simulation, &id, just_before_next), "{}", context(&simulation));
+            assert_eq!(
+                is_stale,
+                naive_is_stale(&simulation, &id, just_before_next),
+                "{}",
+                context(&simulation)
+            );
             simulation.step();
         }
     }

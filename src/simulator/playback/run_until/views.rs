@@ -49,12 +49,13 @@ impl AgreementCheck {
         // The pair that differed last is likely to differ again.
         let start = observers.partition_point(|(pod, _)| pod.index < resume_at);
         let others = observers[start..].iter().chain(&observers[..start]);
-        self.difference = others.filter(|(pod, _)| pod.index != reference_pod.index).find_map(|(pod, process)| {
-            let id = first_difference(reference.view(RING), process.view(RING))?;
-            let with_version =
-                |pod: &Pod| view_version(simulation, pod.index).map(|version| (pod.index, version));
-            Some(ViewDifference { pods: [with_version(reference_pod)?, with_version(pod)?], id })
-        });
+        self.difference =
+            others.filter(|(pod, _)| pod.index != reference_pod.index).find_map(|(pod, process)| {
+                let id = first_difference(reference.view(RING), process.view(RING))?;
+                let with_version =
+                    |pod: &Pod| view_version(simulation, pod.index).map(|version| (pod.index, version));
+                Some(ViewDifference { pods: [with_version(reference_pod)?, with_version(pod)?], id })
+            });
         if self.difference.is_some() {
             return None;
         }

@@ -112,7 +112,11 @@ impl SettingsDraft {
                 } else {
                     String::new()
                 };
-                format!("{label}{group_suffix}: {} → {}", text_or_placeholder(before), text_or_placeholder(text.clone()))
+                format!(
+                    "{label}{group_suffix}: {} → {}",
+                    text_or_placeholder(before),
+                    text_or_placeholder(text.clone())
+                )
             }
             SettingEdit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
             SettingEdit::RemoveGroup { name, .. } => format!("Without the group {name}"),
@@ -179,7 +183,7 @@ pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
 mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
-    use crate::sim::{Simulation, GoDuration, WorkloadChange};
+    use crate::sim::{GoDuration, Simulation, WorkloadChange};
 
     fn three_ingesters() -> Scenario {
         catalog::find("healthy-3").unwrap()
@@ -264,8 +268,11 @@ mod tests {
     #[test]
     fn effective_settings_include_the_commands_run_so_far() {
         let mut scenario = three_ingesters();
-        let step =
-            |at: u64, command: Command| TimedCommand { at: GoDuration::secs(at), command, note: String::new() };
+        let step = |at: u64, command: Command| TimedCommand {
+            at: GoDuration::secs(at),
+            command,
+            note: String::new(),
+        };
         let change = WorkloadChange { skew: Some(2), ..WorkloadChange::default() };
         scenario.steps = vec![
             step(30, Command::Scale { group: "loki".into(), count: 5 }),

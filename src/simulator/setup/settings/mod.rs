@@ -17,7 +17,7 @@ pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_
 use serde_json::Value;
 pub(crate) use text::{millionths_as_percent, parse_percent};
 
-use crate::sim::{Command, Options, OptionsError, Scenario, ScenarioError, GoDuration, WorkloadChange};
+use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, ScenarioError, WorkloadChange};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Setting {
@@ -243,13 +243,17 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
             queries_per_second: Some(workload.queries_per_second),
             ..no_change
         }),
-        "workload.streams" => Command::Workload(WorkloadChange { streams: Some(workload.streams), ..no_change }),
-        "workload.streams_per_push" => {
-            Command::Workload(WorkloadChange { streams_per_push: Some(workload.streams_per_push), ..no_change })
+        "workload.streams" => {
+            Command::Workload(WorkloadChange { streams: Some(workload.streams), ..no_change })
         }
-        "workload.lines_per_stream" => {
-            Command::Workload(WorkloadChange { lines_per_stream: Some(workload.lines_per_stream), ..no_change })
-        }
+        "workload.streams_per_push" => Command::Workload(WorkloadChange {
+            streams_per_push: Some(workload.streams_per_push),
+            ..no_change
+        }),
+        "workload.lines_per_stream" => Command::Workload(WorkloadChange {
+            lines_per_stream: Some(workload.lines_per_stream),
+            ..no_change
+        }),
         "workload.skew" => Command::Workload(WorkloadChange { skew: Some(workload.skew), ..no_change }),
         "workload.shards" => Command::Workload(WorkloadChange { shards: Some(workload.shards), ..no_change }),
         path => {

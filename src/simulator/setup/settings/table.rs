@@ -67,11 +67,11 @@ impl Setting {
     }
 
     const fn with_default(self, default: &'static str) -> Self {
-        Self { default: default, ..self }
+        Self { default, ..self }
     }
 
     const fn with_help(self, help: &'static str) -> Self {
-        Self { help: help, ..self }
+        Self { help, ..self }
     }
 }
 

@@ -8,7 +8,7 @@ use crate::base::text::plain_plural;
 use crate::base::time::Instant;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
-use crate::sim::{Pod, Simulation, GoDuration};
+use crate::sim::{GoDuration, Pod, Simulation};
 use crate::simulator::Sample;
 use crate::simulator::setup::settings::millionths_as_percent;
 use crate::simulator::view::snapshot::process_state;
@@ -103,7 +103,8 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
         let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, fault_of(pod)?)));
         rows.map(|(pod, fault)| format!("{} {fault}.", pod.name))
     };
-    let mut rows: Vec<_> = describe_pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")).collect();
+    let mut rows: Vec<_> =
+        describe_pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")).collect();
     rows.extend(describe_pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
     rows.extend(describe_pods(|pod| pod.disk_full.then_some("has a full disk")));
     rows.extend(describe_pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
@@ -113,7 +114,9 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     }
     let describe_link =
         |from: u32, to: u32| format!("from {} to {}", pod_name(simulation, from), pod_name(simulation, to));
-    rows.extend(network.cuts().map(|(from, to)| format!("No traffic gets through {}.", describe_link(from, to))));
+    rows.extend(
+        network.cuts().map(|(from, to)| format!("No traffic gets through {}.", describe_link(from, to))),
+    );
     let describe_delay = |(from, to, delay): (u32, u32, _)| {
         format!("Traffic takes {} longer {}.", GoDuration(delay), describe_link(from, to))
     };
@@ -187,9 +190,11 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
         let rate = |total: fn(&Sample) -> u64| total(last).saturating_sub(total(first)) as f64 / seconds;
         let message_rate = rate(|sample| sample.messages.iter().sum());
         let byte_rate = rate(|sample| sample.bytes.iter().sum());
-        section.add_row("Gossip", format!("{message_rate:.1} messages/s, {}/s", format_size(byte_rate as u64))).help(
-            "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
-        );
+        section
+            .add_row("Gossip", format!("{message_rate:.1} messages/s, {}/s", format_size(byte_rate as u64)))
+            .help(
+                "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
+            );
     }
     section
 }

@@ -7,7 +7,7 @@ use crate::base::go::duration;
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
 use crate::dskit::memberlist::formula::retransmit_limit;
-use crate::dskit::memberlist::{MemberState, Memberlist, NodeName, MemberUpdate};
+use crate::dskit::memberlist::{MemberState, MemberUpdate, Memberlist, NodeName};
 use crate::sim::{Process, Simulation};
 
 /// The maximum number of rows in each list.
@@ -35,7 +35,11 @@ pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> 
             format!(", dead in {} unless it refutes", format_age(deadline.since(now)))
         });
         let suspect_for = format_age(now.since(member.state_change));
-        (Cow::from("Suspect"), format!("{} for {suspect_for}{deadline_note}", name(member.name)), RowTone::Warn)
+        (
+            Cow::from("Suspect"),
+            format!("{} for {suspect_for}{deadline_note}", name(member.name)),
+            RowTone::Warn,
+        )
     };
     section.add_rows(suspects.map(suspect_row), MAX_ROWS);
     add_queues(&mut section, process, swim, simulation);
@@ -88,9 +92,9 @@ fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberli
                cluster's size.",
     );
     let transmits_left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
-    let texts = swim
-        .queued_updates()
-        .map(|(update, sent)| format!("{}; {} left", describe_update(update, simulation), transmits_left(sent)));
+    let texts = swim.queued_updates().map(|(update, sent)| {
+        format!("{}; {} left", describe_update(update, simulation), transmits_left(sent))
+    });
     section.add_text_rows(texts, RowTone::Plain, MAX_ROWS);
     let kv = &process.kv;
     let queued = format!(

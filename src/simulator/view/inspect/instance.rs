@@ -85,8 +85,11 @@ pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, ind
     let in_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
     let token_count_of = |other: usize| ring.instances()[other].1.tokens.len();
     let zone_tokens: usize = (0..ring.instances().len()).filter(in_zone).map(token_count_of).sum();
-    let even_percent =
-        if zone_tokens == 0 { 0.0 } else { token_count_of(index as usize) as f64 / zone_tokens as f64 * 100.0 };
+    let even_percent = if zone_tokens == 0 {
+        0.0
+    } else {
+        token_count_of(index as usize) as f64 / zone_tokens as f64 * 100.0
+    };
     section
         .add_row(
             "Owns",

@@ -3,7 +3,7 @@
 use super::{InspectorSection, RowTone, messages_between, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
-use crate::sim::{Simulation, GoDuration};
+use crate::sim::{GoDuration, Simulation};
 use crate::simulator::setup::settings::millionths_as_percent;
 
 const MAX_MESSAGES: usize = 6;

@@ -3,15 +3,16 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use super::gossip::{format_size, node_name, describe_update};
+use super::gossip::{describe_update, format_size, node_name};
 use super::{InspectorSection, RowTone, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::kv::KvMessage;
-use crate::dskit::memberlist::{MemberState, ProbeMessage, PushNodeState, PushPull, MemberUpdate};
+use crate::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 use crate::sim::{
-    Event, EventKind, JournalEvent, MessageKind, PacketArrival, Process, Simulation, GoDuration, member_state_label,
+    Event, EventKind, GoDuration, JournalEvent, MessageKind, PacketArrival, Process, Simulation,
+    member_state_label,
 };
 
 /// The maximum number of rows in each list.
@@ -257,7 +258,8 @@ fn packet_sections(
     if !packet.rumours.is_empty() {
         let mut updates = InspectorSection::new("Member updates");
         let rows = packet.rumours.iter().map(|update| {
-            let tone = if matches!(update, MemberUpdate::Alive { .. }) { RowTone::Plain } else { RowTone::Warn };
+            let tone =
+                if matches!(update, MemberUpdate::Alive { .. }) { RowTone::Plain } else { RowTone::Warn };
             (Cow::from(""), describe_update(update, simulation), tone)
         });
         updates.add_rows(rows, MAX_ROWS);

@@ -5,7 +5,7 @@ use crate::base::text::plain_plural;
 use crate::base::time::format_age;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{InstanceState, Ring};
-use crate::sim::{Pod, Process, ServiceState, Simulation, GoDuration};
+use crate::sim::{GoDuration, Pod, Process, ServiceState, Simulation};
 
 /// All sections for a pod and its process; empty if the pod doesn't exist. `ring` is needed for the pod's
 /// share of the token space.
@@ -38,7 +38,8 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         Some(process) => {
             let age = process.uptime(simulation.now());
             let predates_run = age > simulation.now().since(process.began);
-            let start_text = if predates_run { "before the run".into() } else { process.began.format_compact() };
+            let start_text =
+                if predates_run { "before the run".into() } else { process.began.format_compact() };
             let uptime_text = format!("{}, since {start_text}", format_age(age));
             match (pod.paused, process.stop_received) {
                 (true, _) => (format!("paused; runs for {uptime_text}"), RowTone::Bad),

@@ -12,7 +12,11 @@ use crate::sim::{Pod, Simulation};
 
 /// The summary rows for a pod; empty if the pod doesn't exist. `shown_ring` is the displayed ring, with its
 /// observer's wall-clock time.
-pub fn summary_section(simulation: &Simulation, pod: u32, shown_ring: Option<(&Ring, WallTime)>) -> InspectorSection {
+pub fn summary_section(
+    simulation: &Simulation,
+    pod: u32,
+    shown_ring: Option<(&Ring, WallTime)>,
+) -> InspectorSection {
     let mut section = InspectorSection::new("In short");
     let Some(pod) = simulation.pods.get(pod as usize) else { return section };
     let entry = shown_ring.and_then(|(ring, now)| Some((ring, now, ring.index_of(&pod.name)?)));

@@ -6,7 +6,7 @@ use super::*;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{Ring, RingConfig};
-use crate::sim::{Command, EventKind, Scenario, GoDuration, Timeline};
+use crate::sim::{Command, EventKind, GoDuration, Scenario, Timeline};
 use crate::simulator::observe_ring;
 
 fn timeline_at(secs: u64) -> Timeline {
@@ -53,10 +53,7 @@ fn a_node_of_a_healthy_cluster_has_no_warnings() {
     let simulation = timeline.simulation();
     let sections = inspect_node(simulation, 0, Some(&ring_of_pod(simulation, 0)));
     let rows = sections.iter().flat_map(|section| &section.rows);
-    assert_eq!(
-        rows.filter(|row| row.tone > RowTone::Good).into_iter().collect::<Vec<_>>(),
-        Vec::<&InspectorRow>::new()
-    );
+    assert_eq!(rows.filter(|row| row.tone > RowTone::Good).collect::<Vec<_>>(), Vec::<&InspectorRow>::new());
     let value = |title, label| find_row(&sections, title, label).value.clone();
     assert_eq!(value("Pod", "/ready"), "200 ready");
     assert_eq!(value("Pod", "Target"), "all");
@@ -81,7 +78,11 @@ fn timers_are_listed_in_order_and_disappear_when_they_fire() {
     }
     assert!(timers.rows[0].value.starts_with("it gossips, at 1:00."), "{text}");
     timeline.seek(timeline.now() + Duration::from_millis(250));
-    assert!(!find_section(&inspect_node(timeline.simulation(), 0, None), "Due next").rows.contains(&timers.rows[0]));
+    assert!(
+        !find_section(&inspect_node(timeline.simulation(), 0, None), "Due next")
+            .rows
+            .contains(&timers.rows[0])
+    );
 }
 
 #[test]
@@ -212,8 +213,9 @@ fn message_contents_are_only_shown_while_in_flight() {
 #[test]
 fn a_link_shows_both_directions() {
     let mut timeline = timeline_at(60);
-    let state =
-        |timeline: &Timeline, title| find_row(&inspect_link(timeline.simulation(), 0, 1), title, "State").value.clone();
+    let state = |timeline: &Timeline, title| {
+        find_row(&inspect_link(timeline.simulation(), 0, 1), title, "State").value.clone()
+    };
     let titles = ["From loki-0 to loki-1", "From loki-1 to loki-0"];
     assert_eq!(titles.map(|title| state(&timeline, title)), ["open", "open"]);
     timeline.apply(Command::Cut { from: "loki-0".into(), to: "loki-1".into() }).unwrap();

@@ -13,7 +13,11 @@ const MAX_DIFFERENCES: usize = 12;
 
 /// The section that compares a process's view with the true state; `None` if the process neither watches a
 /// ring nor gossips.
-pub(super) fn differences_section(pod: &Pod, process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
+pub(super) fn differences_section(
+    pod: &Pod,
+    process: &Process,
+    simulation: &Simulation,
+) -> Option<InspectorSection> {
     if process.slot(RingKind::Ingester).is_none() && process.swim.is_none() {
         return None;
     }
@@ -53,7 +57,9 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
     for (id, entry) in desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left) {
         let shown_state = DisplayedState::from_instance(entry, health);
         match by_name.get(id) {
-            None => differences.push(format!("Its ring shows {id} as {shown_state}, but there is no such pod.")),
+            None => {
+                differences.push(format!("Its ring shows {id} as {shown_state}, but there is no such pod."))
+            }
             Some(other) if !other.is_up() => {
                 differences.push(format!("Its ring shows {id} as {shown_state}, but {id} is down."))
             }
@@ -62,8 +68,11 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
                 if actual_state.map(DisplayedState::Stated) != Some(shown_state) {
                     let actual_name = actual_state.map_or("has not joined", InstanceState::name);
                     let paused_note = if other.paused { ", and is paused" } else { "" };
-                    let state_clause =
-                        if actual_name == "has not joined" { actual_name.to_owned() } else { format!("is {actual_name}") };
+                    let state_clause = if actual_name == "has not joined" {
+                        actual_name.to_owned()
+                    } else {
+                        format!("is {actual_name}")
+                    };
                     differences.push(format!(
                         "Its ring shows {id} as {shown_state}, but {id} {state_clause}{paused_note}."
                     ));
@@ -95,9 +104,10 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     for (node, name) in &running {
         match swim.member(*node).map(|member| member.state) {
             Some(MemberState::Alive) => {}
-            Some(state) => {
-                differences.push(format!("Its memberlist has {name} as {}, but it is running.", member_state_label(state)))
-            }
+            Some(state) => differences.push(format!(
+                "Its memberlist has {name} as {}, but it is running.",
+                member_state_label(state)
+            )),
             None => differences.push(format!("Its memberlist does not know {name}.")),
         }
     }

@@ -223,7 +223,8 @@ impl ClusterSession {
             removed.iter().filter_map(|tracked| tracked.controller.as_ref()).for_each(AbortController::abort);
             !removed.is_empty()
         });
-        let first_id = self.tracked_sources.with_untracked(|sources| sources.first().map(|tracked| tracked.id));
+        let first_id =
+            self.tracked_sources.with_untracked(|sources| sources.first().map(|tracked| tracked.id));
         let is_gone = |id| untrack(|| self.with_source(id, |_| ())).is_none();
         if self.selected.get_untracked().is_some_and(is_gone) {
             self.selected.set(first_id);

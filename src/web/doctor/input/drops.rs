@@ -41,8 +41,8 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
     listen(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
-        let is_other_field =
-            target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA")) && !is_main_field;
+        let is_other_field = target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA"))
+            && !is_main_field;
         let has_text = is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
         let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !has_text) else { return };
         if let Some(files) = data.files().filter(|files| files.length() > 0) {

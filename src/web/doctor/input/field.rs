@@ -227,9 +227,11 @@ struct AddressOptions {
 
 impl AddressOptions {
     fn start_polling(self, session: ClusterSession, address: &str) -> Result<(), String> {
-        let input_value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
+        let input_value =
+            |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
         let address = address::complete_address(address).map_err(|reason| reason.to_string())?;
-        let headers = build_headers(&input_value(self.tenant), &input_value(self.user), &input_value(self.secret))?;
+        let headers =
+            build_headers(&input_value(self.tenant), &input_value(self.user), &input_value(self.secret))?;
         let with_extra_pages = self.fetch_extra.get_untracked().is_some_and(|node| node.checked());
         session.watch_user_source(input_value(self.name).trim(), &address, headers, with_extra_pages);
         if let Some(name) = self.name.get_untracked() {

@@ -86,8 +86,11 @@ fn ChangeTable(rows: Signal<Vec<ChangeRow>>, id: &'static str) -> impl IntoView 
 fn TimeComparison() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let difference = Memo::new(move |_| {
-        let (mark, current, gap) =
-            (session.marked_at.get()?, session.current_frame()?, max_heartbeat_gap_for(session.heartbeat_timeout()));
+        let (mark, current, gap) = (
+            session.marked_at.get()?,
+            session.current_frame()?,
+            max_heartbeat_gap_for(session.heartbeat_timeout()),
+        );
         session.with_selected_source(|source| {
             let marked = source.history.frame_at(mark)?;
             // The earlier one comes first, whether or not it is the marked one.

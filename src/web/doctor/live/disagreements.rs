@@ -37,7 +37,10 @@ pub(crate) fn Disagreements() -> impl IntoView {
                 let names: Vec<_> = disagreement.sources.iter().map(|index| &*sources[*index].name).collect();
                 (disagreement.id.to_string(), names.join(", "), disagreement.difference.to_string())
             };
-            Some((all_disagreements.len(), all_disagreements.iter().take(MAX_ROWS).map(to_row).collect::<Vec<_>>()))
+            Some((
+                all_disagreements.len(),
+                all_disagreements.iter().take(MAX_ROWS).map(to_row).collect::<Vec<_>>(),
+            ))
         })?
     });
     let title =

@@ -162,8 +162,10 @@ impl ClusterSession {
         headers: &Headers,
         controller: &AbortController,
     ) -> Result<FetchedPage, FetchError> {
-        let simulated =
-            self.demo.try_update_value(|demo| demo.as_mut()?.handle_get(address, browser::wall_clock())).flatten();
+        let simulated = self
+            .demo
+            .try_update_value(|demo| demo.as_mut()?.handle_get(address, browser::wall_clock()))
+            .flatten();
         let Some(demo_response) = simulated else {
             return fetch::fetch_page(address, headers, controller).await;
         };
@@ -182,7 +184,8 @@ impl ClusterSession {
 
     /// Records the response to a ring request. Returns whether it contained a ring.
     fn record_response(self, id: u32, response: Result<FetchedPage, FetchError>) -> bool {
-        let (at, now, gap) = (browser::wall_clock(), monotonic_now(), max_heartbeat_gap_for(self.heartbeat_timeout()));
+        let (at, now, gap) =
+            (browser::wall_clock(), monotonic_now(), max_heartbeat_gap_for(self.heartbeat_timeout()));
         let has_ring = self.update_source(id, |tracked| {
             let failure = match response {
                 Err(FetchError::Aborted) => {
@@ -195,7 +198,8 @@ impl ClusterSession {
                     match ring::parse(&response.text) {
                         Ok(page) => {
                             // The server's time is estimated to be halfway through the request.
-                            let half_latency_nanos = i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
+                            let half_latency_nanos =
+                                i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
                             tracked.source.history.record(at.add_nanos(-half_latency_nanos), &page, gap);
                             None
                         }

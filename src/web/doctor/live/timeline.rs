@@ -149,12 +149,14 @@ fn show_history(
     Effect::new(move || {
         let Some((start, end)) = session.recorded_range() else { return };
         let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
-        let source_index =
-            session.tracked_sources.with(|sources| sources.iter().position(|tracked| Some(tracked.id) == selected));
+        let source_index = session
+            .tracked_sources
+            .with(|sources| sources.iter().position(|tracked| Some(tracked.id) == selected));
         drawing.with(|state| {
             state.start = Some(start);
-            (state.snapshot, state.history) = session
-                .with_sources(|sources| observed::build_timeline(sources, source_index.unwrap_or_default(), at));
+            (state.snapshot, state.history) = session.with_sources(|sources| {
+                observed::build_timeline(sources, source_index.unwrap_or_default(), at)
+            });
             summary.set(format!(
                 "Timeline of {} instances with {} changes. The list of changes below has the same data.",
                 state.history.lanes.len(),

@@ -102,8 +102,9 @@ fn incident_view(incident: Incident, is_first: bool, is_open: bool, has_ring: bo
 
 fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl IntoView + use<> {
     // The summary at the top already shows parts of the most urgent incident.
-    let repeats_part =
-        move |section: IncidentSection| move |candidate: &Finding| is_first && candidate.repeats.contains(&section);
+    let repeats_part = move |section: IncidentSection| {
+        move |candidate: &Finding| is_first && candidate.repeats.contains(&section)
+    };
     let evidence = incident.evidence.clone();
     let is_urgent = incident.verdict > Urgency::Harmless;
     let links = if is_urgent { incident.links.clone() } else { Vec::new() };

@@ -29,8 +29,9 @@ pub(crate) fn KeyEvents() -> impl IntoView {
     let since = diagnosis.select(|result| result.diagnosis.since);
     let events = Memo::new(move |_| {
         let report = session.log_report.get();
-        let selected =
-            report.map(|report| select_key_events(&report.timeline, since.get().flatten())).unwrap_or_default();
+        let selected = report
+            .map(|report| select_key_events(&report.timeline, since.get().flatten()))
+            .unwrap_or_default();
         if selected.len() > 1 { selected } else { Vec::new() }
     });
     let row = |event: LogEvent| {

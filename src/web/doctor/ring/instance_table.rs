@@ -70,7 +70,11 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     }
 }
 
-fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zone_count: Memo<usize>) -> impl IntoView {
+fn column_header(
+    column: InstanceColumn,
+    order: RwSignal<SortOrder>,
+    zone_count: Memo<usize>,
+) -> impl IntoView {
     let aria_sort = move || {
         let order = order.get();
         match (order.column == Some(column), order.descending) {

@@ -35,7 +35,8 @@ pub(crate) fn Partitions() -> impl IntoView {
         });
         svg::render_svg(&scene, SIZE, &title.unwrap_or_default(), SvgColours::OfPage)
     };
-    let descriptions = move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
+    let descriptions =
+        move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
     view! {
         <Show when=move || has_partitions.get()>
             <CollapsibleSection id="partitions" title="Partitions, and who reads them" open=Signal::derive(|| true)>

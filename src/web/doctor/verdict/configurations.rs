@@ -138,7 +138,8 @@ fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
     let select_id = format!("{id}-values");
     let rows = move || {
         values.with_value(|values| {
-            let visible = values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
+            let visible =
+                values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
             visible
                 .map(|value| {
                     let is_default = value.origin == ValueOrigin::Default;

@@ -63,9 +63,7 @@ impl DiagnosisMemo {
     /// Whether any finding matches. The summary shows all findings, so other parts of the page needn't repeat
     /// them.
     pub(crate) fn has_finding(self, predicate: impl Fn(&Finding) -> bool) -> bool {
-        self.0.with(|diagnosis| {
-            diagnosis.iter().flat_map(|result| &result.diagnosis.findings).any(predicate)
-        })
+        self.0.with(|diagnosis| diagnosis.iter().flat_map(|result| &result.diagnosis.findings).any(predicate))
     }
 }
 

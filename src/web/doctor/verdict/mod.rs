@@ -70,7 +70,8 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
 /// The headline in two parts: a short statement of the problem, and its consequence.
 fn headline_parts(result: &PageDiagnosis) -> (String, String) {
     let cluster_diagnosis = &result.diagnosis;
-    let summary = cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
+    let summary =
+        cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
     let (_, consequence) = cluster_diagnosis.headline_parts();
     let separator = if consequence.is_empty() { "" } else { " " };
     (format!("{summary}{separator}"), consequence.to_owned())
@@ -106,12 +107,13 @@ fn VerdictDetails() -> impl IntoView {
 fn SinceLine() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let since = diagnosis.select(|result| result.diagnosis.since);
-    let is_log =
-        diagnosis.select(|result| result.diagnosis.findings.first().is_some_and(|finding| finding.key == "log"));
+    let is_log = diagnosis
+        .select(|result| result.diagnosis.findings.first().is_some_and(|finding| finding.key == "log"));
     let pods = Memo::new(move |_| {
         let report = session.log_report.get().filter(|_| is_log.get() == Some(true))?;
         // A title that is a whole sentence already names its pod.
-        let incident = report.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
+        let incident =
+            report.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
         Some(format_short_list(&incident.pods, 3)).filter(|pods| !pods.is_empty())
     });
     move || {
@@ -134,7 +136,11 @@ pub(super) fn Reasons() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let reason = diagnosis.select(|result| {
         let cluster_diagnosis = &result.diagnosis;
-        cluster_diagnosis.findings.first().map(|finding| cluster_diagnosis.reason(finding)).unwrap_or_default()
+        cluster_diagnosis
+            .findings
+            .first()
+            .map(|finding| cluster_diagnosis.reason(finding))
+            .unwrap_or_default()
     });
     // A log finding links to its scenario next to its log lines instead.
     let scenario = diagnosis.select(|result| {
@@ -186,7 +192,8 @@ fn other_findings_title(result: &PageDiagnosis) -> String {
     let cluster_diagnosis = &result.diagnosis;
     let others = cluster_diagnosis.findings.get(1..).unwrap_or_default();
     let brief_text = |finding: &Finding| finding.brief().trim_end_matches('.').to_owned();
-    let unmentioned = others.iter().map(brief_text).find(|text| !cluster_diagnosis.headline.contains(text.as_str()));
+    let unmentioned =
+        others.iter().map(brief_text).find(|text| !cluster_diagnosis.headline.contains(text.as_str()));
     match (unmentioned, others.len()) {
         (Some(text), 0 | 1) => format!("Also: {text}"),
         (Some(text), count) => format!("Also: {text}; and {} more", count - 1),
@@ -227,13 +234,17 @@ pub(super) fn ReportButtons() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let has_diagnosis = diagnosis.is_available();
     let report_text = move || {
-        let Some(PageDiagnosis { diagnosis: cluster_diagnosis, contradictions: contradictions, .. }) = diagnosis.get_untracked()
+        let Some(PageDiagnosis { diagnosis: cluster_diagnosis, contradictions, .. }) =
+            diagnosis.get_untracked()
         else {
             return String::new();
         };
         let log_report = session.log_report.get_untracked().map(Arc::unwrap_or_clone);
         let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
-        render_markdown(&cluster_diagnosis, &InputsReport { log: log_report, configs, together: contradictions })
+        render_markdown(
+            &cluster_diagnosis,
+            &InputsReport { log: log_report, configs, together: contradictions },
+        )
     };
     let copy =
         move |_| session.page.copy(report_text(), "Save the report instead, or select the text and copy it.");

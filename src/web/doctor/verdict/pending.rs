@@ -51,7 +51,9 @@ impl NoVerdictReason {
             FileContent::Unreadable(message) => Some((file.name.clone(), message.clone())),
             _ => None,
         };
-        failing.extend(session.files.with(|files| files.iter().filter_map(unreadable_reason).collect::<Vec<_>>()));
+        failing.extend(
+            session.files.with(|files| files.iter().filter_map(unreadable_reason).collect::<Vec<_>>()),
+        );
         let message = failing.first().map(|(_, message)| message.clone());
         match (fetching.is_empty(), paused.is_empty(), message) {
             (false, ..) => Self::Fetching(fetching),

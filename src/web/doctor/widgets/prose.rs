@@ -26,7 +26,8 @@ pub(crate) fn labelled_text(heading: &'static str, text: &str) -> Option<impl In
             {command.map(|command| view! { <CommandBlock command=command.to_owned() /> })}
         }
     };
-    (!text.is_empty()).then(|| split_into_passages(text).into_iter().enumerate().map(render_passage).collect_view())
+    (!text.is_empty())
+        .then(|| split_into_passages(text).into_iter().enumerate().map(render_passage).collect_view())
 }
 
 /// Renders a list of references: links, and locations in source code.

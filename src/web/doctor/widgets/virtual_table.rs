@@ -66,7 +66,8 @@ where
     };
     let spacer = |row_count: usize| {
         let height = format!("{}px", row_count as f64 * ROW_HEIGHT);
-        (row_count > 0).then(|| view! { <tr aria-hidden="true" class="spacer"><td style:height=height></td></tr> })
+        (row_count > 0)
+            .then(|| view! { <tr aria-hidden="true" class="spacer"><td style:height=height></td></tr> })
     };
     view! {
         <div class="scroller" id=format!("{id}-box") tabindex="0" role="region" aria-label=label

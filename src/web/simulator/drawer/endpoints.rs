@@ -45,7 +45,9 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     });
     let paths = Memo::new(move |_| {
         let pod_index = target_pod.get();
-        session.read(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index)).unwrap_or_default()
+        session
+            .read(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index))
+            .unwrap_or_default()
     });
     // A path that this process does not serve can still be requested; it returns 404.
     let path_options = Memo::new(move |_| {
@@ -58,16 +60,25 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     });
     let result = throttled_response(session, target_pod, path);
     let field = move |read: fn(&ResponseView) -> String| {
-        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, read)))
+        Memo::new(move |_| {
+            result.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, read))
+        })
     };
     let status = field(|response_view| response_view.status.clone());
     let text = field(|response_view| response_view.text.clone());
-    let ok =
-        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().is_some_and(|response_view| response_view.is_ok)));
-    let full_len =
-        Memo::new(move |_| result.with(|(_, response_view)| response_view.as_ref().and_then(|response_view| response_view.full_len)));
-    let full_text =
-        move || fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text);
+    let ok = Memo::new(move |_| {
+        result.with(|(_, response_view)| {
+            response_view.as_ref().is_some_and(|response_view| response_view.is_ok)
+        })
+    });
+    let full_len = Memo::new(move |_| {
+        result.with(|(_, response_view)| {
+            response_view.as_ref().and_then(|response_view| response_view.full_len)
+        })
+    });
+    let full_text = move || {
+        fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text)
+    };
     let copy = move |_| {
         if let Some(text) = full_text() {
             session.copy(text, "Select the text and copy it.");

@@ -142,7 +142,9 @@ fn wrong_beliefs_section(
     };
     let text_row = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
     let rows = match beliefs {
-        None => vec![text_row("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)],
+        None => {
+            vec![text_row("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)]
+        }
         Some(snapshot) => match beliefs::describe_wrong_beliefs(snapshot, MAX_WRONG_BELIEFS) {
             lines if lines.is_empty() => vec![text_row("None.".into(), RowTone::Good)],
             lines => lines.into_iter().map(|line| text_row(line, RowTone::Warn)).collect(),

@@ -18,11 +18,13 @@ pub(crate) fn EventList() -> impl IntoView {
     let events = Memo::new(move |_| {
         let selection = session.selection.get();
         session.edit_count.track();
-        session.read(|state| timeline_events(state.simulator.current(), selection.pod_index())).unwrap_or_default()
+        session
+            .read(|state| timeline_events(state.simulator.current(), selection.pod_index()))
+            .unwrap_or_default()
     });
     view! {
         <ol class="lab-story" data-testid="story">
-            <For each=move || events.get() key=Clone::clone children=move |TimelineEvent { at, words, why, kind }| view! {
+            <For each=move || events.get() key=Clone::clone children=move |TimelineEvent { at, words, why: cause, kind }| view! {
                 <li class:soft=kind == TimelineEventKind::Coming class:turn=kind == TimelineEventKind::Turn>
                     <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>
                         {at.format_stopwatch(0)}

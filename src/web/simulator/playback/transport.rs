@@ -36,7 +36,9 @@ pub(crate) fn Transport() -> impl IntoView {
             session.go_to(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
         }
     };
-    let progress = move || playback.with(|playback| playback.progress_text.clone().or_else(|| playback.lag_text.clone()));
+    let progress = move || {
+        playback.with(|playback| playback.progress_text.clone().or_else(|| playback.lag_text.clone()))
+    };
     let now_text =
         move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(3);
     view! {

@@ -198,7 +198,9 @@ impl SimulatorSession {
         let start = browser::performance_now();
         self.with(|state| {
             state.simulator.seek(at);
-            state.simulator.advance_frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
+            state
+                .simulator
+                .advance_frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
             state.simulator.clock.playing = autoplay && !browser::prefers_reduced_motion();
             state.is_opening = true;
             // Take a snapshot right away, so that panels created next don't report a missing ring.
@@ -352,8 +354,9 @@ impl SimulatorSession {
             let budget = state.simulation_budget(is_overdue);
             let has_time_left = || browser::performance_now() - start < budget;
             let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
-            let frame =
-                state.simulator.advance_frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
+            let frame = state
+                .simulator
+                .advance_frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
             let search_failed = matches!(frame.found, Some(Err(_)));
             let run = state.simulator.current();
             let remedy = (awaits_recovery && search_failed)
@@ -382,8 +385,9 @@ impl SimulatorSession {
                 state.last_painted_at = start;
                 state.paint_millis += (browser::performance_now() - simulated_at - state.paint_millis) / 4.0;
             }
-            let should_tick =
-                state.needs_tick && !state.is_opening && (start - state.last_tick_at >= TICK_MILLIS || !is_active);
+            let should_tick = state.needs_tick
+                && !state.is_opening
+                && (start - state.last_tick_at >= TICK_MILLIS || !is_active);
             if should_tick {
                 state.last_tick_at = start;
                 state.needs_tick = false;

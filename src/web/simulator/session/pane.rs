@@ -143,7 +143,9 @@ impl Pane {
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
     pub(crate) fn update_traffic(&mut self, content: PaneContent<'_>) -> bool {
         match self.kind {
-            PaneKind::Cluster => self.cluster_diagram.update_traffic(content.simulation, content.message_window),
+            PaneKind::Cluster => {
+                self.cluster_diagram.update_traffic(content.simulation, content.message_window)
+            }
             PaneKind::Beliefs => false,
             PaneKind::Timeline => true,
         }

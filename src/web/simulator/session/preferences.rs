@@ -31,7 +31,8 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
             .with(|state| (state.simulator.clock.speed.index(), state.simulator.clock.skips_idle))
             .unwrap_or((Speed::REAL_TIME.index(), true));
         let speed = if skips_idle { AUTO_SPEED.to_owned() } else { speed_index.to_string() };
-        let (beliefs, height) = (session.show_beliefs.get().to_string(), session.drawer_height.get().to_string());
+        let (beliefs, height) =
+            (session.show_beliefs.get().to_string(), session.drawer_height.get().to_string());
         session.tenant.with(|tenant| {
             session.labels.with(|labels| {
                 query::encode([

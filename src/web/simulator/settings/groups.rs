@@ -64,7 +64,8 @@ pub(crate) fn IngesterFields() -> impl IntoView {
 fn PresetSizeButtons(path: String) -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let path = StoredValue::new(path);
-    let count = Memo::new(move |_| panel.with(|state| path.with_value(|path| state.edited_values.text(path))));
+    let count =
+        Memo::new(move |_| panel.with(|state| path.with_value(|path| state.edited_values.text(path))));
     let error_message = RwSignal::new(None::<String>);
     view! {
         <div class="segments lab-sizes" role="group" aria-label="Usual numbers of ingesters"

@@ -82,7 +82,7 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
                 // Only a mismatch is reported.
                 restore.status.set(match fingerprint_check {
                     Some(FingerprintCheck::Other { shared: expected, here: actual }) => {
-                        Some(RestoreStatus::Mismatch { expected: expected, actual: actual })
+                        Some(RestoreStatus::Mismatch { expected, actual })
                     }
                     Some(FingerprintCheck::Same(_)) | None => None,
                 });
@@ -101,7 +101,8 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
         }
         Ok(Some(permalink)) => {
             // A fingerprint is only valid for the instant at which it was taken.
-            let permalink = Permalink { at: opening_time(&permalink.scenario), fingerprint: None, ..permalink };
+            let permalink =
+                Permalink { at: opening_time(&permalink.scenario), fingerprint: None, ..permalink };
             open_permalink(session, restore, permalink, true)
         }
         Ok(None) => false,
@@ -121,7 +122,9 @@ fn open_permalink(
     if !session.open(permalink.scenario.clone()) {
         return false;
     }
-    session.show_beliefs.set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS_VIEW_NAME)));
+    session
+        .show_beliefs
+        .set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS_VIEW_NAME)));
     session.error_message.set(None);
     session.is_share_open.set(false);
     // A link to an instant shows the stream that its author saw. A link without an instant keeps the user's
@@ -160,7 +163,8 @@ fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
         second: has_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
-        stream: Some(labels).filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
+        stream: Some(labels)
+            .filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
         ..Permalink::from_branch(state.simulator.current())
     })
 }
@@ -170,7 +174,9 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
     wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
         if file.size() > MAX_FILE_BYTES as f64 {
-            session.error_message.set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
+            session
+                .error_message
+                .set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
             return;
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());

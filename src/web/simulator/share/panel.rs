@@ -147,7 +147,7 @@ fn ShareFooter(
         format!("{}whatif/custom.html?{}", browser::site_url(), query::encode([("scenario", &*query.get())]))
     };
     let save = move |_| {
-        if let Some(permalink) = permalink.get_untracked() {
+        if let Some(permalink) = shared.get_untracked() {
             let name = format!("{}.ringside.json", safe_file_name(&permalink.scenario.name));
             browser::download(&name, &permalink.to_file(), "application/json");
         }

@@ -23,7 +23,8 @@ pub(super) async fn build_html(title: &str, attributes: &[(String, String)]) -> 
     let element = load_text("ringside.js").await?;
     let [glue, wasm_file] = asset_file_names(&element);
     let glue = load_text(glue).await?;
-    let bytes = load(wasm_file).await?.binary().await.map_err(|error| missing_file_error(wasm_file, error))?;
+    let bytes =
+        load(wasm_file).await?.binary().await.map_err(|error| missing_file_error(wasm_file, error))?;
     let mut gzipped = Vec::new();
     GzEncoder::new(&bytes[..], Compression::best()).read_to_end(&mut gzipped)?;
     let attributes = attributes.iter().map(|(name, value)| (&**name, &**value));
@@ -35,8 +36,10 @@ async fn load_text(file: &str) -> Result<String, BundleError> {
 }
 
 async fn load(file: &str) -> Result<Response, BundleError> {
-    let response =
-        Request::get(&(browser::site_url() + file)).send().await.map_err(|error| missing_file_error(file, error))?;
+    let response = Request::get(&(browser::site_url() + file))
+        .send()
+        .await
+        .map_err(|error| missing_file_error(file, error))?;
     if response.ok() {
         Ok(response)
     } else {

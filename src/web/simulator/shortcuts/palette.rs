@@ -66,8 +66,8 @@ pub(crate) fn CommandPalette() -> impl IntoView {
     view! {
         <Show when=move || session.is_palette_open.get()>
             <div class="veil" on:click=move |_| session.is_palette_open.set(false)></div>
-            <div class="lab-palette" partition_colour="dialog" aria-modal="true" aria-label="Find a command">
-                <input type="text" node_ref=input data-testid="palette" partition_colour="combobox" aria-expanded="true"
+            <div class="lab-palette" role="dialog" aria-modal="true" aria-label="Find a command">
+                <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true"
                     aria-autocomplete="list"
                     aria-controls="lab-palette-list" aria-label="Command"
                     aria-activedescendant=move || format!("lab-palette-{}", highlighted.get())
@@ -75,7 +75,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                     prop:value=move || text.get()
                     on:input=move |event| { text.set(event_target_value(&event)); highlighted.set(0); }
                     on:keydown=on_key_down />
-                <ul partition_colour="listbox" id="lab-palette-list" aria-label="Commands">
+                <ul role="listbox" id="lab-palette-list" aria-label="Commands">
                     {move || results.get().into_iter().zip(0..).map(|(result, row)| {
                         let (group, description, key) = match result {
                             PaletteMatch::Command(index) => {
@@ -85,7 +85,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                             PaletteMatch::Time(at) => ("Time", format!("Go to {}", at.format_stopwatch(0)), ""),
                         };
                         view! {
-                            <li partition_colour="option" id=format!("lab-palette-{row}")
+                            <li role="option" id=format!("lab-palette-{row}")
                                 aria-selected=move || (highlighted.get() == row).to_string()
                                 on:click=move |_| run(row)>
                                 <span class="soft">{group}" "</span>{description}
@@ -139,7 +139,7 @@ pub(crate) fn HelpSheet() -> impl IntoView {
     view! {
         <Show when=move || session.is_help_open.get()>
             <div class="veil" on:click=move |_| session.is_help_open.set(false)></div>
-            <div class="lab-sheet" partition_colour="dialog" aria-modal="true" aria-label="Shortcuts" data-testid="sheet"
+            <div class="lab-sheet" role="dialog" aria-modal="true" aria-label="Shortcuts" data-testid="sheet"
                 on:keydown=move |event| if event.key() == "Escape" { session.is_help_open.set(false); event.stop_propagation(); }>
                 <div class="row spread">
                     <h2>"Shortcuts"</h2>

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::base::time::Instant;
 use crate::simulator::narration::ending::{ScenarioEnding, for_finished_run};
-use crate::simulator::narration::{idle_hint, narrate, describe_remaining_faults};
+use crate::simulator::narration::{describe_remaining_faults, idle_hint, narrate};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -21,12 +21,18 @@ pub(crate) fn Narration() -> impl IntoView {
     let is_over = Memo::new(move |_| session.read(|state| state.simulator.current().is_over()) == Some(true));
     let conclusion = Memo::new(move |_| {
         session.edit_count.track();
-        is_over.get().then(|| session.with(|state| for_finished_run(state.simulator.current()))).flatten().flatten()
+        is_over
+            .get()
+            .then(|| session.with(|state| for_finished_run(state.simulator.current())))
+            .flatten()
+            .flatten()
     });
     // Once the conclusion is dismissed, the caption about the current state comes back.
     let dismissed = RwSignal::new(None::<ScenarioEnding>);
     let visible_conclusion = Memo::new(move |_| {
-        conclusion.get().filter(|scenario_ending| session.drag_hint.get().is_none() && dismissed.get() != Some(*scenario_ending))
+        conclusion.get().filter(|scenario_ending| {
+            session.drag_hint.get().is_none() && dismissed.get() != Some(*scenario_ending)
+        })
     });
     let remaining_faults = Memo::new(move |_| {
         session

@@ -15,7 +15,7 @@ use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::health::reachability::missing_entry_points;
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::responding_instances;
-use crate::simulator::{PushOutcomeCache, RequestVerdict, Verdicts, observe_ring, compute_verdicts};
+use crate::simulator::{PushOutcomeCache, RequestVerdict, Verdicts, compute_verdicts, observe_ring};
 use crate::web::simulator::session::pane::{Pane, cluster_pane};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::simulator::shortcuts::UiAction;
@@ -110,7 +110,8 @@ fn worst_verdicts(
     tenant: &str,
     labels: &Labels,
 ) -> Option<[BadgeVerdict; 3]> {
-    let SimulatorState { simulator, ring, observer_clock: wall, partition_rings: part_rings, panes, .. } = state;
+    let SimulatorState { simulator, ring, observer_clock: wall, partition_rings: part_rings, panes, .. } =
+        state;
     let simulation = simulator.simulation();
     let labels = with_service_name(labels);
     let island_observers = match observer {

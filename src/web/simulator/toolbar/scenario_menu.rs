@@ -24,7 +24,8 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
     let info = Memo::new(move |_| {
         session.edit_count.track();
         session.with(|state| {
-            let Scenario { name, title, about: description, watch: watch_hints, seed, .. } = state.simulator.current().scenario();
+            let Scenario { name, title, about: description, watch: watch_hints, seed, .. } =
+                state.simulator.current().scenario();
             ScenarioInfo { name, title, description, watch_hints, seed }
         })
     });
@@ -38,7 +39,9 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
     };
     let reseed = move |event: leptos::ev::Event| {
         let Ok(seed) = event_target_value(&event).trim().parse::<u64>() else {
-            session.error_message.set(Some("A seed is a whole number from 0 to 18446744073709551615.".into()));
+            session
+                .error_message
+                .set(Some("A seed is a whole number from 0 to 18446744073709551615.".into()));
             return;
         };
         session.try_change(|simulator| {

@@ -56,7 +56,8 @@ impl<'w> PartitionsCopy<'w> {
                 "percent": ownership_percent(owned),
             })
         };
-        let unreadable_ids = self.ingesters.map(|ingesters| unreadable_partitions(self.partitions, ingesters));
+        let unreadable_ids =
+            self.ingesters.map(|ingesters| unreadable_partitions(self.partitions, ingesters));
         let is_writable = self.partitions.iter().any(Partition::is_active);
         json!({
             "by": self.source_name,
@@ -89,7 +90,9 @@ impl<'w> PartitionsCopy<'w> {
                 format!("{}%", format_3g(ownership_percent(owned))),
             ]
         };
-        format_table(&std::iter::once(header).chain(self.partitions.iter().map(build_row)).collect::<Vec<_>>())
+        format_table(
+            &std::iter::once(header).chain(self.partitions.iter().map(build_row)).collect::<Vec<_>>(),
+        )
     }
 }
 

@@ -106,7 +106,8 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
         match event {
             "starts" => {
                 pod.ip = next_field().to_owned();
-                (pod.heartbeat_period_secs, pod.replication_factor) = (next_field().parse().unwrap(), next_field().parse().unwrap());
+                (pod.heartbeat_period_secs, pod.replication_factor) =
+                    (next_field().parse().unwrap(), next_field().parse().unwrap());
                 pod.zone_awareness = next_field() == "zones";
                 pod.liveness_changes.push((at, Liveness::Refusing));
             }
@@ -168,7 +169,8 @@ pub(crate) fn capture_to_extract(folder: &Path) -> String {
         let field = |name: &str| event[name].as_str().unwrap_or_default();
         let description = match (field("event"), field("signal")) {
             ("start", _) => {
-                let settings = format_settings(&read_file(&format!("config-{}.yaml", name.as_str().unwrap())));
+                let settings =
+                    format_settings(&read_file(&format!("config-{}.yaml", name.as_str().unwrap())));
                 format!("starts {} {settings}", field("ip"))
             }
             ("exit", _) | ("signal", "SIGKILL") => "refuses".into(),
@@ -210,7 +212,8 @@ fn format_settings(config: &str) -> String {
         Some(Setting::Int(factor)) => *factor,
         _ => 3,
     };
-    let is_zone_aware = value("ingester.lifecycler.ring.zone_awareness_enabled") == Some(&Setting::Bool(true));
+    let is_zone_aware =
+        value("ingester.lifecycler.ring.zone_awareness_enabled") == Some(&Setting::Bool(true));
     format!("{period} {factor} {}", if is_zone_aware { "zones" } else { "flat" })
 }
 

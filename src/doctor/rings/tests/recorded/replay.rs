@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use super::capture::{Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, capture_to_extract, read_replay};
+use super::capture::{
+    Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, capture_to_extract, read_replay,
+};
 use crate::base::time::WallTime;
 use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
@@ -53,7 +55,11 @@ fn estimate_heartbeat(
     let offset = writer_page.map_or(offset(page), offset);
     let written_at = entry.heartbeat as f64 - offset;
     let until = writer.wrote_until(at).min(at) - 0.5;
-    let heartbeat_count = if writer.heartbeat_period_secs > 0.0 { ((until - written_at) / writer.heartbeat_period_secs).floor().max(0.0) } else { 0.0 };
+    let heartbeat_count = if writer.heartbeat_period_secs > 0.0 {
+        ((until - written_at) / writer.heartbeat_period_secs).floor().max(0.0)
+    } else {
+        0.0
+    };
     let newest_heartbeat = entry.heartbeat + (heartbeat_count * writer.heartbeat_period_secs) as i64;
     // The next recorded response has this heartbeat or a later one, which is an upper bound.
     let next = pod.pages.iter().find(|next| next.at > page.at);
@@ -160,7 +166,12 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
     let outcomes = [InstanceEvidence::is_down, InstanceEvidence::may_be_down].map(
         |is_down: fn(&InstanceEvidence) -> bool| {
             let outcome_of = |view| {
-                process_outcome::outcome_if_down(view, &evidence.assumptions.ring, &evidence.instances, is_down)
+                process_outcome::outcome_if_down(
+                    view,
+                    &evidence.assumptions.ring,
+                    &evidence.instances,
+                    is_down,
+                )
             };
             combine_with_queriers(
                 view,
@@ -272,7 +283,7 @@ pub(crate) fn replay_paths(folder: &Path) -> Vec<PathBuf> {
     let is_replay = |path: &PathBuf| {
         path.extension().is_some_and(|extension| extension == "txt") || path.join("probes.jsonl").exists()
     };
-    let mut paths: Vec<_> = paths.filter(is_replay).into_iter().collect();
+    let mut paths: Vec<_> = paths.filter(is_replay).collect();
     paths.sort();
     paths
 }
@@ -286,7 +297,8 @@ fn predictions_match_the_recorded_request_outcomes() {
     for path in replay_paths(custom_dir.as_ref().unwrap_or(&fixtures_dir)) {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         if path.is_dir() && std::env::var_os("RINGSIDE_WRITE_REPLAYS").is_some() {
-            std::fs::write(fixtures_dir.join(&name).with_extension("txt"), capture_to_extract(&path)).unwrap();
+            std::fs::write(fixtures_dir.join(&name).with_extension("txt"), capture_to_extract(&path))
+                .unwrap();
         }
         let ReplayScore { probe_count, correct, undecided, finding_counts, wrong } = score_replay(&path);
         let first_wrong = wrong.first().map_or("", |(second, _)| second);

@@ -33,7 +33,8 @@ fn diagnose_while_polling(name: &str, from: u32, to: u32) -> Vec<ClusterDiagnosi
                 Err(error) => source.history.record_failure(time_at(second), &error),
             }
         }
-        let processes = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, time_at(second)));
+        let processes =
+            sources.iter().filter_map(|source| ProcessEvidence::from_source(source, time_at(second)));
         let processes: Vec<_> = processes.into_iter().collect();
         diagnoses.push(diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
     }

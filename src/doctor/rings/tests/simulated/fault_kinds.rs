@@ -78,7 +78,10 @@ fn ingesters_that_are_stopping_answer_queries_until_they_have_stopped() {
     };
     let stopping = "2 of 3 ingesters are stopping: loki-2 and loki-3. Pushes fail; queries work, but one more loss breaks them.";
     assert_eq!(headline_at(65), stopping);
-    assert_eq!(headline_at(95), "There is only 1 ingester for replication factor 3. Pushes and queries fail.");
+    assert_eq!(
+        headline_at(95),
+        "There is only 1 ingester for replication factor 3. Pushes and queries fail."
+    );
 }
 
 #[test]

@@ -147,7 +147,7 @@ fn check_survives_a_loss(
     was_queried: impl Fn(&str) -> bool,
 ) -> Result<(), String> {
     let running = simulation.pods.iter().filter(|pod| pod.process.is_some());
-    let running: Vec<_> = running.map(|pod| pod.name.to_string()).into_iter().collect();
+    let running: Vec<_> = running.map(|pod| pod.name.to_string()).collect();
     let mut forked = simulation.clone();
     let pod = running[prng.index(running.len())].clone();
     forked.apply(Command::Kill { pod: pod.clone(), dark: false }).map_err(|error| error.to_string())?;
@@ -203,7 +203,8 @@ fn check_safe_restart(simulation: &Simulation, evidence: &ClusterEvidence<'_>) -
     let is_on_smaller_side = |pod: &&Pod| smaller_side.iter().any(|view| *view.name == *pod.name);
     let (smaller, others) = forked.pods.iter().partition::<Vec<_>, _>(is_on_smaller_side);
     let (smaller, others) = (pod_names(&smaller), pod_names(&others));
-    let works = |results: &RequestResults| results.any_push_succeeded(|via| others.iter().any(|pod| pod == via));
+    let works =
+        |results: &RequestResults| results.any_push_succeeded(|via| others.iter().any(|pod| pod == via));
     let mut baseline = forked.clone();
     baseline.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
     let worked_before = works(&observe_requests(&mut baseline));
@@ -349,7 +350,8 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
             if scenario.steps.iter().any(|step| next_seconds.contains(&step.at.0.as_secs())) {
                 continue;
             }
-            let (full, wrong) = check_instant(&mut simulation, &scenario, second, has_network_faults, &mut prng);
+            let (full, wrong) =
+                check_instant(&mut simulation, &scenario, second, has_network_faults, &mut prng);
             failures.extend(wrong.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
             if !has_network_faults {
                 *verdict_counts

@@ -29,7 +29,7 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
         _ => None,
     });
     let lines = lines.filter(|line| !line.contains("level=info") && !line.contains("level=debug"));
-    let mut lines: Vec<_> = lines.take(MAX_LINES).into_iter().collect();
+    let mut lines: Vec<_> = lines.take(MAX_LINES).collect();
     lines.reverse();
     lines.iter().fold(String::new(), |mut text, line| {
         let _ = writeln!(text, "{line}");

@@ -255,7 +255,8 @@ impl ChartPainter {
     /// A red triangle on the axis with a faint line above it.
     fn draw_fault(&self, root: &Area, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
         let colour = self.colour(Role::Bad);
-        let line_style = ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
+        let line_style =
+            ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
         root.draw(&PathElement::new([(x, y), top], line_style))?;
         let (half_width, height) = (self.px(4.5), self.px(8.0));
         root.draw(&Polygon::new([(x, y - height), (x + half_width, y), (x - half_width, y)], colour))

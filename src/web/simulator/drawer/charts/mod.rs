@@ -43,7 +43,9 @@ pub(crate) fn Charts() -> impl IntoView {
     };
     let interval = move || {
         session
-            .read(|state| crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string())
+            .read(|state| {
+                crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
+            })
             .unwrap_or_default()
     };
     view! {
@@ -248,7 +250,11 @@ fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Opti
         run_name: current.name.to_string(),
         lines: [
             format_values(&current.record().series),
-            state.simulator.compared().map(|compared| format_values(&compared.record().series)).unwrap_or_default(),
+            state
+                .simulator
+                .compared()
+                .map(|compared| format_values(&compared.record().series))
+                .unwrap_or_default(),
         ],
     }
 }
