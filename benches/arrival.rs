@@ -12,17 +12,19 @@ use browser::page::{Page, Screen};
 use browser::server::Site;
 use serde_json::json;
 
-/// Records when the figure is ready. The event doesn't bubble, so the listener uses the capture phase.
+/// A script that records when the figure is ready. The event doesn't bubble, so the listener uses the capture
+/// phase.
 const RECORD_READY_SCRIPT: &str =
     "addEventListener('ready', () => { window.__ready = performance.now() }, true)";
+/// A script that returns the times of the first paint and of the figure's `ready` event, in milliseconds.
 const READ_TIMES_SCRIPT: &str =
     "const still = performance.getEntriesByName('first-contentful-paint')[0]?.startTime;
     return [still ?? null, window.__ready ?? null]";
 
 fn main() {
     let site = Site::start();
-    report(&site, "localhost", |_| ());
-    report(&site, "1.6 Mbit/s, 150 ms, a processor four times slower", |page| {
+    measure_and_print(&site, "localhost", |_| ());
+    measure_and_print(&site, "1.6 Mbit/s, 150 ms, a processor four times slower", |page| {
         let connection = json!({ "offline": false, "latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 90_000 });
         page.devtools("Network.enable", json!({}));
         page.devtools("Network.emulateNetworkConditions", connection);
@@ -30,8 +32,8 @@ fn main() {
     });
 }
 
-/// Prints the median of five first visits, each in a new browser.
-fn report(site: &Site, label: &str, throttle: impl Fn(&Page)) {
+/// Prints the median load times of five first visits, each with an empty cache.
+fn measure_and_print(site: &Site, label: &str, throttle: impl Fn(&Page)) {
     let mut visits: Vec<_> = (0..5)
         .map(|_| {
             // Start on another URL, so that the home page isn't in the browser's cache.
@@ -44,10 +46,10 @@ fn report(site: &Site, label: &str, throttle: impl Fn(&Page)) {
             [0, 1].map(|index| times[index].as_f64().unwrap_or(f64::NAN))
         })
         .collect();
-    let mut median = |index: usize| {
+    let mut median_secs = |index: usize| {
         visits.sort_by(|a, b| a[index].total_cmp(&b[index]));
         visits[2][index] / 1000.0
     };
-    let (still, motion) = (median(0), median(1));
-    let _ = writeln!(std::io::stdout(), "{label}: still after {still:.2} s, motion after {motion:.2} s");
+    let (first_paint_secs, ready_secs) = (median_secs(0), median_secs(1));
+    let _ = writeln!(std::io::stdout(), "{label}: still after {first_paint_secs:.2} s, motion after {ready_secs:.2} s");
 }

@@ -1,5 +1,6 @@
-//! Measures how fast the doctor reads logs: `cargo bench --features bench --bench doctor`. Usually one line
-//! in a hundred is a message from the catalogue; in a failing cluster nearly all are.
+//! Measures how fast the doctor reads logs: `cargo bench --features bench --bench doctor`. In a typical log,
+//! one line in a hundred is a message from the doctor's catalogue; in the log of a failing cluster, nearly
+//! all are.
 
 mod logs;
 
@@ -8,7 +9,8 @@ use std::fmt::Write as _;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use ringside::doctor::logs::LogAnalyzer;
 
-/// The lines that members log about each other, and the errors that follow when one of them isn't responding.
+/// Templates of the lines that members log about each other, and of the errors that follow when one of them
+/// isn't responding. `{at}` stands for the timestamp, and `{a}` for a peer's number.
 const RING_LINES: [&str; 6] = [
     "info {at} caller=memberlist_logger.go:74 msg=\"Suspect loki-{a}-4aa6fd89 has failed, no acks received\"",
     "warn {at} caller=memberlist_logger.go:74 msg=\"Refuting a suspect message (from: loki-{a}-1b2c3d4e)\"",
@@ -19,41 +21,41 @@ const RING_LINES: [&str; 6] = [
 ];
 
 /// A log of about `bytes` bytes with only messages about the ring, as from a failing cluster.
-fn ring_log(bytes: usize) -> String {
+fn generate_ring_log(bytes: usize) -> String {
     let mut log = String::with_capacity(bytes + 1024);
-    for line in 0_usize.. {
+    for line_index in 0_usize.. {
         if log.len() >= bytes {
             break;
         }
-        let (minute, second, millis) = (line / 6000 % 60, line / 100 % 60, line * 10 % 1000);
+        let (minute, second, millis) = (line_index / 6000 % 60, line_index / 100 % 60, line_index * 10 % 1000);
         let timestamp =
-            format!("ts=2026-11-22T{:02}:{minute:02}:{second:02}.{millis:03}Z", 10 + line / 360_000);
-        let peer = (line % 7).to_string();
+            format!("ts=2026-11-22T{:02}:{minute:02}:{second:02}.{millis:03}Z", 10 + line_index / 360_000);
+        let peer = (line_index % 7).to_string();
         let _ = writeln!(
             log,
             "level={}",
-            RING_LINES[line % RING_LINES.len()].replace("{at}", &timestamp).replace("{a}", &peer)
+            RING_LINES[line_index % RING_LINES.len()].replace("{at}", &timestamp).replace("{a}", &peer)
         );
     }
     log
 }
 
-fn decode(c: &mut Criterion) {
+fn bench_log_analysis(c: &mut Criterion) {
     let mut group = c.benchmark_group("Decode");
     group.sample_size(10);
-    const SIZE: usize = 16 << 20;
+    const LOG_BYTES: usize = 16 << 20;
     for (name, log) in [
-        ("1% matches", logs::generate_log(SIZE, 100)),
-        ("20% matches", logs::generate_log(SIZE, 5)),
-        ("no match", logs::generate_log(SIZE, usize::MAX)),
-        ("ring messages only", ring_log(SIZE)),
+        ("1% matches", logs::generate_log(LOG_BYTES, 100)),
+        ("20% matches", logs::generate_log(LOG_BYTES, 5)),
+        ("no match", logs::generate_log(LOG_BYTES, usize::MAX)),
+        ("ring messages only", generate_ring_log(LOG_BYTES)),
     ] {
         group.throughput(Throughput::Bytes(log.len() as u64));
         group.bench_function(name, |b| {
             b.iter(|| {
-                let mut decoder = LogAnalyzer::new();
-                log.as_bytes().chunks(256 << 10).for_each(|chunk| decoder.feed(chunk));
-                decoder.finish().totals.lines
+                let mut analyzer = LogAnalyzer::new();
+                log.as_bytes().chunks(256 << 10).for_each(|chunk| analyzer.feed(chunk));
+                analyzer.finish().totals.lines
             });
         });
     }

@@ -13,9 +13,9 @@ use ringside::dskit::ring::{
     SpreadMinimizingTokenGenerator, wire,
 };
 use ringside::loki::{Labels, token_for};
-use workloads::{NOW, NOW_SECS, all_tokens, desc, keys, ring};
+use workloads::{NOW, NOW_SECS, generate_token_sets, desc, keys, ring};
 
-fn get(c: &mut Criterion) {
+fn bench_ring_get(c: &mut Criterion) {
     for zones in [0, 3] {
         for instances in [3, 100, 1000] {
             for tokens in [128, 512] {
@@ -23,13 +23,13 @@ fn get(c: &mut Criterion) {
                 let health = ring.health_at(NOW);
                 let mut buffer = LookupBuffer::default();
                 let keys = keys();
-                let mut next = 0;
+                let mut key_index = 0;
                 c.bench_function(
                     &format!("RingGet/zones={zones}/instances={instances}/tokens={tokens}"),
                     |b| {
                         b.iter(|| {
-                            next = (next + 1) % keys.len();
-                            let set = ring.get(keys[next], Operation::WRITE_NO_EXTEND, health, &mut buffer);
+                            key_index = (key_index + 1) % keys.len();
+                            let set = ring.get(keys[key_index], Operation::WRITE_NO_EXTEND, health, &mut buffer);
                             set.map(|set| set.instances.len()).unwrap_or(0)
                         });
                     },
@@ -39,12 +39,12 @@ fn get(c: &mut Criterion) {
     }
 }
 
-fn merge(c: &mut Criterion) {
+fn bench_merge(c: &mut Criterion) {
     let base = desc(100, 128, 0);
     let one_newer: Desc = with_newer_heartbeats(&base).ingesters.into_iter().take(1).collect();
     let conflicting: Desc = {
-        let stolen = base.ingesters.values().take(10).flat_map(|entry| entry.tokens.iter().copied().take(13));
-        let entry = InstanceDesc { timestamp: NOW_SECS, tokens: stolen.collect(), ..InstanceDesc::default() };
+        let conflicting_tokens = base.ingesters.values().take(10).flat_map(|entry| entry.tokens.iter().copied().take(13));
+        let entry = InstanceDesc { timestamp: NOW_SECS, tokens: conflicting_tokens.collect(), ..InstanceDesc::default() };
         [("new", entry)].into_iter().collect()
     };
     for (name, target, other) in [
@@ -67,55 +67,55 @@ fn merge(c: &mut Criterion) {
     }
 }
 
-fn tokens(c: &mut Criterion) {
+fn bench_token_generation(c: &mut Criterion) {
     let mut group = c.benchmark_group("TokenGeneration");
     group.sample_size(10);
     for instances in [100, 1000] {
         let taken: BTreeSet<u32> =
-            all_tokens(instances, 512).iter().flat_map(|tokens| tokens.to_vec()).collect();
+            generate_token_sets(instances, 512).iter().flat_map(|tokens| tokens.to_vec()).collect();
         group.bench_function(format!("random/one_more_instance_into_{instances}x512"), |b| {
             let mut generator = RandomTokenGenerator::new(1);
             b.iter(|| generator.generate_tokens(512, &taken));
         });
         group.bench_function(format!("random/all_{instances}x512_one_after_the_other"), |b| {
-            b.iter(|| all_tokens(instances, 512));
+            b.iter(|| generate_token_sets(instances, 512));
         });
-        let last = instances - 1;
-        group.bench_function(format!("spread_minimizing/instance_{last}_of_{instances}"), |b| {
-            let generator = SpreadMinimizingTokenGenerator::new(&format!("i-{last}"), "z", &["z"], false)
+        let last_index = instances - 1;
+        group.bench_function(format!("spread_minimizing/instance_{last_index}_of_{instances}"), |b| {
+            let generator = SpreadMinimizingTokenGenerator::new(&format!("i-{last_index}"), "z", &["z"], false)
                 .expect("a valid name");
             b.iter(|| generator.generate_tokens(512, &BTreeSet::new()));
         });
     }
 }
 
-fn shuffle_shard(c: &mut Criterion) {
+fn bench_shuffle_shard(c: &mut Criterion) {
     for zones in [0, 3] {
-        for (instances, tokens, size) in
+        for (instances, tokens, shard_size) in
             [(3, 128, 3), (100, 128, 3), (100, 128, 30), (1000, 128, 30), (1000, 512, 3), (1000, 512, 30)]
         {
             let ring = ring(&desc(instances, tokens, zones), zones);
             let name = format!(
-                "ShuffleShardUncached/zones={zones}/instances={instances}/tokens={tokens}/size={size}"
+                "ShuffleShardUncached/zones={zones}/instances={instances}/tokens={tokens}/size={shard_size}"
             );
-            c.bench_function(&name, |b| b.iter(|| ring.shuffle_shard(black_box("tenant"), size)));
+            c.bench_function(&name, |b| b.iter(|| ring.shuffle_shard(black_box("tenant"), shard_size)));
         }
     }
 }
 
-fn miscellaneous(c: &mut Criterion) {
+fn bench_other_operations(c: &mut Criterion) {
     let mut group = c.benchmark_group("Other");
     group.sample_size(20);
     for (instances, tokens) in [(3, 128), (100, 128), (1000, 512)] {
-        let size = format!("{instances}x{tokens}");
+        let size_label = format!("{instances}x{tokens}");
         let desc = desc(instances, tokens, 0);
         let bytes = wire::encode(&desc).expect("a ring can be encoded");
-        group.bench_function(format!("build_ring_state/{size}"), |b| {
+        group.bench_function(format!("build_ring_state/{size_label}"), |b| {
             b.iter(|| Ring::new(&desc, RingConfig::default()));
         });
-        group.bench_function(format!("CountTokens/{size}"), |b| b.iter(|| desc.count_tokens()));
-        group.bench_function(format!("encode_proto_snappy/{size}"), |b| b.iter(|| wire::encode(&desc)));
-        group.bench_function(format!("decode_proto_snappy/{size}"), |b| b.iter(|| wire::decode(&bytes)));
+        group.bench_function(format!("CountTokens/{size_label}"), |b| b.iter(|| desc.count_tokens()));
+        group.bench_function(format!("encode_proto_snappy/{size_label}"), |b| b.iter(|| wire::encode(&desc)));
+        group.bench_function(format!("decode_proto_snappy/{size_label}"), |b| b.iter(|| wire::decode(&bytes)));
     }
     let ring = ring(&desc(100, 128, 0), 0);
     let health = ring.health_at(NOW);
@@ -126,9 +126,9 @@ fn miscellaneous(c: &mut Criterion) {
             set.map(|set| set.instances.len()).unwrap_or(0)
         });
     });
-    let text = "x".repeat(100);
+    let labels_text = "x".repeat(100);
     group.bench_function("TokenFor/100B_labels", |b| {
-        b.iter(|| token_for(black_box("fake"), black_box(&text)))
+        b.iter(|| token_for(black_box("fake"), black_box(&labels_text)))
     });
     let labels =
         Labels::from_pairs(["app", "env", "job", "namespace", "pod"].map(|name| (name, "some-value")));

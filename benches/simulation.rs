@@ -5,52 +5,52 @@ mod clusters;
 
 use std::time::Duration;
 
-use clusters::{options, settled, warmed_up};
+use clusters::{cluster_options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
 use ringside::sim::{GoDuration, Options, Scenario, Simulation, Timeline};
 
-fn run(c: &mut Criterion) {
+fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
     group.sample_size(10);
     group.sampling_mode(SamplingMode::Flat);
-    for nodes in [10, 100, 300, 1000, 3000] {
-        // Built only if this size is selected. The same cluster keeps running, since a fresh copy would not
-        // be in the CPU cache.
+    for node_count in [10, 100, 300, 1000, 3000] {
+        // The cluster is built lazily, so only if this benchmark is selected. All iterations use the same
+        // cluster, because a fresh copy would not be in the CPU cache.
         let mut cluster = None;
-        group.bench_function(format!("{nodes} nodes"), |b| {
+        group.bench_function(format!("{node_count} nodes"), |b| {
             let cluster =
-                cluster.get_or_insert_with(|| if nodes > 1000 { settled(nodes) } else { warmed_up(nodes) });
+                cluster.get_or_insert_with(|| if node_count > 1000 { settled(node_count) } else { warmed_up(node_count) });
             b.iter(|| cluster.run_until(cluster.now() + Duration::from_secs(1)));
         });
     }
     group.finish();
 }
 
-fn join(c: &mut Criterion) {
+fn bench_join(c: &mut Criterion) {
     let mut group = c.benchmark_group("the first 20 seconds");
     group.sample_size(10);
-    for nodes in [100, 300, 1000] {
-        let setup = || Simulation::new(options(nodes), 1).ok();
+    for node_count in [100, 300, 1000] {
+        let setup = || Simulation::new(cluster_options(node_count), 1).ok();
         let run = |mut cluster: Option<Simulation>| {
             cluster
                 .iter_mut()
                 .for_each(|simulation| simulation.run_until(Instant::START + Duration::from_secs(20)));
             cluster
         };
-        group.bench_function(format!("{nodes} nodes"), |b| {
+        group.bench_function(format!("{node_count} nodes"), |b| {
             b.iter_batched(setup, run, BatchSize::PerIteration)
         });
     }
     group.finish();
 }
 
-fn open(c: &mut Criterion) {
+fn bench_settled_start(c: &mut Criterion) {
     let mut group = c.benchmark_group("open a settled cluster");
     group.sample_size(10);
-    for nodes in [100, 1000] {
-        let options = Options { settled: true, ..options(nodes) };
-        group.bench_function(format!("{nodes} nodes"), |b| {
+    for node_count in [100, 1000] {
+        let options = Options { settled: true, ..cluster_options(node_count) };
+        group.bench_function(format!("{node_count} nodes"), |b| {
             b.iter_batched(
                 || options.clone(),
                 |options| Simulation::new(options, 1).map_err(|error| error.to_string()),
@@ -61,19 +61,19 @@ fn open(c: &mut Criterion) {
     group.finish();
 }
 
-fn checkpoint(c: &mut Criterion) {
+fn bench_checkpoint(c: &mut Criterion) {
     let cluster = warmed_up(100);
     c.bench_function("checkpoint of 100 nodes", |b| b.iter(|| cluster.clone()));
 }
 
-fn seek(c: &mut Criterion) {
+fn bench_seek(c: &mut Criterion) {
     let scenario = Scenario {
         name: "seek".into(),
         title: String::new(),
         about: String::new(),
         seed: 1,
         until: GoDuration::secs(600),
-        options: options(100),
+        options: cluster_options(100),
         steps: Vec::new(),
         watch: Vec::new(),
         expect: Vec::new(),
@@ -82,7 +82,7 @@ fn seek(c: &mut Criterion) {
     timeline.seek(Instant::START + Duration::from_secs(600));
     let mut group = c.benchmark_group("seek in 10 minutes of 100 nodes");
     group.sample_size(10);
-    // Far apart, and none of them next to a checkpoint.
+    // The targets are far apart, and none of them is next to a checkpoint.
     let mut target_seconds = [597, 13, 409, 256, 101, 599, 333].into_iter().cycle();
     group.bench_function("anywhere", |b| {
         b.iter(|| timeline.seek(Instant::START + Duration::from_secs(target_seconds.next().unwrap_or(0))));

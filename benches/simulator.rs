@@ -1,9 +1,9 @@
 //! Measures the simulator in headless Chromium without a GPU: the work for a frame while a cluster runs, and
 //! the latency of scrubbing through time and of stepping back.
 //!
-//! `make bench-web` runs it on the built site. `cargo bench --bench simulator -- travel` runs only that
-//! part; the others are `frames` and `speed`. `make soak` checks whether the web UI's memory grows when it is
-//! left running.
+//! `make bench-web` runs it on the built site. To run one part, name it:
+//! `cargo bench --bench simulator -- travel`. The parts are `frames`, `travel` and `speed`. `make soak`
+//! checks whether the web UI's memory grows when it is left running.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
 
@@ -24,10 +24,10 @@ use serde_json::{Value, json};
 const RUN_SECONDS: u64 = 20;
 
 fn main() {
-    let selected = std::env::args().skip(1).find(|part| !part.starts_with('-'));
+    let selected_part = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    let is_selected = |part| selected.as_ref().is_none_or(|selected| selected == part);
+    let is_selected = |part| selected_part.as_ref().is_none_or(|selected| selected == part);
     if is_selected("frames") {
         bench_frames(&page);
     }
@@ -41,70 +41,71 @@ fn main() {
 
 /// Measures frames for clusters of several sizes, in each diagram.
 fn bench_frames(page: &Page) {
-    for (nodes, picture) in
+    for (node_count, diagram) in
         [(100, "cluster"), (200, "cluster"), (1000, "cluster"), (200, "beliefs"), (200, "timeline")]
     {
-        open(page, nodes, picture, 60);
+        open_cluster(page, node_count, diagram, 60);
         page.click("[data-testid=play]");
         thread::sleep(Duration::from_secs(2));
         page.eval("window.__ringside_lab_frames.length = 0", &[]);
         thread::sleep(Duration::from_secs(RUN_SECONDS));
-        report(&format!("{nodes} nodes, {picture}, at 1x"), &frame_times(page));
+        print_percentiles(&format!("{node_count} nodes, {diagram}, at 1x"), &frame_times(page));
         page.click("[data-testid=play]");
     }
 }
 
 /// Measures scrubbing through ten minutes, and going back event by event.
 fn bench_time_travel(page: &Page) {
-    for (nodes, target, name) in [
+    for (node_count, target, name) in [
         (100, "ingester", "100 ingesters"),
         (100, "all", "100 whole Lokis with clients"),
         (1000, "ingester", "1000 ingesters"),
     ] {
-        open_target(page, nodes, target, "cluster", 600);
-        report(
+        open_cluster_with_target(page, node_count, target, "cluster", 600);
+        print_percentiles(
             &format!("{name}, anywhere in 10 minutes"),
-            &scrub(page, 600, if nodes < 1000 { 39 } else { 9 }),
+            &measure_scrubbing(page, 600, if node_count < 1000 { 39 } else { 9 }),
         );
-        report(&format!("{name}, one event back"), &step_back(page));
+        print_percentiles(&format!("{name}, one event back"), &measure_step_back(page));
     }
 }
 
-/// Measures how fast the web UI fast-forwards to the time in a link, including its checkpoints and recording.
+/// Measures how fast the web UI fast-forwards to the time in a link, including the cost of taking checkpoints
+/// and of recording the run's history.
 fn bench_fast_forward(page: &Page) {
-    let now = || page.eval("return Date.now() / 1000", &[]).as_f64().unwrap();
-    for (nodes, seconds) in [(100, 590), (300, 300), (1000, 60)] {
-        let [short_run, long_run] = [1, 1 + seconds].map(|second| {
-            let start = now();
-            open_target(page, nodes, "ingester", "cluster", second);
-            now() - start
+    let now_secs = || page.eval("return Date.now() / 1000", &[]).as_f64().unwrap();
+    for (node_count, seconds) in [(100, 590), (300, 300), (1000, 60)] {
+        let [short_run_secs, long_run_secs] = [1, 1 + seconds].map(|second| {
+            let start = now_secs();
+            open_cluster_with_target(page, node_count, "ingester", "cluster", second);
+            now_secs() - start
         });
-        let speed = seconds as f64 / (long_run - short_run);
+        let speed = seconds as f64 / (long_run_secs - short_run_secs);
         let _ = writeln!(
             std::io::stdout(),
-            "{nodes} ingesters open in {short_run:.1} s, and run {speed:.0} s a second"
+            "{node_count} ingesters open in {short_run_secs:.1} s, and run {speed:.0} s a second"
         );
     }
 }
 
 /// Opens a healthy cluster with one diagram, at the given second.
-fn open(page: &Page, nodes: u32, picture: &str, second: u64) {
-    open_target(page, nodes, if nodes < 1000 { "all" } else { "ingester" }, picture, second);
+fn open_cluster(page: &Page, node_count: u32, diagram: &str, second: u64) {
+    open_cluster_with_target(page, node_count, if node_count < 1000 { "all" } else { "ingester" }, diagram, second);
 }
 
-/// Opens a healthy cluster whose pods all run this Loki `target`. The client workload needs more than
-/// ingesters.
-fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64) {
+/// Opens a healthy cluster whose pods all run this Loki `target`. With the target `ingester`, there is no
+/// client workload, because that needs distributors and queriers.
+fn open_cluster_with_target(page: &Page, node_count: u32, target: &str, diagram: &str, second: u64) {
     let scenario = json!({
-        "name": format!("bench-{nodes}"), "title": "A cluster to measure", "until": "10m",
-        "options": { "settled": true, "groups": [{ "name": "loki", "count": nodes, "target": target }] },
+        "name": format!("bench-{node_count}"), "title": "A cluster to measure", "until": "10m",
+        "options": { "settled": true, "groups": [{ "name": "loki", "count": node_count, "target": target }] },
         "steps": [{ "at": "30s", "do": { "workload": { "pushes_per_second": 20, "queries_per_second": 2 } } }],
     });
     let scenario = Scenario::parse(&scenario.to_string()).unwrap();
     let at = Instant::from_nanos(second * 1_000_000_000);
-    let permalink = Permalink { at, picture: picture.to_owned(), ..Permalink::new(scenario) };
+    let permalink = Permalink { at, picture: diagram.to_owned(), ..Permalink::new(scenario) };
     page.navigate("?bench=1#/");
-    page.navigate(&format!("?bench=1#/simulate?{}", permalink.to_link().unwrap()));
+    page.navigate(&format!("?bench=1#/simulate?{}", permalink.to_query_string().unwrap()));
     let expected_time = at.format_stopwatch(3);
     let has_arrived = || {
         page.eval("return document.querySelector('[data-testid=now]')?.innerText ?? ''", &[]) == expected_time
@@ -116,17 +117,18 @@ fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64
 
 /// The milliseconds of work for each frame, in ascending order.
 fn frame_times(page: &Page) -> Vec<f64> {
-    sorted(&page.eval("return window.__ringside_lab_frames", &[]))
+    to_sorted_times(&page.eval("return window.__ringside_lab_frames", &[]))
 }
 
-fn sorted(times: &Value) -> Vec<f64> {
+fn to_sorted_times(times: &Value) -> Vec<f64> {
     let mut times: Vec<_> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
     times.sort_by(f64::total_cmp);
     times
 }
 
-/// Jumps to scattered times, and returns the milliseconds until the web UI shows each.
-fn scrub(page: &Page, seconds: u64, jumps: u64) -> Vec<f64> {
+/// Jumps to `jump_count` scattered times within `range_secs`, and returns the milliseconds until the web UI
+/// shows each, in ascending order.
+fn measure_scrubbing(page: &Page, range_secs: u64, jump_count: u64) -> Vec<f64> {
     let script = "
         const bar = document.querySelector('[data-testid=scrubber]'), now = document.querySelector('[data-testid=now]');
         const shown = () => now.textContent.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1000;
@@ -144,12 +146,12 @@ fn scrub(page: &Page, seconds: u64, jumps: u64) -> Vec<f64> {
             return times;
         };
         return run();";
-    let targets = (1..=jumps).map(|step| step * 7_919_003 % (seconds * 1000));
-    sorted(&page.eval(script, &[targets.collect()]))
+    let targets = (1..=jump_count).map(|step| step * 7_919_003 % (range_secs * 1000));
+    to_sorted_times(&page.eval(script, &[targets.collect()]))
 }
 
 /// Steps back one event repeatedly, and returns the milliseconds until the web UI shows each step.
-fn step_back(page: &Page) -> Vec<f64> {
+fn measure_step_back(page: &Page) -> Vec<f64> {
     let script = "
         const button = document.querySelector(`[data-testid='do-,']`), frames = window.__ringside_lab_frames;
         const frame = () => new Promise(requestAnimationFrame);
@@ -167,17 +169,18 @@ fn step_back(page: &Page) -> Vec<f64> {
             return times;
         };
         return run();";
-    sorted(&page.eval(script, &[]))
+    to_sorted_times(&page.eval(script, &[]))
 }
 
-fn report(name: &str, frames: &[f64]) {
+/// Prints percentiles of times, which must be sorted and in milliseconds.
+fn print_percentiles(name: &str, times: &[f64]) {
     let percentile = |fraction: f64| {
-        frames.get((frames.len() as f64 * fraction) as usize).or(frames.last()).copied().unwrap_or(0.0)
+        times.get((times.len() as f64 * fraction) as usize).or(times.last()).copied().unwrap_or(0.0)
     };
     let _ = writeln!(
         std::io::stdout(),
         "{name:44} {:4} times: p50 {:.1} ms, p95 {:.1} ms, max {:.1} ms",
-        frames.len(),
+        times.len(),
         percentile(0.50),
         percentile(0.95),
         percentile(1.0)

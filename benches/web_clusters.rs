@@ -1,5 +1,5 @@
 //! The simulation benchmark in a browser: `make bench-web`. Natively there is nothing to run. It is separate
-//! from the lookup benchmark, because the driver treats a page that is busy for long as hung.
+//! from the lookup benchmark, because the WebDriver treats a page that stays busy for too long as hung.
 
 #[cfg(target_arch = "wasm32")]
 mod clusters;

@@ -1,5 +1,5 @@
-//! Measures the answers of "What if": single runs of questions that need many, and one answer that is
-//! computed by counting. The results are in docs/benchmarks.md.
+//! Measures the "What if" questions: one simulation run each for two questions that need many runs, and one
+//! whole answer that is calculated without simulation. The results are in docs/benchmarks.md.
 
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]
 
@@ -12,11 +12,11 @@ fn build_query(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {
     query
 }
 
-fn answers(c: &mut Criterion) {
+fn bench_answers(c: &mut Criterion) {
     let mut group = c.benchmark_group("What if");
     group.sample_size(10);
-    let mut run = |name: &str, query: &WhatIfQuery, point: usize| {
-        let job = &query.jobs().unwrap()[point];
+    let mut bench_one_run = |name: &str, query: &WhatIfQuery, job_index: usize| {
+        let job = &query.jobs().unwrap()[job_index];
         let mut run_indices = 0..;
         group.bench_function(name, |b| {
             b.iter(|| {
@@ -25,10 +25,10 @@ fn answers(c: &mut Criterion) {
             });
         });
     };
-    run("a message reaches 100 nodes, and one dies", &build_query("size", &[]), 3);
-    run("30 ingesters restart, one every 45 s", &build_query("restart", &[("ingesters", "30")]), 3);
-    let losses = build_query("lose-ingesters", &[("ingesters", "100")]);
-    group.bench_function("up to ten of 100 ingesters are lost", |b| b.iter(|| losses.answer()));
+    bench_one_run("a message reaches 100 nodes, and one dies", &build_query("size", &[]), 3);
+    bench_one_run("30 ingesters restart, one every 45 s", &build_query("restart", &[("ingesters", "30")]), 3);
+    let losses_query = build_query("lose-ingesters", &[("ingesters", "100")]);
+    group.bench_function("up to ten of 100 ingesters are lost", |b| b.iter(|| losses_query.answer()));
     group.finish();
 }
 

@@ -2,7 +2,8 @@
 //! worker, the same module analyzes logs.
 
 fn main() {
-    // start.js listens for this event, and tells the user that the application has stopped.
+    // start.js listens for the DOM event that the hook dispatches, and tells the user that the application
+    // has stopped.
     ringside::web::stopped::install_panic_hook("application-stopped");
     ringside::web::start();
 }

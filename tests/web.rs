@@ -46,8 +46,8 @@ fn ring_results_are_the_same_natively_and_in_the_browser() {
         shard.ring(&ring).instances().iter().for_each(|(id, _)| digest.update(id.as_bytes()));
     }
     let generator = SpreadMinimizingTokenGenerator::new("ingester-zone-b-3", "b", &["a", "b", "c"], false);
-    let spread = generator.unwrap().generate_tokens(512, &BTreeSet::new()).unwrap();
-    spread.iter().for_each(|token| digest.update(token.to_le_bytes()));
+    let spread_tokens = generator.unwrap().generate_tokens(512, &BTreeSet::new()).unwrap();
+    spread_tokens.iter().for_each(|token| digest.update(token.to_le_bytes()));
 
     assert_eq!(
         hex::encode(digest.finalize()),
@@ -59,16 +59,16 @@ fn ring_results_are_the_same_natively_and_in_the_browser() {
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 #[cfg_attr(not(target_arch = "wasm32"), test)]
 fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
-    let random = (0..).map(swarm::scenario);
-    let runs = catalog::all().chain(random).take(50).map(|scenario| {
+    let random_scenarios = (0..).map(swarm::generate_scenario);
+    let fingerprints = catalog::all().chain(random_scenarios).take(50).map(|scenario| {
         let report = ScenarioReport::run(&scenario).unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });
-    let runs = runs.collect::<Vec<_>>().join("\n");
+    let fingerprints = fingerprints.collect::<Vec<_>>().join("\n");
     assert_eq!(
-        hex::encode(Sha256::digest(&runs)),
+        hex::encode(Sha256::digest(&fingerprints)),
         "d2a955e432e08ba7567befe4e8e81c47c570a760dcdaf609316abe2018148274",
-        "{runs}"
+        "{fingerprints}"
     );
 }
 
@@ -76,7 +76,7 @@ fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
 /// heartbeat.
 fn sample_desc() -> Desc {
     let mut generator = RandomTokenGenerator::new(7);
-    let instance = |n: usize| {
+    let make_entry = |n: usize| {
         let instance = InstanceDesc {
             zone: ["a", "b", "c"][n % 3].into(),
             state: match n % 10 {
@@ -91,7 +91,7 @@ fn sample_desc() -> Desc {
         (format!("ingester-{n}"), instance)
     };
     (0..30)
-        .map(instance)
+        .map(make_entry)
         .collect::<Vec<_>>()
         .iter()
         .map(|(id, instance)| (id.as_str(), instance.clone()))

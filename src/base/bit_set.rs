@@ -35,8 +35,8 @@ impl BitSet {
     /// Returns the elements of `numbers` that are not in this set, in their original order, using `buffer` as
     /// storage.
     ///
-    /// `superset` must contain all of `numbers`. It bounds the size of the result, so the scan can stop
-    /// early. The scan starts at the end, where the missing numbers usually are.
+    /// `superset` must contain all of `numbers`; it bounds the size of the result, so the scan can stop
+    /// early. The scan starts at the end of `numbers`, where the missing ones usually are.
     #[inline(always)]
     pub(crate) fn find_missing<'a>(
         &mut self,
@@ -56,17 +56,17 @@ impl BitSet {
         if buffer.len() < max_missing {
             buffer.resize(max_missing, 0);
         }
-        let result = buffer.as_mut_slice().split_at_mut(max_missing).0;
+        let missing = buffer.as_mut_slice().split_at_mut(max_missing).0;
         let (mut index, mut write_index) = (numbers.len(), max_missing.wrapping_sub(1));
         // Branchless, because the CPU can't predict whether a number is missing.
-        while index > 0 && write_index < result.len() {
+        while index > 0 && write_index < missing.len() {
             index -= 1;
             let number = numbers[index];
-            result[write_index] = number;
+            missing[write_index] = number;
             write_index = write_index
                 .wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
         }
-        result.split_at_mut(write_index.wrapping_add(1)).1
+        missing.split_at_mut(write_index.wrapping_add(1)).1
     }
 
     /// Overwrites this set with `other`, reusing the allocation.
@@ -103,7 +103,8 @@ impl BitSet {
         self.0.len()
     }
 
-    /// Loads the whole set into the CPU cache.
+    /// Loads the whole set into the CPU cache. The result is meaningless; it only keeps the reads from being
+    /// optimized away.
     #[inline(always)]
     pub(crate) fn prefetch(&self) -> usize {
         touch_cache_lines(&self.0, |word| word as usize)

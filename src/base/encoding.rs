@@ -11,7 +11,8 @@ pub enum Encoding {
     Utf16 { big_endian: bool },
 }
 
-/// How many bytes are sampled if there is no byte order mark. PowerShell leaves the mark out when it appends.
+/// How many bytes are sampled to guess the encoding if there is no byte order mark. PowerShell leaves the
+/// mark out when it appends to a file.
 const SAMPLE_LEN: usize = 256;
 
 impl Encoding {
@@ -59,6 +60,8 @@ impl Utf16Decoder {
         Self { big_endian, pending_byte: None, high_surrogate: None }
     }
 
+    /// Decodes the next chunk and passes the UTF-8 to `sink`. An incomplete character is kept for the next
+    /// call.
     pub fn feed(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
         let mut text = String::with_capacity(bytes.len());
         for &byte in bytes {
@@ -85,8 +88,8 @@ impl Utf16Decoder {
     }
 }
 
-/// Decodes a whole file to UTF-8, and restores the spaces and quotes that were originally typed. Binary data
-/// is returned unchanged.
+/// Decodes a whole file to UTF-8, and restores the plain spaces and quotes that chat apps and word processors
+/// replace. Binary data is returned unchanged.
 pub fn to_plain_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
     let (encoding, bom_len) = Encoding::detect(bytes);
     let bytes = match encoding {
@@ -111,12 +114,12 @@ const INVISIBLE_CHARS: [char; 2] = ['\u{feff}', '\u{200b}'];
 /// nothing to restore. Quotes in log lines and YAML are left alone, because they may be part of a message.
 fn normalize_typography(text: &str) -> Option<String> {
     let contains = |c: char| memmem::find(text.as_bytes(), c.encode_utf8(&mut [0; 4]).as_bytes()).is_some();
-    let has_curly_json = CURLY_QUOTES.into_iter().any(contains)
+    let has_curly_json_quotes = CURLY_QUOTES.into_iter().any(contains)
         && has_key_quoted_with(text, &CURLY_QUOTES)
         && !has_key_quoted_with(text, &['"']);
     // Some editors end lines with a carriage return alone.
     let has_cr_line_endings = contains('\r') && !contains('\n');
-    if !has_curly_json
+    if !has_curly_json_quotes
         && !has_cr_line_endings
         && !contains(NO_BREAK_SPACE)
         && !INVISIBLE_CHARS.into_iter().any(contains)
@@ -126,7 +129,7 @@ fn normalize_typography(text: &str) -> Option<String> {
     let normalized = text.chars().filter(|c| !INVISIBLE_CHARS.contains(c)).map(|c| match c {
         NO_BREAK_SPACE => ' ',
         '\r' if has_cr_line_endings => '\n',
-        c if has_curly_json && CURLY_QUOTES.contains(&c) => '"',
+        c if has_curly_json_quotes && CURLY_QUOTES.contains(&c) => '"',
         c => c,
     });
     Some(normalized.collect())

@@ -17,8 +17,8 @@ pub struct JsonError {
 
 /// Deserializes a text that holds exactly one JSON value.
 pub fn parse<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
-    // Path-tracking crates wrap the deserializer, which would compile each type's code into the WASM module
-    // twice. The path is recovered from the error position instead.
+    // Crates that track the path wrap the deserializer, which would put two copies of each type's
+    // deserialization code into the WASM module. The path is recovered from the error position instead.
     serde_json::from_str(text).map_err(|source| {
         let message = source.to_string();
         let position_suffix = format!(" at line {} column {}", source.line(), source.column());
@@ -29,6 +29,7 @@ pub fn parse<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
 
 /// An object or array that has been opened but not yet closed.
 enum OpenContainer {
+    /// `key` is the most recent key, and `is_in_value` is true from the colon after it until the next comma.
     Object { key: String, is_in_value: bool },
     Array { index: usize, has_items: bool },
 }

@@ -31,7 +31,7 @@ impl Level {
     }
 }
 
-/// One log line of a process. The time is added when it is written.
+/// One log line of a process, without a timestamp; `to_logfmt` adds that.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogLine {
     pub level: Level,
@@ -53,7 +53,7 @@ impl LogLine {
 
     /// Adds a field after `msg`.
     #[must_use]
-    pub fn with(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
+    pub fn with_field(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
         self.fields.push((key, value.into()));
         self
     }
@@ -76,15 +76,15 @@ impl LogLine {
             out.push('=');
             append_value(&mut out, value);
         };
-        let time = at.to_rfc3339();
+        let timestamp = at.to_rfc3339();
         // dskit's adapter for memberlist's own lines puts the level last.
         if self.caller.starts_with("memberlist_logger.go") {
-            append_field("ts", &time);
+            append_field("ts", &timestamp);
             append_field("caller", self.caller);
             append_field("level", self.level.name());
         } else {
             append_field("level", self.level.name());
-            append_field("ts", &time);
+            append_field("ts", &timestamp);
             append_field("caller", self.caller);
         }
         self.context.iter().for_each(|(key, value)| append_field(key, value));
@@ -132,8 +132,8 @@ mod tests {
     fn formats_a_line_exactly_like_loki() {
         let at = WallTime::parse_rfc3339("2026-11-22T09:56:14.876528607Z").unwrap();
         let line = LogLine::new(Level::Info, "memberlist_client.go:782", "fast-joining node failed")
-            .with("node", "127.0.0.99:7946")
-            .with("err", "1 error occurred:\n\t* failed to join\n\n");
+            .with_field("node", "127.0.0.99:7946")
+            .with_field("err", "1 error occurred:\n\t* failed to join\n\n");
         assert_eq!(
             line.to_logfmt(at),
             "level=info ts=2026-11-22T09:56:14.876528607Z caller=memberlist_client.go:782 \
@@ -147,7 +147,7 @@ mod tests {
         let at = WallTime::from_unix_secs(0);
         let line = LogLine::new(Level::Warn, "ring.go:1", "x")
             .with_context("phase", "startup")
-            .with("cluster_label", "");
+            .with_field("cluster_label", "");
         assert_eq!(
             line.to_logfmt(at),
             "level=warn ts=1970-01-01T00:00:00Z caller=ring.go:1 phase=startup msg=x cluster_label="

@@ -18,12 +18,13 @@ pub fn escape(text: &str) -> String {
 
 /// A code block with a fence longer than any run of backticks in the text.
 pub fn code_block(text: &str, language: &str) -> String {
-    let fence = fence(text, 3);
+    let fence = backtick_fence(text, 3);
     format!("{fence}{language}\n{}\n{fence}\n", text.trim_end_matches('\n'))
 }
 
+/// Formats `text` as a Markdown code span. Blank text becomes `(empty)`.
 pub fn inline_code(text: &str) -> String {
-    let fence = fence(text, 1);
+    let fence = backtick_fence(text, 1);
     let text: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     if text.trim().is_empty() {
         return "(empty)".to_owned();
@@ -33,7 +34,7 @@ pub fn inline_code(text: &str) -> String {
 }
 
 /// A run of at least `min_len` backticks that is longer than any run in `text`.
-fn fence(text: &str, min_len: usize) -> String {
+fn backtick_fence(text: &str, min_len: usize) -> String {
     let (mut longest_run, mut current_run) = (0, 0);
     for c in text.chars() {
         current_run = if c == '`' { current_run + 1 } else { 0 };
@@ -45,6 +46,7 @@ fn fence(text: &str, min_len: usize) -> String {
 /// A run of plain text or of code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextSpan<'a> {
+    /// Plain text, outside backticks.
     Words(&'a str),
     /// Code, without its backticks.
     Code(&'a str),

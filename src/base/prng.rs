@@ -1,8 +1,8 @@
 //! Named streams of random numbers. Every part of a simulation has its own stream, so a change in one part
 //! does not affect the numbers that another part draws.
 //!
-//! All arithmetic uses integers. The distributions are implemented here, because those of the generator's
-//! crate may change between its releases.
+//! All arithmetic uses integers. The distributions are implemented here, because a library's distributions
+//! may change between its releases, which would change simulation results.
 
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ impl Ratio {
 }
 
 impl Prng {
-    /// The stream called `name` for this `seed`. `index` distinguishes streams with the same name.
+    /// Creates the stream called `name` for this `seed`. `index` distinguishes streams with the same name.
     pub fn stream(seed: u64, name: &str, index: u64) -> Self {
         let name_hash = xxh64(name.as_bytes(), seed);
         Self(Xoshiro256PlusPlus::seed_from_u64(xxh64(&index.to_le_bytes(), name_hash)))
@@ -58,7 +58,8 @@ impl Prng {
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let word = self.next_u64();
-        // Gives the same result without 128-bit arithmetic, which is slow in a browser.
+        // For a 32-bit bound, this gives the same result as the line below without 128-bit arithmetic, which
+        // is slow in a browser.
         if bound >> 32 == 0 {
             return ((word >> 32) * bound + (((word & 0xffff_ffff) * bound) >> 32)) >> 32;
         }
@@ -122,7 +123,7 @@ mod tests {
         let mut prng = Prng::stream(7, "test", 0);
         assert!((0..100).all(|_| prng.chance(Ratio::ONE) && !prng.chance(Ratio::ZERO)));
         let half = Ratio::from_millionths(500_000);
-        let hits = (0..1000).filter(|_| prng.chance(half)).count();
-        assert!((450..550).contains(&hits), "{hits}");
+        let hit_count = (0..1000).filter(|_| prng.chance(half)).count();
+        assert!((450..550).contains(&hit_count), "{hit_count}");
     }
 }

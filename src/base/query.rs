@@ -9,7 +9,7 @@ pub fn encode<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String
         }
         query.push_str(name);
         query.push('=');
-        escape(value, &mut query);
+        append_escaped(value, &mut query);
     }
     // Unescaped punctuation at the end of a link would be mistaken for part of the surrounding sentence.
     if let Some(punctuation) = query.chars().next_back().filter(|last| TRAILING_PUNCTUATION.contains(last)) {
@@ -32,13 +32,13 @@ pub fn decode(query: &str) -> impl Iterator<Item = (&str, Option<String>)> {
         .map(|(name, value)| (name, unescape(value)))
 }
 
-fn escape(text: &str, escaped: &mut String) {
+fn append_escaped(text: &str, out: &mut String) {
     for byte in text.bytes() {
         match byte {
             b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b':' | b',' => {
-                escaped.push(byte.into());
+                out.push(byte.into());
             }
-            _ => escaped.push_str(&format!("%{byte:02X}")),
+            _ => out.push_str(&format!("%{byte:02X}")),
         }
     }
 }
@@ -49,8 +49,8 @@ fn unescape(text: &str) -> Option<String> {
     while let Some(byte) = rest.next() {
         let decoded = match byte {
             b'%' => {
-                let digit = |byte: u8| char::from(byte).to_digit(16);
-                (digit(rest.next()?)? * 16 + digit(rest.next()?)?) as u8
+                let hex_digit = |byte: u8| char::from(byte).to_digit(16);
+                (hex_digit(rest.next()?)? * 16 + hex_digit(rest.next()?)?) as u8
             }
             b'+' => b' ',
             other => other,

@@ -6,8 +6,8 @@ use memchr::memchr2;
 
 const MASK: &str = "REDACTED";
 
-/// Removes the user info of all URLs in a text, and masks secret query parameters. The text may be JSON or logfmt, and stays
-/// valid.
+/// Removes the user info of all URLs in a text, and masks secret query parameters. If the text is JSON or
+/// logfmt, it stays valid.
 pub fn redact(text: &str) -> Cow<'_, str> {
     // Fast path: this runs on every log line, and few lines contain `@` or `?`.
     if memchr2(b'@', b'?', text.as_bytes()).is_none() {
@@ -32,7 +32,7 @@ fn is_url_terminator(c: char) -> bool {
 /// The offset just after the next `://`. Also matches `:\/\/`, because some JSON encoders escape slashes.
 fn find_scheme_end(text: &str) -> Option<usize> {
     text.match_indices(':').find_map(|(offset, _)| {
-        let separator = ["://", r":\/\/"].into_iter().find(|mark| text[offset..].starts_with(mark))?;
+        let separator = ["://", r":\/\/"].into_iter().find(|separator| text[offset..].starts_with(separator))?;
         Some(offset + separator.len())
     })
 }
@@ -56,7 +56,7 @@ fn without_user_info(text: &str) -> Option<String> {
 fn user_info_length(url: &str) -> Option<usize> {
     let (before, after) = url.rsplit_once('@')?;
     let Some((authority, path)) = before.split_once(['/', '?', '#']) else { return Some(before.len() + 1) };
-    // S3 keys have slashes, so an `@` in what looks like the path may still end a password.
+    // S3 secret keys can contain slashes, so an `@` in what looks like the path may still end a password.
     let (_, port) = authority.rsplit_once([':', '@'])?;
     let is_port = !authority.contains('@') && port.parse::<u16>().is_ok();
     let is_in_query = path.contains('=') && before.contains('?');
@@ -94,7 +94,7 @@ fn mask_secret_parameters(text: &str) -> Option<String> {
             name_after_escape.is_some() || before.ends_with(['?', '&']) || before.ends_with("&amp;");
         if offset < copied_up_to
             || !is_parameter
-            || !is_secret(name_after_escape.unwrap_or(&text[before.len()..offset]))
+            || !is_secret_parameter(name_after_escape.unwrap_or(&text[before.len()..offset]))
         {
             continue;
         }
@@ -108,6 +108,7 @@ fn mask_secret_parameters(text: &str) -> Option<String> {
     (copied_up_to > 0).then(|| redacted + &text[copied_up_to..])
 }
 
+/// The length in bytes of the query parameter value at the start of `text`.
 fn value_length(text: &str) -> usize {
     let is_end = |(offset, c): &(usize, char)| {
         is_url_terminator(*c) || "&#')]}".contains(*c) || *c == '\\' && !text[*offset..].starts_with(r"\/")
@@ -116,7 +117,7 @@ fn value_length(text: &str) -> usize {
 }
 
 /// Whether a query parameter's name suggests a secret. Loki’s own `tokens` and `viewKey` are not secret.
-fn is_secret(parameter: &str) -> bool {
+fn is_secret_parameter(parameter_name: &str) -> bool {
     const SECRET_LAST_WORDS: [&str; 8] =
         ["auth", "authorization", "code", "jwt", "key", "pass", "pwd", "sig"];
     const SECRET_SUBSTRINGS: [&str; 9] = [
@@ -131,11 +132,11 @@ fn is_secret(parameter: &str) -> bool {
         "signature",
     ];
 
-    let name = parameter.to_ascii_lowercase().replace(['-', '.'], "_");
-    let joined = name.replace('_', "");
+    let name = parameter_name.to_ascii_lowercase().replace(['-', '.'], "_");
+    let name_without_separators = name.replace('_', "");
     SECRET_LAST_WORDS.contains(&name.rsplit('_').next().unwrap_or_default())
         || name.ends_with("token")
-        || SECRET_SUBSTRINGS.iter().any(|substring| joined.contains(substring))
+        || SECRET_SUBSTRINGS.iter().any(|substring| name_without_separators.contains(substring))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The shared setup of `insta`: each case has its own file, `tests/snapshots/<area>/<case>.snap`.
+//! Helpers for `insta` snapshot tests. Each case has its own file, `tests/snapshots/<area>/<case>.snap`.
 
 use std::collections::BTreeSet;
 use std::panic::catch_unwind;
@@ -7,37 +7,38 @@ use std::path::{Path, PathBuf};
 /// Compares one case with its snapshot.
 pub(crate) fn assert_snapshot(area: &str, case: &str, text: &str) {
     let mut settings = insta::Settings::new();
-    settings.set_snapshot_path(folder(area));
+    settings.set_snapshot_path(snapshot_dir(area));
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
     settings.bind(|| insta::assert_snapshot!(file_stem(case), text));
 }
 
-/// Compares all cases of an area, given as name and text, and reports every one that differs.
+/// Compares all cases of an area, given as `(name, text)` pairs, with their snapshots. Reports every case
+/// that differs, and every snapshot that has no case.
 #[track_caller]
 pub(crate) fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl AsRef<str>, String)>) {
-    let (mut files, mut differing) = (BTreeSet::new(), Vec::new());
+    let (mut expected_files, mut differing_cases) = (BTreeSet::new(), Vec::new());
     for (case, text) in cases {
         let case = case.as_ref();
-        assert!(files.insert(format!("{}.snap", file_stem(case))), "{area} has two cases named {case:?}");
+        assert!(expected_files.insert(format!("{}.snap", file_stem(case))), "{area} has two cases named {case:?}");
         if catch_unwind(|| assert_snapshot(area, case, &text)).is_err() {
-            differing.push(case.to_owned());
+            differing_cases.push(case.to_owned());
         }
     }
-    assert!(differing.is_empty(), "these cases of {area} differ from their snapshots: {differing:#?}");
-    // Otherwise a case could vanish unnoticed.
-    let stale: Vec<_> = std::fs::read_dir(folder(area))
+    assert!(differing_cases.is_empty(), "these cases of {area} differ from their snapshots: {differing_cases:#?}");
+    // Check for snapshots without a case, so that a case can't be dropped unnoticed.
+    let stale_files: Vec<_> = std::fs::read_dir(snapshot_dir(area))
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .filter(|file| file.ends_with(".snap") && !files.contains(file))
+        .filter(|file| file.ends_with(".snap") && !expected_files.contains(file))
         .collect();
     assert!(
-        stale.is_empty(),
-        "these snapshots of {area} have no case; if that’s intended, delete them: {stale:#?}"
+        stale_files.is_empty(),
+        "these snapshots of {area} have no case; if that’s intended, delete them: {stale_files:#?}"
     );
 }
 
-fn folder(area: &str) -> PathBuf {
+fn snapshot_dir(area: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/snapshots").join(area)
 }
 

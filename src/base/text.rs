@@ -15,14 +15,14 @@ pub fn format_count(number: u64) -> String {
 
 /// Formats a number with at most two decimals; larger numbers get fewer.
 pub(crate) fn format_short_number(value: f64) -> String {
-    let digits = match value {
+    let decimals = match value {
         9.95.. => 0,
         0.095.. => 1,
         0.0095.. => 2,
         _ if value == 0.0 => 0,
         _ => return "under 0.01".into(),
     };
-    let text = format!("{value:.digits$}");
+    let text = format!("{value:.decimals$}");
     text.strip_suffix(".0").map_or_else(|| text.clone(), str::to_owned)
 }
 
@@ -33,7 +33,7 @@ pub fn plural(number: u64, noun: &str) -> String {
 
 /// A number with its noun, without thousands separators, so that it can be searched for in Loki's output:
 /// `1 node`, `512000 nodes`.
-pub fn plain_plural(number: usize, noun: &str) -> String {
+pub fn plural_without_separators(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", plural_suffix(number as u64))
 }
 
@@ -41,6 +41,7 @@ const fn plural_suffix(number: u64) -> &'static str {
     if number == 1 { "" } else { "s" }
 }
 
+/// The verb that agrees with `number`: `is` for 1, otherwise `are`.
 pub const fn is_or_are(number: usize) -> &'static str {
     if number == 1 { "is" } else { "are" }
 }
@@ -149,8 +150,8 @@ fn join_with_commas(names: &[impl AsRef<str>]) -> String {
     names.iter().map(AsRef::as_ref).collect::<Vec<_>>().join(", ")
 }
 
-/// A percentage with a sensible number of digits: `33.4 %`, `0.098 %`. Like every formatter of percentages
-/// here, it takes 0 to 100.
+/// Formats a percentage, with more decimals the smaller it is: `33.4 %`, `0.098 %`. Like every percentage
+/// formatter here, it takes a value from 0 to 100.
 pub fn format_percent(value: f64) -> String {
     let decimals = match value {
         10.0.. => 1,
@@ -186,8 +187,8 @@ pub fn format_signed_percent(value: f64) -> String {
     format!("{sign}{:.1}\u{202f}%", value.abs())
 }
 
-/// Splits a long name in two. The last 16 characters usually distinguish similar names, so only the first
-/// part may be truncated. For a name of 16 characters or fewer, the first part is empty.
+/// Splits a name into a head that may be truncated for display and a tail of 16 characters, which usually
+/// distinguishes similar names. For a name of 16 characters or fewer, the head is empty.
 pub fn split_name_tail(name: &str) -> (&str, &str) {
     const TAIL_CHARS: usize = 16;
     let tail_start = name.char_indices().rev().nth(TAIL_CHARS - 1).map_or(0, |(offset, _)| offset);
@@ -202,7 +203,7 @@ pub fn ellipsize(text: &str, max_chars: usize) -> String {
     }
 }
 
-/// A key in hexadecimal, which is easier to compare: `0x1a2b3c4d`.
+/// Formats a ring key in hexadecimal, in which keys are easier to compare: `0x1a2b3c4d`.
 pub fn format_hex(key: u32) -> String {
     format!("0x{key:08x}")
 }
@@ -245,9 +246,9 @@ mod tests {
         assert_eq!(format_count(512_000), "512,000");
         assert_eq!(format_count(0), "0");
         assert_eq!(format_count(4_294_967_296), "4,294,967,296");
-        assert_eq!([0, 1, 2].map(|nodes| plural(nodes, "node")), ["0 nodes", "1 node", "2 nodes"]);
+        assert_eq!([0, 1, 2].map(|count| plural(count, "node")), ["0 nodes", "1 node", "2 nodes"]);
         assert_eq!(
-            (plural(1024, "token"), plain_plural(1024, "token")),
+            (plural(1024, "token"), plural_without_separators(1024, "token")),
             ("1,024 tokens".into(), "1024 tokens".into())
         );
         assert_eq!([0, 1, 2].map(is_or_are), ["are", "is", "are"]);

@@ -7,7 +7,7 @@ use time::OffsetDateTime;
 use time::format_description::well_known::{Rfc2822, Rfc3339};
 
 use crate::base::go::duration;
-use crate::base::text::{format_short_number, plain_plural};
+use crate::base::text::{format_short_number, plural_without_separators};
 
 /// A wall-clock time in nanoseconds since 1970-01-01T00:00:00Z; may be negative.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -42,15 +42,15 @@ impl Instant {
         Duration::from_nanos(self.nanos.saturating_sub(earlier.nanos))
     }
 
-    /// Formats the time since the start like a stopwatch, with `digits` fractional digits: `1:02.180`, or
+    /// Formats the time since the start like a stopwatch, with `decimals` fractional digits: `1:02.180`, or
     /// `1:00:00` after an hour.
-    pub fn format_stopwatch(self, digits: usize) -> String {
+    pub fn format_stopwatch(self, decimals: usize) -> String {
         let (seconds, subsec_nanos) = (self.nanos / 1_000_000_000, self.nanos % 1_000_000_000);
         let (hours, minutes, seconds) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
-        let fraction = if digits == 0 {
+        let fraction = if decimals == 0 {
             String::new()
         } else {
-            format!(".{}", &format!("{subsec_nanos:09}")[..digits.min(9)])
+            format!(".{}", &format!("{subsec_nanos:09}")[..decimals.min(9)])
         };
         match hours {
             0 => format!("{minutes}:{seconds:02}{fraction}"),
@@ -68,10 +68,10 @@ impl Instant {
     /// as `1m30s`.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
-        let Some((before, seconds)) = text.rsplit_once(':') else {
+        let Some((hours_and_minutes, seconds)) = text.rsplit_once(':') else {
             return Some(Self::START + duration::parse(text).ok()?);
         };
-        let (hours, minutes) = before.split_once(':').unwrap_or(("0", before));
+        let (hours, minutes) = hours_and_minutes.split_once(':').unwrap_or(("0", hours_and_minutes));
         let is_number = |part: &str| part.starts_with(|c: char| c.is_ascii_digit());
         if ![hours, minutes, seconds].into_iter().all(is_number) {
             return None;
@@ -113,16 +113,16 @@ pub(crate) const fn saturating_nanos(duration: Duration) -> u64 {
     (duration.as_secs() * NANOS_PER_SECOND).saturating_add(duration.subsec_nanos() as u64)
 }
 
-/// The ways to write a duration for a reader. What Loki itself would print is in [`duration`] and
-/// [`format_age`], and a position in a run is [`Instant::format_stopwatch`].
+/// The styles in which durations are displayed to the user. For the format that Loki itself prints, use
+/// [`duration`] and [`format_age`]; for a point in simulated time, use [`Instant::format_stopwatch`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DurationStyle {
-    /// Rounded, for a sentence: `76 seconds`, `5 minutes`, `3 hours`.
+    /// Rounded, with the unit spelled out, for a sentence: `76 seconds`, `5 minutes`, `3 hours`.
     Words,
     /// Rounded like `Words`, for a table cell: `76 s`, `5 min`, `3 h`.
     Short,
-    /// For a mean of runs: `76 seconds`, `about 4 minutes`.
+    /// For an average over several simulation runs: `76 seconds`, `about 4 minutes`.
     Approximate,
     /// With a decimal, for results that are compared: `58 seconds`, `2.8 minutes`, `36 hours`.
     Decimal,
@@ -141,13 +141,13 @@ impl DurationStyle {
         match self {
             Self::Words => {
                 let (number, unit, _) = round_to_unit(time);
-                plain_plural(number as usize, unit)
+                plural_without_separators(number as usize, unit)
             }
             Self::Short => {
                 let (number, _, symbol) = round_to_unit(time);
                 format!("{number}\u{202f}{symbol}")
             }
-            Self::Approximate if time.as_secs() < 100 => plain_plural(time.as_secs() as usize, "second"),
+            Self::Approximate if time.as_secs() < 100 => plural_without_separators(time.as_secs() as usize, "second"),
             Self::Approximate => format!("about {:.0} minutes", time.as_secs_f64() / 60.0),
             Self::Decimal => format_decimal(time),
             Self::Exact => format_exact(time),
@@ -157,7 +157,7 @@ impl DurationStyle {
     }
 }
 
-/// Returns the number, and the name and the symbol of its unit.
+/// Rounds to a whole number of seconds, minutes or hours. Returns `(number, unit name, unit symbol)`.
 const fn round_to_unit(time: Duration) -> (u64, &'static str, &'static str) {
     match time.as_secs() {
         seconds @ 0..=120 => (seconds, "second", "s"),
@@ -241,7 +241,7 @@ impl WallTime {
     }
 
     /// Parses an HTTP date: `Tue, 01 Dec 2026 15:56:59 GMT`.
-    pub fn parse_http(text: &str) -> Option<Self> {
+    pub fn parse_http_date(text: &str) -> Option<Self> {
         let parsed = OffsetDateTime::parse(text, &Rfc2822).ok()?;
         Some(Self { unix_nanos: parsed.unix_timestamp_nanos() })
     }
@@ -255,7 +255,7 @@ impl WallTime {
     }
 
     /// Formats the time of day, such as `03:12:41`, in UTC as Loki's logs do.
-    pub fn time_of_day(self) -> String {
+    pub fn format_time_of_day(self) -> String {
         let text = self.to_rfc3339();
         text.get(11..19).map_or(text.clone(), str::to_owned)
     }
@@ -348,9 +348,9 @@ mod tests {
         assert_eq!(WallTime::from_unix_secs(-1).to_rfc3339(), "1969-12-31T23:59:59Z");
         assert_eq!(WallTime::from_unix_secs(i64::MAX).to_rfc3339(), "@9223372036854775807");
         assert!(WallTime::parse_rfc3339("2026-11-22").is_err());
-        let date = WallTime::parse_http("Tue, 01 Dec 2026 15:56:59 GMT").map(WallTime::to_rfc3339);
+        let date = WallTime::parse_http_date("Tue, 01 Dec 2026 15:56:59 GMT").map(WallTime::to_rfc3339);
         assert_eq!(date.as_deref(), Some("2026-12-01T15:56:59Z"));
-        assert_eq!(WallTime::parse_http("x"), None);
+        assert_eq!(WallTime::parse_http_date("x"), None);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// Ordered by number, so that 3.10 comes after 3.9.
+/// A `major.minor.patch` version. Versions compare numerically, so 3.10 comes after 3.9.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Version {
     major: u32,
@@ -22,7 +22,7 @@ impl Version {
     }
 
     /// Parses the start of an image tag, such as `3.4` or `3.4.2-amd64`. A missing patch number is 0.
-    pub(crate) fn from_tag(tag: &str) -> Option<Self> {
+    pub(crate) fn from_image_tag(tag: &str) -> Option<Self> {
         let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(|part| part.parse().ok());
         Some(Self::new(numbers.next()??, numbers.next()??, numbers.next().flatten().unwrap_or(0)))
     }
@@ -52,13 +52,13 @@ mod tests {
 
     #[test]
     fn a_tag_may_lack_the_patch_number_and_have_a_suffix() {
-        assert_eq!(Version::from_tag("3.4"), Some(Version::new(3, 4, 0)));
-        assert_eq!(Version::from_tag("v3.4.2-amd64"), Some(Version::new(3, 4, 2)));
-        assert_eq!(Version::from_tag("main-1a2b3c"), None);
+        assert_eq!(Version::from_image_tag("3.4"), Some(Version::new(3, 4, 0)));
+        assert_eq!(Version::from_image_tag("v3.4.2-amd64"), Some(Version::new(3, 4, 2)));
+        assert_eq!(Version::from_image_tag("main-1a2b3c"), None);
     }
 
     #[test]
     fn versions_are_ordered_by_number() {
-        assert!(Version::from_tag("3.10") > Version::from_tag("3.9.7"));
+        assert!(Version::from_image_tag("3.10") > Version::from_image_tag("3.9.7"));
     }
 }

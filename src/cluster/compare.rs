@@ -1,9 +1,8 @@
-//! Compares several processes' copies of one ring: which instances are missing, and whose heartbeats are
-//! behind.
+//! Compares several processes' copies of one ring, to find missing instances and outdated heartbeats.
 //!
-//! `/ring` shows one process's copy. Once gossip has spread everything, all copies equal their merge, in
-//! which the newer entry of each instance wins (dskit ring/model.go:228-305). Each copy is compared with that
-//! merge. The merge is the newest information available, but may itself be out of date.
+//! `/ring` shows one process's copy. Once gossip has converged, every copy equals the merge of all copies, in
+//! which the newest entry of each instance wins (dskit ring/model.go:228-305). Each copy is compared with
+//! that merge. The merge is the newest information available, but may itself be out of date.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -29,8 +28,9 @@ pub struct NewestEntry {
 }
 
 impl NewestEntry {
-    /// Whether a copy with this state and heartbeat is up to date. UNHEALTHY with the same heartbeat only
-    /// means that the copy was fetched later.
+    /// Whether a copy that shows this state and heartbeat has the current state. If the heartbeats are equal
+    /// and one copy shows UNHEALTHY, they still agree: that copy was only fetched later, after the heartbeat
+    /// had timed out.
     pub fn agrees_with(&self, displayed_state: DisplayedState, heartbeat: i64) -> bool {
         displayed_state == self.state
             || heartbeat == self.heartbeat
@@ -40,13 +40,13 @@ impl NewestEntry {
 
 /// The newest entry of each instance across all copies, sorted by ID.
 pub fn newest_entries<'f>(frames: impl IntoIterator<Item = &'f RingFrame>) -> Vec<NewestEntry> {
-    let mut by_id: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, DisplayedState)> = BTreeMap::new();
+    let mut newest_by_id: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, DisplayedState)> = BTreeMap::new();
     for frame in frames {
         for (index, entry) in frame.roster.entries().iter().enumerate() {
             let state = frame.state(index);
             // Within the same second the later lifecycle state wins, then the copy that was fetched later.
             let candidate = (frame.heartbeat(index), state.assumed_state(), frame.at, state);
-            let best = by_id.entry(&entry.id).or_insert(candidate);
+            let best = newest_by_id.entry(&entry.id).or_insert(candidate);
             if (candidate.0, candidate.1, candidate.2) > (best.0, best.1, best.2) {
                 *best = candidate;
             }
@@ -54,16 +54,17 @@ pub fn newest_entries<'f>(frames: impl IntoIterator<Item = &'f RingFrame>) -> Ve
     }
     let to_entry =
         |(id, (heartbeat, _, _, state)): (&Arc<str>, _)| NewestEntry { id: Arc::clone(id), heartbeat, state };
-    by_id.into_iter().map(to_entry).collect()
+    newest_by_id.into_iter().map(to_entry).collect()
 }
 
-/// How a copy differs from the newest one.
+/// How an instance's entry in one copy differs from its newest entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CopyDifference {
     /// The instance is missing from this copy.
     Unknown,
     /// This copy shows a different state.
     State {
+        /// The state in this copy.
         shows: DisplayedState,
         /// The state in the newest copy.
         newest: DisplayedState,
@@ -79,7 +80,7 @@ pub enum CopyDifference {
     },
 }
 
-/// A difference, with the instance and the sources that have it.
+/// A difference in one instance's entry, and the sources whose copies have that difference.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Disagreement {
     /// Indices of the sources whose copies differ in this way.
@@ -88,20 +89,20 @@ pub struct Disagreement {
     pub difference: CopyDifference,
 }
 
-/// All differences between the copies, by instance. Sources with the same difference share an entry. Sources without
-/// a frame are ignored.
+/// All differences between the copies, ordered by instance. `frames` has one element per source; `None` is
+/// skipped. Sources with the same difference share one `Disagreement`.
 pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
     let present_frames = || frames.iter().copied().flatten();
     let mut disagreements: Vec<Disagreement> = Vec::new();
     for newest in newest_entries(present_frames()) {
         let instance_start = disagreements.len();
-        let tokens = present_frames()
+        let newest_tokens = present_frames()
             .filter_map(|frame| Some((frame, frame.roster.index_of(&newest.id)?)))
             .max_by_key(|(frame, index)| frame.heartbeat(*index))
             .map(|(frame, index)| &frame.roster.entries()[index].tokens);
         for (source, frame) in frames.iter().enumerate() {
             let Some(frame) = frame else { continue };
-            for difference in entry_differences(frame, &newest, tokens) {
+            for difference in entry_differences(frame, &newest, newest_tokens) {
                 let existing =
                     disagreements[instance_start..].iter_mut().find(|other| other.difference == difference);
                 match existing {
@@ -121,7 +122,7 @@ pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
 fn entry_differences(
     frame: &RingFrame,
     newest: &NewestEntry,
-    tokens: Option<&crate::dskit::ring::Tokens>,
+    newest_tokens: Option<&crate::dskit::ring::Tokens>,
 ) -> Vec<CopyDifference> {
     let Some(index) = frame.roster.index_of(&newest.id) else { return vec![CopyDifference::Unknown] };
     let mut differences = Vec::new();
@@ -135,8 +136,8 @@ fn entry_differences(
         differences.push(CopyDifference::Older(lag));
     }
     let own_tokens = &frame.roster.entries()[index].tokens;
-    if let Some(tokens) = tokens.filter(|tokens| *tokens != own_tokens) {
-        differences.push(CopyDifference::Tokens { has: own_tokens.len(), newest: tokens.len() });
+    if let Some(newest_tokens) = newest_tokens.filter(|tokens| *tokens != own_tokens) {
+        differences.push(CopyDifference::Tokens { has: own_tokens.len(), newest: newest_tokens.len() });
     }
     differences
 }
@@ -163,10 +164,10 @@ mod tests {
     use crate::cluster::endpoints::ring;
 
     fn frame(entries: &[(&str, &str, i64)]) -> RingFrame {
-        let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
+        let shard_json = |(id, state, heartbeat): &(&str, &str, i64)| {
             format!(r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":[{}]}}"#, id.len())
         };
-        let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
+        let shards = entries.iter().map(shard_json).collect::<Vec<_>>().join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         RingFrame::new(WallTime::from_unix_secs(1000), &page, None)
     }

@@ -1,5 +1,6 @@
-//! Parses the text that users paste or drop into My cluster: single endpoint responses (pages), responses
-//! saved with their headers, and the bookmarklet's output, which has several pages of one process.
+//! Parses the text that users paste or drop into the My cluster view: a single endpoint response (called a
+//! page here), a response saved with its headers, or the bookmarklet's output, which has several pages of one
+//! process.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,7 +30,7 @@ pub struct ProcessPages {
     pub at: Option<WallTime>,
     /// The ingester ring.
     pub ring: Option<RingPage>,
-    /// The rings of other components, which store no streams.
+    /// The rings of components other than ingesters, such as compactors or rulers.
     pub others: Vec<OtherRing>,
     /// The partition ring, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
@@ -37,10 +38,11 @@ pub struct ProcessPages {
     /// Whether the process reports that it doesn't use memberlist.
     pub has_no_memberlist: bool,
     pub metrics: Option<MetricsPage>,
-    /// Flapping instances: those that this process repeatedly shows as UNHEALTHY, and as healthy again soon
-    /// after a heartbeat. The value is the seconds since that heartbeat. Only known for polled processes.
+    /// Flapping instances: those that this process repeatedly showed as UNHEALTHY soon after a heartbeat.
+    /// Each value is the smallest heartbeat age, in seconds, at which that happened. Only set for processes
+    /// that are polled.
     pub wavering: BTreeMap<Arc<str>, i64>,
-    /// The pod's status from Kubernetes or Docker, if the process itself has returned no page.
+    /// The pod's status from Kubernetes or Docker, if the process itself hasn't responded.
     pub pod: Option<ListedPod>,
 }
 
@@ -70,7 +72,7 @@ impl ProcessPages {
         self.ring.iter_mut().chain(others).for_each(|page| page.evaluate_at(now, heartbeat_timeout));
     }
 
-    /// Whether the process has returned no page at all.
+    /// Whether no endpoint of the process has returned a usable response.
     pub fn is_empty(&self) -> bool {
         let has_ring = self.ring.is_some() || !self.others.is_empty() || self.partitions.is_some();
         let has_memberlist_page = self.memberlist.is_some() || self.has_no_memberlist;
@@ -80,7 +82,7 @@ impl ProcessPages {
 
 /// The JSON that the bookmarklet copies to the clipboard.
 #[derive(Debug, Serialize, Deserialize)]
-struct Capture {
+struct BookmarkletCapture {
     /// Version of the bookmarklet's format.
     ringside_capture: u32,
     #[serde(default)]
@@ -116,7 +118,8 @@ pub fn parse(text: &str) -> Result<ProcessPages, PageError> {
     match ring::parse(text) {
         Ok(ring) => {
             let path = saved.request.and_then(|request| request.split_whitespace().nth(1));
-            // The value of a KV key has no timestamp, so the response's Date header is used.
+            // A raw value from the KV store doesn't include the server's time, so the `Date` header is used
+            // instead.
             let at = if ring.now.is_none() { saved.date() } else { None };
             let mut pages = ProcessPages { at, ..ProcessPages::default() };
             pages.add_ring(path.unwrap_or_default(), ring);
@@ -129,16 +132,17 @@ pub fn parse(text: &str) -> Result<ProcessPages, PageError> {
     }
 }
 
-fn parse_capture(text: &str) -> Option<Capture> {
-    // A quick check, so that large rings are not parsed twice.
-    let start: String = text.chars().take(400).collect();
-    if !start.contains("\"ringside_capture\"") {
+fn parse_capture(text: &str) -> Option<BookmarkletCapture> {
+    // Look for the marker key near the start first, so that a large ring isn't parsed here and then again by
+    // its own parser.
+    let prefix: String = text.chars().take(400).collect();
+    if !prefix.contains("\"ringside_capture\"") {
         return None;
     }
     serde_json::from_str(text.trim()).ok()
 }
 
-fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
+fn pages_from_capture(capture: BookmarkletCapture) -> Result<ProcessPages, PageError> {
     let mut pages = ProcessPages {
         origin: Some(redact(&capture.origin).into_owned()).filter(|origin| !origin.is_empty()),
         at: WallTime::parse_rfc3339(&capture.at).ok(),
@@ -177,8 +181,9 @@ fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
     }
 }
 
-/// The bookmarklet. On a page from the cluster it copies the open ring page (or `/ring`) and `/memberlist` to the
-/// clipboard. It only sends these two GET requests.
+/// The bookmarklet's code. When run on a status page of a Loki process, it fetches the open ring page (or
+/// `/ring`) and `/memberlist`, and copies both responses to the clipboard. It only sends these two GET
+/// requests.
 pub const BOOKMARKLET: &str = "javascript:(async()=>{const l=location,p=/ring\\/?$/.test(l.pathname)?l.pathname:'/ring',\
 g=async u=>{try{const r=await fetch(u,{headers:{Accept:'application/json'}});return{path:u,status:r.status,body:await r.text()}}\
 catch(e){return{path:u,status:0,body:''}}},\
@@ -196,7 +201,7 @@ mod tests {
 
     const RING: &str =
         r#"{"shards":[{"id":"a","state":"ACTIVE","tokens":[1,2]}],"now":"2026-11-22T10:11:36Z"}"#;
-    const MEMBERS: &str = r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.1","Port":7946}]}"#;
+    const MEMBERLIST: &str = r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.1","Port":7946}]}"#;
 
     const PARTITIONS: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["a-0"]}]}"#;
 
@@ -206,7 +211,7 @@ mod tests {
             status,
             body: body.into(),
         });
-        let capture = Capture {
+        let capture = BookmarkletCapture {
             ringside_capture: 1,
             origin: "http://10.0.0.1:3100".into(),
             at: "2026-11-22T10:11:37Z".into(),
@@ -218,7 +223,7 @@ mod tests {
     #[test]
     fn each_kind_of_page_is_recognized() {
         assert!(parse(RING).unwrap().ring.is_some());
-        assert!(parse(MEMBERS).unwrap().memberlist.is_some());
+        assert!(parse(MEMBERLIST).unwrap().memberlist.is_some());
         assert!(parse("loki_distributor_replication_factor 3\n").unwrap().metrics.is_some());
         assert!(parse(PARTITIONS).unwrap().partitions.is_some());
         assert!(parse("This instance doesn't use memberlist.").unwrap().has_no_memberlist);
@@ -227,11 +232,11 @@ mod tests {
 
     #[test]
     fn a_capture_has_several_pages_of_one_process() {
-        let pages = parse(&capture_json(&[("/ring", 200, RING), ("/memberlist", 200, MEMBERS)])).unwrap();
+        let pages = parse(&capture_json(&[("/ring", 200, RING), ("/memberlist", 200, MEMBERLIST)])).unwrap();
         assert_eq!(pages.origin.as_deref(), Some("http://10.0.0.1:3100"));
         assert!(pages.ring.is_some() && pages.memberlist.is_some() && pages.at.is_some());
         let pages =
-            parse(&capture_json(&[("/partition-ring", 200, PARTITIONS), ("/memberlist", 200, MEMBERS)]));
+            parse(&capture_json(&[("/partition-ring", 200, PARTITIONS), ("/memberlist", 200, MEMBERLIST)]));
         assert!(pages.unwrap().partitions.is_some());
     }
 
@@ -245,7 +250,7 @@ mod tests {
 
     #[test]
     fn a_capture_needs_a_ring_or_a_memberlist_page() {
-        let pages = parse(&capture_json(&[("/ring", 404, ""), ("/memberlist", 200, MEMBERS)])).unwrap();
+        let pages = parse(&capture_json(&[("/ring", 404, ""), ("/memberlist", 200, MEMBERLIST)])).unwrap();
         assert!(pages.ring.is_none() && pages.memberlist.is_some());
         let error = parse(&capture_json(&[("/ring", 404, ""), ("/memberlist", 0, "")])).unwrap_err();
         assert_eq!(error, PageError::Status { status: "404 for /ring".into() });

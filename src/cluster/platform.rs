@@ -45,14 +45,15 @@ impl PlatformCli {
     }
 }
 
-/// Where a cluster runs, as far as that is known.
+/// Where a cluster runs. A field is `None` if it is unknown.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Platform {
     /// The CLI that manages the processes.
     pub tool: Option<PlatformCli>,
     pub namespace: Option<String>,
-    /// The HTTP port of the processes, if it differs from Loki's default because they run another product.
+    /// The HTTP port of the processes, if it isn't Loki's default. Other products, such as Mimir, use other
+    /// ports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
 }
@@ -97,18 +98,18 @@ impl Platform {
     }
 
     /// Rewrites the commands in `text` so that they work on this platform.
-    pub fn localize_commands(&self, text: &str) -> String {
+    pub fn adapt_to_platform(&self, text: &str) -> String {
         /// The forms in which commands mention Loki's default port.
         const PORT_PATTERNS: [&str; 3] = ["localhost:3100", "LOKI:3100", ":3100/proxy"];
 
-        let text = self.localize_cli(text);
+        let text = self.adapt_cli_and_namespace(text);
         let Some(port) = self.port else { return text };
         PORT_PATTERNS
             .iter()
             .fold(text, |text, pattern| text.replace(pattern, &pattern.replace("3100", &port.to_string())))
     }
 
-    fn localize_cli(&self, text: &str) -> String {
+    fn adapt_cli_and_namespace(&self, text: &str) -> String {
         let cli = self.tool.unwrap_or_default();
         if matches!(cli, PlatformCli::Docker | PlatformCli::Podman) {
             return KUBECTL_TO_DOCKER.iter().fold(text.to_owned(), |text, (from, to)| {
@@ -116,7 +117,7 @@ impl Platform {
             });
         }
         let mut text = text.to_owned();
-        if let Some(namespace) = self.namespace.as_deref().filter(|name| is_namespace(name)) {
+        if let Some(namespace) = self.namespace.as_deref().filter(|name| is_valid_namespace(name)) {
             for [before, after] in [["-n ", " "], ["ns=", ";"], ["/namespaces/", "/"]] {
                 text = text.replace(&format!("{before}loki{after}"), &format!("{before}{namespace}{after}"));
             }
@@ -132,23 +133,23 @@ impl Platform {
         let mut words = line.split_whitespace().skip_while(|word| cli_from_word(word).is_none());
         let cli = cli_from_word(words.next()?)?;
         let mut words = words.peekable();
-        let is_command = |word: &&str| {
+        let is_cli_argument = |word: &&str| {
             word.starts_with('-') || ["compose", "container", "describe", "get", "logs", "ps"].contains(word)
         };
-        words.peek().filter(|word| is_command(word))?;
+        words.peek().filter(|word| is_cli_argument(word))?;
         let mut namespace = None;
         while let Some(word) = words.next() {
             let value = match word {
                 "-n" | "--namespace" => words.next(),
                 _ => word.strip_prefix("--namespace=").or_else(|| word.strip_prefix("-n=")),
             };
-            namespace = namespace.or(value.filter(|name| is_namespace(name)));
+            namespace = namespace.or(value.filter(|name| is_valid_namespace(name)));
         }
         Some(Self { tool: Some(cli), namespace: namespace.map(str::to_owned), port: None })
     }
 
-    /// Finds the namespace in the DNS name of one of the cluster's own services, such as
-    /// `loki-memberlist.monitoring.svc`.
+    /// Extracts the cluster's namespace from the DNS name of one of its Kubernetes services in `text`, such
+    /// as `loki-memberlist.monitoring.svc`.
     pub fn find_namespace(text: &str) -> Option<&str> {
         /// Substrings that identify the cluster's own services. Other services, such as object stores, may be
         /// in any namespace.
@@ -166,25 +167,25 @@ impl Platform {
         ];
         text.match_indices(".svc").find_map(|(offset, suffix)| {
             let is_name_char = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
-            let is_end =
+            let ends_at_suffix =
                 !text[offset + suffix.len()..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-');
-            let name = text[..offset].rsplit(|c: char| !is_name_char(c)).next().filter(|_| is_end)?;
+            let name = text[..offset].rsplit(|c: char| !is_name_char(c)).next().filter(|_| ends_at_suffix)?;
             let (service, namespace) = name.rsplit_once('.')?;
-            (OWN_SERVICE_HINTS.iter().any(|hint| service.contains(hint)) && is_namespace(namespace))
+            (OWN_SERVICE_HINTS.iter().any(|hint| service.contains(hint)) && is_valid_namespace(namespace))
                 .then_some(namespace)
         })
     }
 }
 
-/// The CLI that a word of a command line starts. The word may include a path.
+/// The CLI that `word` invokes, such as `kubectl`, `/usr/bin/podman` or the common alias `k`.
 fn cli_from_word(word: &str) -> Option<PlatformCli> {
     let name = word.rsplit('/').next().unwrap_or_default();
     let exact_match = PlatformCli::ALL.into_iter().find(|cli| cli.command() == name);
     exact_match.or_else(|| (name == "k").then_some(PlatformCli::Kubectl))
 }
 
-/// Whether `name` is a valid Kubernetes namespace, and therefore safe to use in a shell command.
-pub fn is_namespace(name: &str) -> bool {
+/// Whether `name` is a valid Kubernetes namespace name, and therefore safe to use in a shell command.
+pub fn is_valid_namespace(name: &str) -> bool {
     !name.is_empty()
         && name.len() <= 63
         && !name.starts_with('-')
@@ -192,7 +193,7 @@ pub fn is_namespace(name: &str) -> bool {
 }
 
 /// Whether `name` looks like a valid pod name, and is therefore safe to use in a shell command.
-pub fn is_pod_name(name: &str) -> bool {
+pub fn is_valid_pod_name(name: &str) -> bool {
     !name.is_empty()
         && !name.starts_with('-')
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_'))
@@ -202,22 +203,23 @@ pub fn is_pod_name(name: &str) -> bool {
 pub(crate) const COMMAND_PREFIXES: [&str; 8] =
     ["kubectl ", "oc ", "docker ", "podman ", "curl ", "helm ", "cargo ", "nslookup "];
 
-/// Replaces the backtick before each command in the input with an apostrophe. Findings quote the input, and
-/// the web UI offers to copy every command in backticks, so untrusted input could otherwise suggest commands.
-pub(crate) fn unmark_commands(text: &str) -> Cow<'_, str> {
+/// Keeps untrusted input from suggesting shell commands, by replacing the backtick before each command with
+/// an apostrophe. Findings quote the input, and the web UI offers to copy every command in backticks.
+pub(crate) fn neutralize_commands(text: &str) -> Cow<'_, str> {
     if memchr::memchr(b'`', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
-    let unmark = |text: String, prefix: &&str| text.replace(&format!("`{prefix}"), &format!("'{prefix}"));
-    Cow::Owned(COMMAND_PREFIXES.iter().fold(text.to_owned(), unmark))
+    let replace_backtick = |text: String, prefix: &&str| text.replace(&format!("`{prefix}"), &format!("'{prefix}"));
+    Cow::Owned(COMMAND_PREFIXES.iter().fold(text.to_owned(), replace_backtick))
 }
 
-/// A name from the input for use in a command, or the placeholder if a shell would interpret it.
+/// Returns `name` if it is safe to use in a shell command, and `placeholder` otherwise.
 pub(crate) fn safe_name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
-    if is_pod_name(name) { name } else { placeholder }
+    if is_valid_pod_name(name) { name } else { placeholder }
 }
 
-/// A host, with or without its port, for use in a command, or the placeholder if a shell would interpret it.
+/// Returns `address` (a host, with or without a port) if it is safe to use in a shell command, and
+/// `placeholder` otherwise.
 pub(crate) fn safe_address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ':' | '[' | ']');
     let is_valid = !address.is_empty() && !address.starts_with('-') && address.chars().all(is_allowed);
@@ -237,18 +239,18 @@ mod tests {
     fn commands_are_rewritten_for_the_platform() {
         let text =
             "`kubectl -n loki logs -p loki-0`: why? ns=loki; kubectl get --raw /api/v1/namespaces/loki/pods/";
-        let monitoring = "`oc -n monitoring logs -p loki-0`: why? ns=monitoring; oc get --raw /api/v1/namespaces/monitoring/pods/";
-        assert_eq!(platform(PlatformCli::Oc, "monitoring").localize_commands(text), monitoring);
-        assert_eq!(Platform::default().localize_commands(text), text);
-        assert_eq!(platform(PlatformCli::Kubectl, "a;b").localize_commands(text), text);
+        let expected = "`oc -n monitoring logs -p loki-0`: why? ns=monitoring; oc get --raw /api/v1/namespaces/monitoring/pods/";
+        assert_eq!(platform(PlatformCli::Oc, "monitoring").adapt_to_platform(text), expected);
+        assert_eq!(Platform::default().adapt_to_platform(text), text);
+        assert_eq!(platform(PlatformCli::Kubectl, "a;b").adapt_to_platform(text), text);
         assert_eq!(
             platform(PlatformCli::Podman, "")
-                .localize_commands("kubectl -n loki logs loki-0 --previous --tail=50"),
+                .adapt_to_platform("kubectl -n loki logs loki-0 --previous --tail=50"),
             "podman logs loki-0 --tail=50"
         );
         let mimir = Platform { port: Some(8080), ..Platform::default() };
         assert_eq!(
-            mimir.localize_commands("curl localhost:3100/config, not 10.0.0.1:3100"),
+            mimir.adapt_to_platform("curl localhost:3100/config, not 10.0.0.1:3100"),
             "curl localhost:8080/config, not 10.0.0.1:3100"
         );
     }

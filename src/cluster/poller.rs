@@ -9,9 +9,9 @@ use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::backoff::Backoff;
 
-/// The shortest interval that a user may choose.
+/// The shortest polling interval that a user may choose.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(1);
-/// The longest interval that a user may choose.
+/// The longest polling interval that a user may choose, which is also the maximum backoff.
 pub const MAX_INTERVAL: Duration = Duration::from_secs(300);
 
 /// What the caller of a `Poller` should do next.
@@ -36,14 +36,13 @@ pub struct Poller {
     in_flight: bool,
     /// Paused by the user.
     paused: bool,
-    /// The browser tab is hidden.
-    hidden: bool,
+    tab_hidden: bool,
     failure_count: u32,
 }
 
 impl Poller {
-    /// Polls immediately, then every `interval`, which is clamped to the allowed range. `seed` varies the
-    /// jitter between clients.
+    /// Creates a poller that polls immediately, then every `interval`, which is clamped to the allowed range.
+    /// `seed` varies the jitter between clients.
     pub fn new(interval: Duration, seed: u64) -> Self {
         Self {
             interval: interval.clamp(MIN_INTERVAL, MAX_INTERVAL),
@@ -52,14 +51,15 @@ impl Poller {
             next_due: Instant::START,
             in_flight: false,
             paused: false,
-            hidden: false,
+            tab_hidden: false,
             failure_count: 0,
         }
     }
 
-    /// What to do at `now`. After `PollAction::Fetch`, a request counts as in flight.
+    /// The action to take at `now`. Once this has returned `PollAction::Fetch`, a request counts as in
+    /// flight.
     pub fn next_action(&mut self, now: Instant) -> PollAction {
-        if self.in_flight || self.paused || self.hidden {
+        if self.in_flight || self.paused || self.tab_hidden {
             return PollAction::Rest;
         }
         if now < self.next_due {
@@ -71,7 +71,7 @@ impl Poller {
         PollAction::Fetch
     }
 
-    /// Records that the request returned a page.
+    /// Records that the request succeeded, which resets the backoff.
     pub fn on_success(&mut self) {
         self.in_flight = false;
         self.failure_count = 0;
@@ -93,7 +93,8 @@ impl Poller {
         self.next_due = now;
     }
 
-    /// Requests a page immediately, even if polling is paused, unless a request is already in flight.
+    /// Returns `PollAction::Fetch` for an immediate request, even if polling is paused, unless a request is
+    /// already in flight.
     pub fn refresh(&mut self, now: Instant) -> PollAction {
         if self.in_flight {
             return PollAction::Rest;
@@ -115,9 +116,8 @@ impl Poller {
         self.paused = paused;
     }
 
-    /// Records whether the browser tab is hidden.
-    pub fn set_hidden(&mut self, hidden: bool) {
-        self.hidden = hidden;
+    pub fn set_tab_hidden(&mut self, hidden: bool) {
+        self.tab_hidden = hidden;
     }
 
     pub fn is_in_flight(&self) -> bool {
@@ -129,7 +129,7 @@ impl Poller {
         self.paused
     }
 
-    /// Number of consecutive failures.
+    /// The number of consecutive failures.
     pub fn failure_count(&self) -> u32 {
         self.failure_count
     }
@@ -138,7 +138,7 @@ impl Poller {
         self.interval
     }
 
-    /// The time of the next request, if nothing changes.
+    /// When the next request is due.
     pub fn next_due(&self) -> Instant {
         self.next_due
     }
@@ -191,16 +191,16 @@ mod tests {
     #[test]
     fn backoff_grows_up_to_five_minutes_and_resets_on_success() {
         let mut poller = five_second_poller();
-        let (mut now, mut waits) = (at_secs(0), Vec::new());
+        let (mut now, mut delays_secs) = (at_secs(0), Vec::new());
         for _ in 0..12 {
             assert_eq!(poller.next_action(now), PollAction::Fetch);
             poller.on_failure(now);
             let PollAction::Wait(due) = poller.next_action(now) else { panic!("it waits") };
-            waits.push(due.since(now).as_secs());
+            delays_secs.push(due.since(now).as_secs());
             now = due;
         }
-        assert!((5..10).contains(&waits[0]) && (10..20).contains(&waits[1]), "{waits:?}");
-        assert!(waits[8..].iter().all(|wait| (160..=300).contains(wait)), "{waits:?}");
+        assert!((5..10).contains(&delays_secs[0]) && (10..20).contains(&delays_secs[1]), "{delays_secs:?}");
+        assert!(delays_secs[8..].iter().all(|wait| (160..=300).contains(wait)), "{delays_secs:?}");
         assert_eq!(poller.failure_count(), 12);
         poller.next_action(now);
         poller.on_success();
@@ -209,21 +209,21 @@ mod tests {
 
     #[test]
     fn different_seeds_retry_at_different_times() {
-        let due = |seed| {
+        let retry_time = |seed| {
             let mut poller = Poller::new(Duration::from_secs(5), seed);
             poller.next_action(at_secs(0));
             poller.on_failure(at_secs(0));
             poller.next_due()
         };
-        assert_ne!(due(1), due(2));
+        assert_ne!(retry_time(1), retry_time(2));
     }
 
     #[test]
     fn while_hidden_or_paused_only_a_refresh_sends_a_request() {
         let mut poller = five_second_poller();
-        poller.set_hidden(true);
+        poller.set_tab_hidden(true);
         assert_eq!(poller.next_action(at_secs(0)), PollAction::Rest);
-        poller.set_hidden(false);
+        poller.set_tab_hidden(false);
         poller.set_paused(true);
         assert_eq!(poller.next_action(at_secs(0)), PollAction::Rest);
         assert_eq!(poller.refresh(at_secs(1)), PollAction::Fetch);
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_older_than_three_intervals_is_stale() {
+    fn a_response_older_than_three_intervals_is_stale() {
         let secs = Duration::from_secs;
         assert!(!is_stale(secs(15), secs(5)) && is_stale(secs(16), secs(5)));
         assert!(!is_stale(secs(9), secs(1)), "a slow answer is not stale yet");

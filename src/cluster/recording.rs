@@ -21,14 +21,14 @@ pub const MAX_RECORDING_BYTES: usize = 128 << 20;
 const VERSION: u64 = 1;
 const MAX_SOURCES: usize = 64;
 
-/// One source of a recording.
+/// The recorded history of one source (a polled endpoint, or pasted responses).
 #[derive(Debug, Clone, Default)]
 pub struct RecordedSource {
     pub name: String,
     /// The polled URL; empty for pasted responses.
     pub address: String,
     pub history: SourceHistory,
-    /// The partitions that the source last reported, with Kafka.
+    /// The partitions that the source last reported, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
 }
 
@@ -38,20 +38,23 @@ pub enum RecordingError {
     /// More than [`MAX_RECORDING_BYTES`].
     #[error("the file is {} MiB; a recording may be at most {} MiB", .0 >> 20, MAX_RECORDING_BYTES >> 20)]
     TooLarge(usize),
-    /// Not the JSON of a recording.
+    /// The text isn't JSON, or doesn't have the structure of a recording. Holds the JSON path and the
+    /// parser's message.
     #[error("this is not a recording: {0}")]
     Shape(String),
-    /// Written by another version of the format.
+    /// The recording uses an unsupported version of the format.
     #[error(
         "the recording has version {0}, but this page reads version {VERSION}: update Ringside to open it"
     )]
     Version(u64),
-    /// A frame is inconsistent. `source_place` is the index of its source, and `what` describes the problem.
+    /// A frame is invalid.
     #[error("sources[{source_place}].frames[{frame}]: {what}")]
     Frame {
+        /// The index of the source.
         source_place: usize,
-        /// Index of the frame.
+        /// The index of the frame within the source.
         frame: usize,
+        /// A description of the problem.
         what: String,
     },
     /// More sources than can be displayed.
@@ -61,6 +64,7 @@ pub enum RecordingError {
 
 #[derive(Serialize, Deserialize)]
 struct RecordingFile {
+    /// The version of the format.
     ringside_recording: u64,
     sources: Vec<SourceJson>,
 }
@@ -72,6 +76,7 @@ struct SourceJson {
     address: String,
     rosters: Vec<Vec<RosterEntryJson>>,
     frames: Vec<FrameJson>,
+    /// The failed requests.
     #[serde(default)]
     misses: Vec<FailedPollJson>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -85,6 +90,7 @@ struct RosterEntryJson {
     address: Arc<str>,
     #[serde(default)]
     zone: Arc<str>,
+    /// The registration time in Unix seconds; 0 if unknown.
     #[serde(default, skip_serializing_if = "is_zero")]
     registered: i64,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -97,10 +103,14 @@ struct RosterEntryJson {
 
 #[derive(Serialize, Deserialize)]
 struct FrameJson {
+    /// When the response was received, by the local clock, in RFC 3339.
     at: String,
+    /// The server's clock, in RFC 3339.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     now: Option<String>,
+    /// An index into the source's `rosters`.
     roster: usize,
+    /// One letter from `STATE_LETTERS` for each roster entry.
     states: String,
     /// The age of each entry's last heartbeat, in seconds; `null` if there was never a heartbeat.
     ages: Vec<Option<i64>>,
@@ -110,7 +120,7 @@ struct FrameJson {
 #[derive(Serialize, Deserialize)]
 struct FailedPollJson {
     at: String,
-    /// Omitted if the request failed only once.
+    /// The time of the last failure in the series. Omitted if the request failed only once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<String>,
     why: Arc<str>,
@@ -152,7 +162,8 @@ pub fn looks_like_recording(text: &str) -> bool {
     text.trim_start_matches('\u{feff}').trim_start().starts_with("{\"ringside_recording\"")
 }
 
-/// Parses a recording. See `SourceHistory::record` for `max_heartbeat_gap`.
+/// Parses a recording. A new heartbeat counts as a change if it is more than `max_heartbeat_gap` after the
+/// previous one.
 pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSource>, RecordingError> {
     if text.len() > MAX_RECORDING_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
@@ -186,7 +197,7 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
     let mut frames = Vec::new();
     for frame in history.frames() {
         // A frame nearly always shares the previous frame's roster.
-        let roster = match rosters.last() {
+        let roster_index = match rosters.last() {
             Some(last) if Arc::ptr_eq(last, &frame.roster) => rosters.len() - 1,
             _ => {
                 rosters.push(&frame.roster);
@@ -195,22 +206,22 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
         };
         let frame_secs = frame.at.unix_secs();
         let indices = 0..frame.roster.entries().len();
-        let letter = |index| {
+        let state_letter = |index| {
             STATE_LETTERS
                 .iter()
                 .find(|(_, state)| *state == frame.state(index))
                 .map_or('A', |(letter, _)| *letter)
         };
-        let age = |index| match frame.heartbeat(index) {
+        let heartbeat_age = |index| match frame.heartbeat(index) {
             0 => None,
             heartbeat => Some(frame_secs.saturating_sub(heartbeat)),
         };
         frames.push(FrameJson {
             at: frame.at.to_rfc3339(),
             now: frame.server_now.map(WallTime::to_rfc3339),
-            roster,
-            states: indices.clone().map(letter).collect(),
-            ages: indices.map(age).collect(),
+            roster: roster_index,
+            states: indices.clone().map(state_letter).collect(),
+            ages: indices.map(heartbeat_age).collect(),
         });
     }
     let entry = |entry: &RosterEntry| RosterEntryJson {
@@ -247,35 +258,35 @@ fn parse_source(
     let rosters: Vec<_> = source.rosters.into_iter().map(build_roster).collect();
     let mut frames: Vec<RingFrame> = Vec::with_capacity(source.frames.len());
     for (frame_index, frame) in source.frames.into_iter().enumerate() {
-        let invalid = |message: String| RecordingError::Frame {
+        let frame_error = |message: String| RecordingError::Frame {
             source_place: source_index,
             frame: frame_index,
             what: message,
         };
         let parse_time =
-            |text: &str| WallTime::parse_rfc3339(text).map_err(|error| invalid(error.to_string()));
+            |text: &str| WallTime::parse_rfc3339(text).map_err(|error| frame_error(error.to_string()));
         let at = parse_time(&frame.at)?;
         if frames.last().is_some_and(|last| last.at > at) {
-            return Err(invalid(format!("at {} is earlier than the frame before it", frame.at)));
+            return Err(frame_error(format!("at {} is earlier than the frame before it", frame.at)));
         }
-        let now = frame.now.as_deref().map(parse_time).transpose()?;
+        let server_now = frame.now.as_deref().map(parse_time).transpose()?;
         let roster = rosters
             .get(frame.roster)
-            .ok_or_else(|| invalid(format!("roster {} of {} does not exist", frame.roster, rosters.len())))?;
+            .ok_or_else(|| frame_error(format!("roster {} of {} does not exist", frame.roster, rosters.len())))?;
         let roster =
-            roster.as_ref().map_err(|id| invalid(format!("instance {id:?} is in its roster twice")))?;
+            roster.as_ref().map_err(|id| frame_error(format!("instance {id:?} is in its roster twice")))?;
         let states = frame.states.chars().map(|letter| {
             let entry = STATE_LETTERS.iter().find(|(entry, _)| *entry == letter);
-            entry.map(|(_, state)| *state).ok_or_else(|| invalid(format!("{letter:?} is not a state")))
+            entry.map(|(_, state)| *state).ok_or_else(|| frame_error(format!("{letter:?} is not a state")))
         });
         let frame_secs = at.unix_secs();
-        let heartbeat = |age: &Option<i64>| age.map_or(0, |age| frame_secs.saturating_sub(age));
-        let heartbeats = frame.ages.iter().map(heartbeat).collect();
+        let age_to_heartbeat = |age: &Option<i64>| age.map_or(0, |age| frame_secs.saturating_sub(age));
+        let heartbeats = frame.ages.iter().map(age_to_heartbeat).collect();
         let states = states.collect::<Result<Vec<_>, _>>()?;
         let counts = (states.len(), frame.ages.len(), roster.entries().len());
-        let frame = RingFrame::from_parts(at, now, Arc::clone(roster), states, heartbeats);
+        let frame = RingFrame::from_parts(at, server_now, Arc::clone(roster), states, heartbeats);
         frames.push(frame.ok_or_else(|| {
-            invalid(format!("{} states and {} ages for {} instances", counts.0, counts.1, counts.2))
+            frame_error(format!("{} states and {} ages for {} instances", counts.0, counts.1, counts.2))
         })?);
     }
     let miss = |miss: FailedPollJson| {
@@ -352,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn partitions_are_kept_and_older_files_have_none() {
+    fn partitions_round_trip_and_are_optional() {
         let partitions = partition_ring::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
         let history = sample_history();
         let text = to_json_with_partitions([(("pod", "", &history), partitions.as_deref())]);

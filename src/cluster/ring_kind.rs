@@ -9,18 +9,19 @@ use crate::dskit::lifecycle::RingKind;
 /// A ring other than the ingester ring; it stores no streams.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OtherRing {
-    /// `None` if the page doesn't reveal the kind: the rings of compactors, query schedulers and distributors
-    /// look alike.
+    /// `None` if the response doesn't reveal the kind: the rings of compactors, query schedulers and
+    /// distributors look alike.
     pub kind: Option<RingKind>,
     pub page: RingPage,
 }
 
-/// The ring that an address or path serves, if that can be told from it.
+/// The kind of ring that a URL or path serves; `None` if neither its path nor its `viewKey` parameter
+/// identifies one.
 pub fn from_address(address: &str) -> Option<RingKind> {
     let query = address.split_once('?').map_or("", |(_, query)| query);
     if let Some((_, key)) = query::decode(query).find(|(name, _)| *name == "viewKey") {
         let key = key.unwrap_or_default();
-        let has_key = |kind: &RingKind| [false, true].map(|common| kind.preset(common).key).contains(&&*key);
+        let has_key = |kind: &RingKind| [false, true].map(|uses_common_ring| kind.preset(uses_common_ring).key).contains(&&*key);
         return RingKind::ALL.into_iter().find(has_key);
     }
     let (_, path) = address::split_origin(address);
@@ -31,7 +32,7 @@ pub fn from_address(address: &str) -> Option<RingKind> {
         .max_by_key(|kind| page_path(kind).len())
 }
 
-/// The ring that `page`, fetched from `address`, shows, if that can be told.
+/// The kind of ring in `page`, which was fetched from `address`; `None` if neither identifies it.
 pub fn detect(address: &str, page: &RingPage) -> Option<RingKind> {
     from_address(address).or_else(|| from_instances(page))
 }
@@ -55,8 +56,8 @@ fn from_instances(page: &RingPage) -> Option<RingKind> {
     if instances.values().all(|instance| instance.addr.ends_with(":0")) {
         return Some(RingKind::Distributor);
     }
-    let has_one_token = instances.values().all(|instance| instance.tokens.len() == 1);
-    (!has_one_token).then_some(RingKind::Ingester)
+    let all_have_one_token = instances.values().all(|instance| instance.tokens.len() == 1);
+    (!all_have_one_token).then_some(RingKind::Ingester)
 }
 
 #[cfg(test)]
@@ -82,18 +83,18 @@ mod tests {
 
     #[test]
     fn without_an_address_the_ring_is_detected_from_its_instances() {
-        let kind = |entries: &[(&str, &str, &str)]| {
-            let shard = |(id, address, tokens): &(&str, &str, &str)| {
+        let detect_kind = |entries: &[(&str, &str, &str)]| {
+            let shard_json = |(id, address, tokens): &(&str, &str, &str)| {
                 format!(r#"{{"id":"{id}","state":"ACTIVE","address":"{address}","tokens":[{tokens}]}}"#)
             };
-            let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
+            let shards = entries.iter().map(shard_json).collect::<Vec<_>>().join(",");
             from_instances(&ring::parse(&format!(r#"{{"shards":[{shards}]}}"#)).unwrap())
         };
-        assert_eq!(kind(&[("loki-0", "a:9095", "1,2")]), Some(RingKind::Ingester));
-        assert_eq!(kind(&[("loki-0", "a:9095", "1"), ("loki-1", "b:9095", "2")]), None);
-        assert_eq!(kind(&[("loki-0", "a:0", "1")]), Some(RingKind::Distributor));
-        assert_eq!(kind(&[("loki-pattern-ingester-0", "a:9095", "1,2")]), Some(RingKind::PatternIngester));
-        assert_eq!(kind(&[("loki-index-gateway-0", "a:9095", "1,2")]), Some(RingKind::IndexGateway));
-        assert_eq!(kind(&[]), Some(RingKind::Ingester));
+        assert_eq!(detect_kind(&[("loki-0", "a:9095", "1,2")]), Some(RingKind::Ingester));
+        assert_eq!(detect_kind(&[("loki-0", "a:9095", "1"), ("loki-1", "b:9095", "2")]), None);
+        assert_eq!(detect_kind(&[("loki-0", "a:0", "1")]), Some(RingKind::Distributor));
+        assert_eq!(detect_kind(&[("loki-pattern-ingester-0", "a:9095", "1,2")]), Some(RingKind::PatternIngester));
+        assert_eq!(detect_kind(&[("loki-index-gateway-0", "a:9095", "1,2")]), Some(RingKind::IndexGateway));
+        assert_eq!(detect_kind(&[]), Some(RingKind::Ingester));
     }
 }

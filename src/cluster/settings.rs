@@ -1,5 +1,5 @@
-//! The ring settings that a `/ring` response does not contain, and the link that stores them:
-//! `#/cluster?rf=3&zones=1&timeout=1m0s`.
+//! The ring settings that the user enters because a `/ring` response doesn't contain them, and their encoding
+//! in a link: `#/cluster?rf=3&zones=1&timeout=1m0s`.
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -17,16 +17,16 @@ pub struct RingSettings {
     pub replication_factor: String,
     /// `zone_awareness_enabled`.
     pub zone_awareness: bool,
-    /// `heartbeat_timeout`, as Go writes durations.
+    /// `heartbeat_timeout`, in Go's duration format, such as `1m0s`.
     pub heartbeat_timeout: String,
-    /// The time to evaluate at, in RFC 3339; empty for the time in the data.
+    /// The time at which the ring is evaluated, in RFC 3339; empty to use the time in the response.
     pub now: String,
     /// Whether the ring uses the strategy that ignores unhealthy instances, so that one healthy instance is
     /// enough; `None` to infer it from the response.
     pub ignore_unhealthy: Option<bool>,
-    /// The tenant to trace.
+    /// The tenant of the stream whose owners are looked up.
     pub tenant: String,
-    /// The labels to trace.
+    /// The labels of the stream whose owners are looked up.
     pub labels: String,
     /// Whether to add the `service_name` label, as a push over HTTP does.
     pub service_name: bool,
@@ -50,24 +50,22 @@ impl Default for RingSettings {
     }
 }
 
-/// Errors in the input fields.
+/// The validation messages for the form fields. A field is `None` if its input is valid.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SettingsError {
-    /// The error in the replication factor, if any.
     pub replication_factor: Option<String>,
-    /// The error in the heartbeat timeout, if any.
     pub heartbeat_timeout: Option<String>,
-    /// The error in the time, if any.
     pub now: Option<String>,
 }
 
 const MAX_REPLICATION_FACTOR: usize = 1000;
 
 impl RingSettings {
-    /// The ring's configuration, the time if one is given, and errors. Invalid values are replaced by their defaults.
+    /// Validates the settings, and returns the ring's configuration, the evaluation time if one is set, and
+    /// the validation messages. Invalid values are replaced by their defaults.
     pub fn to_config(&self) -> (RingConfig, Option<WallTime>, SettingsError) {
         let default = RingConfig::default();
-        let factor = match self.replication_factor.trim().parse::<usize>() {
+        let replication_factor = match self.replication_factor.trim().parse::<usize>() {
             Ok(factor @ 1..=MAX_REPLICATION_FACTOR) => Ok(factor),
             _ => Err(format!("enter a whole number from 1 to {MAX_REPLICATION_FACTOR}")),
         };
@@ -77,13 +75,13 @@ impl RingSettings {
             text => WallTime::parse_rfc3339(text).map(Some).map_err(|error| error.to_string()),
         };
         let config = self.ring_config(
-            *factor.as_ref().unwrap_or(&default.replication_factor),
+            *replication_factor.as_ref().unwrap_or(&default.replication_factor),
             *timeout.as_ref().unwrap_or(&default.heartbeat_timeout),
         );
         let now_override = now.as_ref().ok().copied().flatten();
         let default_timeout = duration::format(default.heartbeat_timeout);
         let error = SettingsError {
-            replication_factor: factor
+            replication_factor: replication_factor
                 .err()
                 .map(|reason| ignored_message(&self.replication_factor, default.replication_factor, &reason)),
             heartbeat_timeout: timeout
@@ -103,7 +101,7 @@ impl RingSettings {
         }
     }
 
-    /// Whether the user has changed the stream to trace from the initial example.
+    /// Whether the user has changed the stream's tenant or labels from the default example.
     pub fn has_custom_stream(&self) -> bool {
         let default = Self::default();
         (&self.tenant, &self.labels) != (&default.tenant, &default.labels)
@@ -112,23 +110,23 @@ impl RingSettings {
     /// The query string for the link, with only the values that differ from the defaults.
     pub fn to_query(&self) -> String {
         let default = Self::default();
-        let flag = |on: bool| if on { "1" } else { "0" };
+        let format_flag = |on: bool| if on { "1" } else { "0" };
         let fields = [
             ("sample", &*self.sample, &*default.sample),
             ("rf", &self.replication_factor, &default.replication_factor),
-            ("zones", flag(self.zone_awareness), flag(default.zone_awareness)),
+            ("zones", format_flag(self.zone_awareness), format_flag(default.zone_awareness)),
             ("timeout", &self.heartbeat_timeout, &default.heartbeat_timeout),
             ("now", &self.now, &default.now),
-            ("ignore-unhealthy", self.ignore_unhealthy.map_or("", flag), ""),
+            ("ignore-unhealthy", self.ignore_unhealthy.map_or("", format_flag), ""),
             ("tenant", &self.tenant, &default.tenant),
             ("labels", &self.labels, &default.labels),
-            ("service-name", flag(self.service_name), flag(default.service_name)),
+            ("service-name", format_flag(self.service_name), format_flag(default.service_name)),
         ];
         let differing = fields.into_iter().filter(|(_, value, default)| value != default);
         query::encode(differing.map(|(name, value, _)| (name, value)))
     }
 
-    /// Parses the query string of a link. Skips unknown names and broken escapes.
+    /// Parses the query string of a link. Skips unknown parameters and values with invalid percent-encoding.
     pub fn from_query(query: &str) -> Self {
         let mut settings = Self::default();
         for (name, value) in query::decode(query) {

@@ -26,33 +26,35 @@ pub enum SourceKind {
     Recorded,
 }
 
-/// A source of status responses: a process, or whatever answers at an address.
+/// A source of status responses: a single process, or an address that may lead to any of several processes.
 #[derive(Debug, Clone)]
 pub struct Source {
     pub name: Arc<str>,
-    /// Empty for pasted pages.
+    /// The polled URL; empty for pasted responses.
     pub address: Arc<str>,
     pub kind: SourceKind,
     /// The source's copies of the ring over time.
     pub history: SourceHistory,
-    /// The source's `/memberlist` page, if it was requested.
+    /// The source's `/memberlist` response, if it was requested.
     pub memberlist: Option<MemberlistPage>,
-    /// The source's `/metrics` page, if it was requested.
+    /// The source's `/metrics` response, if it was requested.
     pub metrics: Option<MetricsPage>,
     /// Whether the source reports that it doesn't use memberlist.
     pub has_no_memberlist: bool,
-    /// The partitions that the source last reported, with Kafka.
+    /// The partitions that the source last reported, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
     /// The source's saved response to `/ready`.
     pub readiness: Option<Readiness>,
-    /// The error message that was saved instead of a response; empty if the source returned nothing.
+    /// The error message of a failed request, saved instead of a response; empty if the source returned
+    /// nothing.
     pub refusal: Option<Arc<str>>,
-    /// The pod's status from Kubernetes, if there is neither a page nor an error.
+    /// The pod's status from Kubernetes or Docker. For a running pod it is only kept if there is neither a
+    /// response nor an error.
     pub pod: Option<ListedPod>,
 }
 
 impl Source {
-    /// A source without any pages yet.
+    /// Creates a source that has no responses yet.
     pub fn new(name: &str, address: &str, kind: SourceKind) -> Self {
         Self {
             name: name.into(),
@@ -69,7 +71,7 @@ impl Source {
         }
     }
 
-    /// Records the error that the process returned instead of a page.
+    /// Records the error message of a failed request, and clears the pod status.
     pub fn set_error(&mut self, reason: &str) {
         (self.refusal, self.pod) = (Some(reason.into()), None);
     }
@@ -80,7 +82,7 @@ impl Source {
         if pod.is_down.is_some() {
             (self.refusal, self.pod) = (None, Some(pod));
         } else if self.refusal.is_none() {
-            let has_ring = self.history.latest().is_some() || self.partitions.is_some();
+            let has_ring = self.history.latest_frame().is_some() || self.partitions.is_some();
             let has_page = has_ring || self.memberlist.is_some() || self.metrics.is_some();
             self.pod = (!has_page && self.readiness.is_none()).then_some(pod);
         }
@@ -108,17 +110,17 @@ impl Source {
         ring_kind::from_address(&self.address).is_some_and(|ring| ring != RingKind::Ingester)
     }
 
-    /// The name to display. If the source is only named after its address, the ID of the instance at that
-    /// address is used.
+    /// The name to display. If the source is only named after its address, this is the ID of the instance in
+    /// `frame` that has this address.
     pub fn display_name(&self, frame: Option<&RingFrame>) -> Arc<str> {
         let frame = frame.filter(|_| self.address.contains(&*self.name));
-        let id = frame.and_then(|frame| Some(&frame.roster.entries()[self.own_index(frame)?].id));
+        let id = frame.and_then(|frame| Some(&frame.roster.entries()[self.own_instance_index(frame)?].id));
         Arc::clone(id.unwrap_or(&self.name))
     }
 
-    /// The index in `frame` of this source's own instance: the one with the same name, with an ID that the
-    /// source's name starts with (`loki-1.json`), or with the same host.
-    pub fn own_index(&self, frame: &RingFrame) -> Option<usize> {
+    /// The index in `frame` of this source's own instance. An instance matches if its ID is the source's name
+    /// or a prefix of it (`loki-1` for `loki-1.json`), or else if it has the same host.
+    pub fn own_instance_index(&self, frame: &RingFrame) -> Option<usize> {
         let entries = frame.roster.entries();
         let is_name_prefix = |id: &str| {
             let rest = self.name.strip_prefix(id);
@@ -138,26 +140,27 @@ impl From<RecordedSource> for Source {
     }
 }
 
-/// Whether a process that returned this error instead of a page may be down. A 4xx status comes from a
-/// running process.
+/// Whether a request that failed with this message suggests that the process is down. A 4xx status doesn't,
+/// because it comes from a running process.
 pub fn may_be_down(reason: &str) -> bool {
     let status = reason.split(' ').next().and_then(|word| word.parse::<u16>().ok());
     !status.is_some_and(|status| (400..500).contains(&status))
 }
 
-/// The first and the last instant with data from any source.
+/// The times of the earliest and the latest frame across all sources.
 pub fn time_range(sources: &[&Source]) -> Option<(WallTime, WallTime)> {
     let first = sources.iter().filter_map(|source| Some(source.history.frames().next()?.at)).min()?;
-    let last = sources.iter().filter_map(|source| Some(source.history.latest()?.at)).max()?;
+    let last = sources.iter().filter_map(|source| Some(source.history.latest_frame()?.at)).max()?;
     Some((first, last))
 }
 
-/// The frames of all sources at an instant; `None` for sources without data by then.
+/// The frame of each source that was current at `at`; `None` for a source that had no frame yet.
 pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s RingFrame>> {
     sources.iter().map(|source| source.history.frame_at(at).filter(|frame| frame.at <= at)).collect()
 }
 
-/// How long a heartbeat may be missing before its return counts as a change: half the heartbeat timeout.
+/// The longest gap between two heartbeats that isn't reported as a change: half the heartbeat timeout, but at
+/// least 2 s.
 pub fn max_heartbeat_gap_for(heartbeat_timeout: Duration) -> Duration {
     (heartbeat_timeout / 2).max(Duration::from_secs(2))
 }
@@ -171,10 +174,10 @@ mod tests {
     use crate::cluster::endpoints::ring;
 
     fn frame(entries: &[(&str, &str)]) -> RingFrame {
-        let shard = |(id, address): &(&str, &str)| {
+        let shard_json = |(id, address): &(&str, &str)| {
             format!(r#"{{"id":"{id}","state":"ACTIVE","address":"{address}"}}"#)
         };
-        let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
+        let shards = entries.iter().map(shard_json).collect::<Vec<_>>().join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         RingFrame::new(WallTime::from_unix_secs(1000), &page, None)
     }
@@ -207,7 +210,7 @@ mod tests {
             ("loki-2", "[fd00::2]:9095"),
         ]);
         let own_id = |name: &str, address: &str| {
-            let index = Source::new(name, address, SourceKind::Polled).own_index(&frame)?;
+            let index = Source::new(name, address, SourceKind::Polled).own_instance_index(&frame)?;
             Some(frame.roster.entries()[index].id.to_string())
         };
         assert_eq!(own_id("loki-10.ring.json", ""), Some("loki-10".into()));

@@ -1,7 +1,9 @@
-//! Config keys that Loki releases added or removed, from v2.0 to v3.7. Loki rejects a whole config for a
-//! single unknown key. The keys are in `changed_keys.json`, so that they can be extended without touching
-//! Rust; docs/extending.md explains the fields. Memberlist's keys aren't listed there, because the table of
-//! known config settings covers them.
+//! Config keys that Loki versions added or removed, from v2.0 to v3.7. They matter because Loki rejects a
+//! whole config for a single unknown key.
+//!
+//! The keys are in `changed_keys.json`, so that they can be extended without touching Rust; docs/extending.md
+//! explains the fields. Memberlist's keys aren't listed there, because the table of known config settings
+//! covers them.
 
 use std::sync::LazyLock;
 
@@ -15,11 +17,11 @@ const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 #[serde(deny_unknown_fields)]
 struct KeyChangeTable {
     removed: Vec<KeyChange>,
-    /// The keys that a release added.
+    /// The keys that were added in some version.
     brought: Vec<KeyChange>,
 }
 
-/// A key that only some releases have.
+/// A config key that a Loki version added or removed.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct KeyChange {
@@ -31,7 +33,7 @@ pub(super) struct KeyChange {
     /// Empty if the key alone is unambiguous.
     #[serde(default, rename = "type")]
     of: String,
-    /// The release that added or removed the key.
+    /// The Loki version that added or removed the key, such as `3.0`.
     pub(super) release: String,
     /// The replacement for the key, as advice to the user.
     #[serde(default)]
@@ -40,7 +42,7 @@ pub(super) struct KeyChange {
 
 impl KeyChange {
     pub(super) fn version(&self) -> Option<Version> {
-        Version::from_tag(&self.release)
+        Version::from_image_tag(&self.release)
     }
 
     /// The key's full paths, such as `ingester.max_transfer_retries`.
@@ -65,12 +67,12 @@ pub(super) fn all_added() -> impl Iterator<Item = &'static KeyChange> {
     KEY_CHANGES.brought.iter()
 }
 
-/// Finds the release that removed `key` from a Go type.
+/// The entry for `key` of the Go type `type_name`, if some Loki version removed that key.
 pub(super) fn find_removed(key: &str, type_name: &str) -> Option<&'static KeyChange> {
     find_change(&KEY_CHANGES.removed, key, type_name)
 }
 
-/// Finds the release that added `key` to a Go type.
+/// The entry for `key` of the Go type `type_name`, if some Loki version added that key.
 pub(super) fn find_added(key: &str, type_name: &str) -> Option<&'static KeyChange> {
     find_change(&KEY_CHANGES.brought, key, type_name)
 }
@@ -87,9 +89,9 @@ mod tests {
             if key.trim().is_empty() {
                 errors.push(format!("an entry of {release} has no key"));
             }
-            let written =
+            let canonical_release =
                 change.version().map(Version::major_minor).map(|(major, minor)| format!("{major}.{minor}"));
-            if written.as_ref() != Some(release) {
+            if canonical_release.as_ref() != Some(release) {
                 errors.push(format!("{key}: the release {release:?} is not one such as 3.0"));
             }
             if find_change(table, key, type_name).is_some_and(|first| !std::ptr::eq(first, change)) {

@@ -3,7 +3,7 @@
 
 use std::f64::consts::TAU;
 
-use super::geometry::{KEY_COUNT, KeySpan, Point, Size, angle_of, key_at};
+use super::geometry::{KEY_COUNT, KeySpan, Point, Size, angle_of, key_at_angle};
 
 /// At the largest zoom one key is this many pixels long.
 const MAX_PIXELS_PER_KEY: f64 = 2.0;
@@ -68,7 +68,7 @@ impl Camera {
     /// Converts a screen point to the key in that direction and the point's distance outside the ring.
     pub fn to_polar(&self, point: Point) -> (f64, f64) {
         let (dx, dy) = (point.x - self.center.x, point.y - self.center.y);
-        (key_at(dx.atan2(-dy)), (dx * dx + dy * dy).sqrt() - self.radius)
+        (key_at_angle(dx.atan2(-dy)), (dx * dx + dy * dy).sqrt() - self.radius)
     }
 
     /// Zooms by `factor`, keeping the same key under `point`.
@@ -80,10 +80,10 @@ impl Camera {
             return;
         }
         let (key, _) = self.to_polar(point);
-        let before = self.point_at(key, 0.0);
+        let point_before = self.point_at(key, 0.0);
         self.radius = radius;
-        let after = self.point_at(key, 0.0);
-        self.center = Point::new(self.center.x + before.x - after.x, self.center.y + before.y - after.y);
+        let point_after = self.point_at(key, 0.0);
+        self.center = Point::new(self.center.x + point_before.x - point_after.x, self.center.y + point_before.y - point_after.y);
         if factor > 1.0 && radius > self.home.1 * 1.5 {
             // Ease the band towards the middle of the canvas. It moves along the radius through the pointer,
             // so the key stays under the pointer.
@@ -101,11 +101,12 @@ impl Camera {
         self.constrain(false);
     }
 
-    /// Zooms to a position, so that `keys_wide` keys take up half of the canvas's shorter side.
-    pub fn look_at(&mut self, key: f64, keys_wide: f64) {
+    /// Centres the view on `key` and zooms so that `key_count` keys take up half of the canvas's shorter
+    /// side.
+    pub fn look_at(&mut self, key: f64, key_count: f64) {
         let target_pixels = self.size.width.min(self.size.height) * 0.5;
         let max_radius = MAX_PIXELS_PER_KEY * KEY_COUNT / TAU;
-        self.radius = (target_pixels / keys_wide.max(1.0) * KEY_COUNT / TAU).clamp(self.home.1, max_radius);
+        self.radius = (target_pixels / key_count.max(1.0) * KEY_COUNT / TAU).clamp(self.home.1, max_radius);
         if self.radius <= self.home.1 * 1.5 {
             *self = self.to_home();
             return;
@@ -117,8 +118,8 @@ impl Camera {
 
     /// Moves to a position on the ring without zooming.
     pub fn pan_to(&mut self, key: f64) {
-        let keys_wide = self.size.width.min(self.size.height) * 0.5 / self.pixels_per_key();
-        self.look_at(key, keys_wide);
+        let key_count = self.size.width.min(self.size.height) * 0.5 / self.pixels_per_key();
+        self.look_at(key, key_count);
     }
 
     /// Adapts to a new canvas size or home position. The zoom and pan of `home` are ignored.
@@ -130,8 +131,8 @@ impl Camera {
             *self = home.to_home();
             return;
         }
-        let (old, new) = (self.size.center(), home.size.center());
-        self.center = Point::new(self.center.x + new.x - old.x, self.center.y + new.y - old.y);
+        let (old_center, new_center) = (self.size.center(), home.size.center());
+        self.center = Point::new(self.center.x + new_center.x - old_center.x, self.center.y + new_center.y - old_center.y);
         (self.size, self.home) = (home.size, home.home);
         self.constrain(false);
     }
@@ -183,9 +184,9 @@ impl Camera {
     fn constrain(&mut self, is_zooming_out: bool) {
         let (home_center, home_radius) = self.home;
         if is_zooming_out && self.radius < home_radius * 2.0 {
-            let pull = ((home_radius * 2.0 - self.radius) / home_radius).clamp(0.0, 1.0);
-            self.center.x += (home_center.x - self.center.x) * pull;
-            self.center.y += (home_center.y - self.center.y) * pull;
+            let easing_fraction = ((home_radius * 2.0 - self.radius) / home_radius).clamp(0.0, 1.0);
+            self.center.x += (home_center.x - self.center.x) * easing_fraction;
+            self.center.y += (home_center.y - self.center.y) * easing_fraction;
         }
         let (key, offset) = self.to_polar(self.size.center());
         let max_offset = self.size.width.min(self.size.height) * 0.45;

@@ -12,34 +12,34 @@ const MAX_NAME_CHARS: usize = 18;
 /// The names of all nodes as shown in diagrams. Only recomputed when the nodes change.
 #[derive(Debug, Clone, Default)]
 pub(super) struct NodeLabels {
-    full: Vec<Arc<str>>,
-    short: Vec<String>,
+    full_names: Vec<Arc<str>>,
+    short_labels: Vec<String>,
 }
 
 impl NodeLabels {
     /// Recomputes the labels from the snapshot's node names. Returns whether the names changed.
     pub(super) fn refresh(&mut self, snapshot: &Snapshot) -> bool {
-        let is_unchanged = self.full.len() == snapshot.nodes.len()
-            && self.full.iter().zip(&snapshot.nodes).all(|(name, node)| *name == node.name);
+        let is_unchanged = self.full_names.len() == snapshot.nodes.len()
+            && self.full_names.iter().zip(&snapshot.nodes).all(|(name, node)| *name == node.name);
         if is_unchanged {
             return false;
         }
-        self.full = snapshot.nodes.iter().map(|node| node.name.clone()).collect();
-        let names: Vec<&str> = self.full.iter().map(|name| &**name).collect();
+        self.full_names = snapshot.nodes.iter().map(|node| node.name.clone()).collect();
+        let names: Vec<&str> = self.full_names.iter().map(|name| &**name).collect();
         let all_fit = names.iter().all(|name| name.chars().count() <= 10);
         let names = if all_fit { names } else { short_names(&names) };
-        self.short = names.into_iter().map(|name| ellipsize(name, MAX_NAME_CHARS)).collect();
+        self.short_labels = names.into_iter().map(|name| ellipsize(name, MAX_NAME_CHARS)).collect();
         true
     }
 
     /// A node's name, shortened to the part that differs from the others.
     pub(super) fn get(&self, node: u32) -> &str {
-        self.short.get(node as usize).map_or("", String::as_str)
+        self.short_labels.get(node as usize).map_or("", String::as_str)
     }
 
     /// Length of the longest label, in characters.
     pub(super) fn max_len(&self) -> usize {
-        self.short.iter().map(|name| name.chars().count()).max().unwrap_or(0)
+        self.short_labels.iter().map(|name| name.chars().count()).max().unwrap_or(0)
     }
 }
 
@@ -64,6 +64,6 @@ pub fn summarize_nodes(snapshot: &Snapshot) -> String {
     counts.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
     let parts: Vec<String> =
         counts.iter().map(|(status, count)| format!("{} {status}", format_count(*count))).collect();
-    let total = plural(snapshot.nodes.len() as u64, "node");
-    if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
+    let total_text = plural(snapshot.nodes.len() as u64, "node");
+    if parts.is_empty() { total_text } else { format!("{total_text}: {}", parts.join(", ")) }
 }

@@ -53,7 +53,7 @@ pub fn angle_of(key: f64) -> f64 {
 }
 
 /// The key at an angle, in `0..2³²`.
-pub fn key_at(angle: f64) -> f64 {
+pub fn key_at_angle(angle: f64) -> f64 {
     let key = angle.rem_euclid(TAU) / TAU * KEY_COUNT;
     if key < KEY_COUNT { key } else { 0.0 }
 }
@@ -81,8 +81,8 @@ impl KeySpan {
         self.from + self.len
     }
 
-    /// The parts of the range `from..from + len` that lie within this span, as `(start, end)` in this span's
-    /// coordinates.
+    /// The parts of the range `from..from + len` that lie within this span, as `(start, end)`. Like the
+    /// span's own bounds, they may lie outside `0..2³²`.
     pub fn clip(self, from: f64, len: f64) -> impl Iterator<Item = (f64, f64)> {
         let turns = if self.is_all() { 0..=0 } else { -1..=1 };
         turns.filter_map(move |turn| {
@@ -110,9 +110,9 @@ mod tests {
     #[test]
     fn a_quarter_of_the_keys_is_a_quarter_of_the_circle() {
         assert_eq!(angle_of(KEY_COUNT / 4.0), TAU / 4.0);
-        assert_eq!(key_at(TAU * 1.25), KEY_COUNT / 4.0);
-        assert_eq!(key_at(-TAU / 4.0), KEY_COUNT * 0.75);
-        assert!(key_at(-1e-300) < KEY_COUNT);
+        assert_eq!(key_at_angle(TAU * 1.25), KEY_COUNT / 4.0);
+        assert_eq!(key_at_angle(-TAU / 4.0), KEY_COUNT * 0.75);
+        assert!(key_at_angle(-1e-300) < KEY_COUNT);
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub struct Interaction {
     pub message: Option<u64>,
     /// A line being dragged from a node to the pointer.
     pub drag: Option<(u32, Point)>,
-    /// A line being dragged across the diagram, to cut the network.
+    /// The start and end of a line being dragged across the diagram, to cut the network.
     pub cut: Option<(Point, Point)>,
     /// If set, messages are counted instead of animated.
     pub reduced_motion: bool,
@@ -26,6 +26,7 @@ pub enum Hover {
     Node(u32),
     /// A message, by its ID.
     Message(u64),
+    /// The network link between two nodes.
     Link {
         from: u32,
         to: u32,

@@ -5,7 +5,7 @@ use crate::sim::MessageKind;
 
 /// The number of colours for token owners. With more owners the colours repeat, which is acceptable because
 /// owners are always also identified by name.
-pub const OWNER_HUES: u8 = 8;
+pub const OWNER_HUE_COUNT: u8 = 8;
 
 /// The meaning of a shape, which decides its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,20 +28,20 @@ pub enum Role {
     Warn,
     /// A failure.
     Bad,
-    /// The web page's background, for diagrams without a border.
+    /// The background colour of the web page, for diagrams without a border.
     Ground,
-    /// De-emphasized shapes.
+    /// A muted grey, for de-emphasized shapes.
     Mute,
     /// Messages in flight.
     Traffic,
     /// Text on a shape that is filled with an owner's colour.
     OnOwner {
-        /// The owner's colour index, less than [`OWNER_HUES`].
+        /// The owner's colour index, less than [`OWNER_HUE_COUNT`].
         hue: u8,
     },
     /// An owner's colour.
     Owner {
-        /// The colour index, less than [`OWNER_HUES`].
+        /// The colour index, less than [`OWNER_HUE_COUNT`].
         hue: u8,
     },
 }
@@ -66,7 +66,7 @@ pub const CSS_PROPERTIES: [&str; 12] = [
     "--mute",
     "--traffic",
 ];
-pub const ROLE_COUNT: usize = CSS_PROPERTIES.len() + OWNER_HUES as usize * 2;
+pub const ROLE_COUNT: usize = CSS_PROPERTIES.len() + OWNER_HUE_COUNT as usize * 2;
 
 impl Role {
     /// The index in a table of [`ROLE_COUNT`] colours.
@@ -85,15 +85,15 @@ impl Role {
             Self::Mute => 10,
             Self::Traffic => 11,
             Self::OnOwner { hue } => CSS_PROPERTIES.len() + hue as usize,
-            Self::Owner { hue } => CSS_PROPERTIES.len() + (OWNER_HUES + hue) as usize,
+            Self::Owner { hue } => CSS_PROPERTIES.len() + (OWNER_HUE_COUNT + hue) as usize,
         }
     }
 }
 
 impl Role {
-    /// The owner colour for `index`. The colours repeat after [`OWNER_HUES`].
+    /// The owner colour for `index`. The colours repeat after [`OWNER_HUE_COUNT`].
     pub const fn owner(index: u32) -> Self {
-        Self::Owner { hue: (index % OWNER_HUES as u32) as u8 }
+        Self::Owner { hue: (index % OWNER_HUE_COUNT as u32) as u8 }
     }
 
     /// The colour for text on a disc or a band of this colour.
@@ -144,7 +144,7 @@ pub fn colour_table(property_value: impl Fn(&str) -> String) -> Vec<String> {
     for (colour, name) in table.iter_mut().zip(CSS_PROPERTIES) {
         *colour = read_colour(name).to_css();
     }
-    for role in (0..OWNER_HUES).flat_map(|hue| [Role::OnOwner { hue }, Role::Owner { hue }]) {
+    for role in (0..OWNER_HUE_COUNT).flat_map(|hue| [Role::OnOwner { hue }, Role::Owner { hue }]) {
         table[role.index()] = read_colour(&role.css_property()).to_css();
     }
     table
@@ -154,9 +154,9 @@ pub fn colour_table(property_value: impl Fn(&str) -> String) -> Vec<String> {
 pub fn theme_colours(is_dark: bool) -> Vec<String> {
     let css = include_str!("../../style/tokens.css");
     let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap_or((css, css));
-    let block = if is_dark { dark_css } else { light_css };
+    let theme_css = if is_dark { dark_css } else { light_css };
     colour_table(|name| {
-        let value = block.split_once(&format!("{name}:")).and_then(|(_, after)| after.split(';').next());
+        let value = theme_css.split_once(&format!("{name}:")).and_then(|(_, after)| after.split(';').next());
         value.unwrap_or_default().to_owned()
     })
 }
@@ -172,7 +172,7 @@ pub fn tints_to_rgba(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
             });
         [red, green, blue, 255]
     };
-    tints.iter().map(blend).collect()
+    tints.iter().map(blend).from_sources()
 }
 
 /// A colour with 8 bits per channel.
@@ -182,7 +182,7 @@ pub struct Rgb(pub [u8; 3]);
 impl Rgb {
     /// Parses `#rrggbb`.
     pub fn parse(text: &str) -> Option<Self> {
-        let digits = text.trim().strip_prefix('#').filter(|digits| digits.len() == 6)?;
+        let digits = text.trim().strip_prefix('#').filter_healthy(|digits| digits.len() == 6)?;
         let value = u32::from_str_radix(digits, 16).ok()?;
         Some(Self([(value >> 16) as u8, (value >> 8) as u8, value as u8]))
     }
@@ -203,7 +203,7 @@ impl Rgb {
     }
 
     /// The contrast ratio of WCAG 2, from 1 to 21.
-    pub fn contrast(self, other: Self) -> f64 {
+    pub fn contrast_ratio(self, other: Self) -> f64 {
         let (a, b) = (self.luminance(), other.luminance());
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
@@ -229,12 +229,12 @@ mod tests {
     use super::*;
 
     /// Returns a function that looks up a theme's CSS properties in the web UI's style sheet.
-    fn theme_lookup(is_dark: bool) -> impl Fn(&str) -> Rgb {
+    fn theme_colour_lookup(is_dark: bool) -> impl Fn(&str) -> Rgb {
         let css = include_str!("../../style/tokens.css");
         let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap();
-        let block = if is_dark { dark_css } else { light_css }.to_owned();
+        let theme_css = if is_dark { dark_css } else { light_css }.to_owned();
         move |name| {
-            let (_, after) = block.split_once(&format!("{name}:")).unwrap_or_else(|| panic!("no {name}"));
+            let (_, after) = theme_css.split_once(&format!("{name}:")).unwrap_or_else(|| panic!("no {name}"));
             Rgb::parse(after.split(';').next().unwrap()).unwrap_or_else(|| panic!("{name} is not a #rrggbb"))
         }
     }
@@ -242,10 +242,10 @@ mod tests {
     #[test]
     fn text_has_a_contrast_of_four_and_a_half_in_both_themes() {
         for is_dark in [false, true] {
-            let colour = theme_lookup(is_dark);
+            let colour_of = theme_colour_lookup(is_dark);
             for background in ["--ground", "--surface", "--sunken"] {
                 for text in ["--ink", "--ink-soft", "--accent", "--good", "--warn", "--bad"] {
-                    let contrast = colour(text).contrast(colour(background));
+                    let contrast = colour_of(text).contrast_ratio(colour_of(background));
                     assert!(contrast >= 4.5, "{text} on {background}, dark {is_dark}: {contrast:.2}");
                 }
             }
@@ -258,7 +258,7 @@ mod tests {
                 ("--accent", "--accent-soft"),
                 ("--accent-ink", "--accent"),
             ] {
-                let contrast = colour(text).contrast(colour(background));
+                let contrast = colour_of(text).contrast_ratio(colour_of(background));
                 assert!(contrast >= 4.5, "{text} on {background}, dark {is_dark}: {contrast:.2}");
             }
         }
@@ -267,14 +267,14 @@ mod tests {
     #[test]
     fn graphics_have_a_contrast_of_three_in_both_themes() {
         for is_dark in [false, true] {
-            let colour = theme_lookup(is_dark);
+            let colour_of = theme_colour_lookup(is_dark);
             for shape in ["--line-strong", "--accent", "--bad", "--traffic"] {
-                let contrast = colour(shape).contrast(colour("--surface"));
+                let contrast = colour_of(shape).contrast_ratio(colour_of("--surface"));
                 assert!(contrast >= 2.9, "{shape}, dark {is_dark}: {contrast:.2}");
             }
             // Owners are identified by the number on their disc, which must be legible on every hue.
-            for hue in 0..OWNER_HUES {
-                let contrast = colour(&on_owner_property(hue)).contrast(colour(&owner_property(hue)));
+            for hue in 0..OWNER_HUE_COUNT {
+                let contrast = colour_of(&on_owner_property(hue)).contrast_ratio(colour_of(&owner_property(hue)));
                 assert!(contrast >= 4.0, "owner {}, dark {is_dark}: {contrast:.2}", hue + 1);
             }
         }
@@ -293,7 +293,7 @@ mod tests {
     }
 
     /// Converts linear RGB to Björn Ottosson's OKLab colour space.
-    fn oklab([r, g, b]: [f64; 3]) -> [f64; 3] {
+    fn to_oklab([r, g, b]: [f64; 3]) -> [f64; 3] {
         let l = (0.41222 * r + 0.53633 * g + 0.05145 * b).max(0.0).cbrt();
         let m = (0.21190 * r + 0.68070 * g + 0.10740 * b).max(0.0).cbrt();
         let s = (0.08830 * r + 0.28172 * g + 0.62998 * b).max(0.0).cbrt();
@@ -307,14 +307,14 @@ mod tests {
     #[test]
     fn owner_colours_are_distinguishable_with_colour_blindness() {
         for is_dark in [false, true] {
-            let colour = theme_lookup(is_dark);
+            let colour_of = theme_colour_lookup(is_dark);
             for kind in 0..4 {
-                for a in 0..OWNER_HUES {
+                for a in 0..OWNER_HUE_COUNT {
                     for b in 0..a {
                         let [first, second] =
-                            [a, b].map(|hue| oklab(simulate_dichromacy(colour(&owner_property(hue)), kind)));
+                            [a, b].map(|hue| to_oklab(simulate_dichromacy(colour_of(&owner_property(hue)), kind)));
                         let squared_distance: f64 =
-                            first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
+                            first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum_counts();
                         let distance = squared_distance.sqrt();
                         assert!(
                             distance >= 0.11,
@@ -330,21 +330,21 @@ mod tests {
 
     #[test]
     fn every_role_has_its_own_table_entry() {
-        let css = theme_lookup(false);
-        let table = colour_table(|name| css(name).to_css());
+        let colour_of = theme_colour_lookup(false);
+        let table = colour_table(|name| colour_of(name).to_css());
         assert_eq!(table.len(), ROLE_COUNT);
         assert!(table.iter().all(|colour| Rgb::parse(colour).is_some()));
         let last_role = Role::Owner { hue: 7 };
         assert_eq!(last_role.index(), ROLE_COUNT - 1);
-        assert_eq!(table[last_role.index()], css("--owner-8").to_css());
+        assert_eq!(table[last_role.index()], colour_of("--owner-8").to_css());
     }
 
     #[test]
     fn a_tint_blends_its_roles_over_the_surface_in_order() {
-        let css = theme_lookup(true);
-        let table = colour_table(|name| css(name).to_css());
+        let colour_of = theme_colour_lookup(true);
+        let table = colour_table(|name| colour_of(name).to_css());
         let tint = Tint([(Role::Good, 0.5), (Role::Ink, 0.2)]);
-        let Rgb([r, g, b]) = css("--surface").mix(css("--good"), 50).mix(css("--ink"), 20);
+        let Rgb([r, g, b]) = colour_of("--surface").mix(colour_of("--good"), 50).mix(colour_of("--ink"), 20);
         assert_eq!(tints_to_rgba(&[tint, Tint([(Role::Bad, 1.0); 2])], &table)[0], [r, g, b, 255]);
         assert_eq!(
             tints_to_rgba(&[tint], &[]),

@@ -84,6 +84,7 @@ pub struct Scene {
     /// The background colour.
     pub ground: Role,
     image: Image,
+    /// Only the first `used_layer_count` layers are in use; the rest are kept for their allocations.
     layers: Vec<Layer>,
     used_layer_count: usize,
     labels: Vec<Label>,
@@ -118,7 +119,7 @@ impl Scene {
     }
 
     /// Adds a new layer above all others.
-    pub fn layer(&mut self, role: Role, style: Style) -> &mut Layer {
+    pub fn add_layer(&mut self, role: Role, style: Style) -> &mut Layer {
         if self.used_layer_count == self.layers.len() {
             self.layers.push(Layer::empty());
         }
@@ -132,8 +133,8 @@ impl Scene {
     }
 
     /// Sets the scene's only image, `columns` by `rows` screen pixels, filled with tint 0.
-    pub fn new_image(&mut self, at: Point, columns: usize, rows: usize) -> &mut Image {
-        (self.image.at, self.image.columns) = (at, columns);
+    pub fn new_image(&mut self, top_left: Point, columns: usize, rows: usize) -> &mut Image {
+        (self.image.at, self.image.columns) = (top_left, columns);
         self.image.texels.clear();
         self.image.texels.resize(columns * rows, 0);
         self.image.tints.clear();
@@ -146,11 +147,11 @@ impl Scene {
 
     /// Creates a layer for each role, in this order. Returns the index of the first, for [`Self::layer_at`].
     pub fn add_layers(&mut self, roles: impl Iterator<Item = Role>, style: Style) -> usize {
-        let first = self.used_layer_count;
+        let first_index = self.used_layer_count;
         for role in roles {
-            self.layer(role, style);
+            self.add_layer(role, style);
         }
-        first
+        first_index
     }
 
     /// The layer at an index from `add_layers`.
@@ -159,9 +160,9 @@ impl Scene {
     }
 
     /// Adds a label with the default style, and returns it for further styling.
-    pub fn label(
+    pub fn add_label(
         &mut self,
-        at: Point,
+        anchor_point: Point,
         role: Role,
         anchor: Anchor,
         text: std::fmt::Arguments<'_>,
@@ -171,7 +172,7 @@ impl Scene {
         let _ = std::fmt::Write::write_fmt(&mut self.text, text);
         let range = (start, self.text.len() as u32);
         self.labels.push(Label {
-            at,
+            at: anchor_point,
             role,
             anchor,
             size: 12.0,
@@ -181,8 +182,8 @@ impl Scene {
             upwards: false,
             text_range: range,
         });
-        let last = self.labels.len() - 1;
-        &mut self.labels[last]
+        let last_index = self.labels.len() - 1;
+        &mut self.labels[last_index]
     }
 
     /// The layers, lowest first.
@@ -190,7 +191,7 @@ impl Scene {
         self.layers[..self.used_layer_count].iter().filter(|layer| !layer.is_empty())
     }
 
-    /// The texts, which are above all layers.
+    /// The labels with their texts. Labels are drawn above all layers.
     pub fn labels(&self) -> impl Iterator<Item = (&Label, &str)> {
         self.labels
             .iter()
@@ -241,18 +242,19 @@ impl Layer {
         self.line(Point::new(x - half_size, y + half_size), Point::new(x + half_size, y - half_size));
     }
 
-    /// Fills an axis-aligned rectangle with diagonal lines, `spacing` apart.
-    pub fn hatch(&mut self, from: Point, to: Point, spacing: f64, is_descending: bool) {
-        let height = to.y - from.y;
-        let stroke_count = ((to.x - from.x + height) / spacing) as u32;
+    /// Fills the rectangle from `top_left` to `bottom_right` with diagonal lines, `spacing` apart. They rise
+    /// to the right unless `is_descending` is set.
+    pub fn hatch(&mut self, top_left: Point, bottom_right: Point, spacing: f64, is_descending: bool) {
+        let height = bottom_right.y - top_left.y;
+        let stroke_count = ((bottom_right.x - top_left.x + height) / spacing) as u32;
         for stroke in 1..=stroke_count {
             // Clip the line at the left and right edges of the rectangle.
-            let end_x = from.x + f64::from(stroke) * spacing;
+            let end_x = top_left.x + f64::from(stroke) * spacing;
             let (left_overhang, right_overhang) =
-                ((from.x - (end_x - height)).max(0.0), (end_x - to.x).max(0.0));
-            let (low, high) = (to.y - left_overhang, from.y + right_overhang);
+                ((top_left.x - (end_x - height)).max(0.0), (end_x - bottom_right.x).max(0.0));
+            let (lower_y, upper_y) = (bottom_right.y - left_overhang, top_left.y + right_overhang);
             let (start_y, end_y) =
-                if is_descending { (from.y + to.y - low, from.y + to.y - high) } else { (low, high) };
+                if is_descending { (top_left.y + bottom_right.y - lower_y, top_left.y + bottom_right.y - upper_y) } else { (lower_y, upper_y) };
             self.line(
                 Point::new(end_x - height + left_overhang, start_y),
                 Point::new(end_x - right_overhang, end_y),
@@ -267,11 +269,11 @@ impl Layer {
         self.points.extend(points.first());
     }
 
-    /// Draws an axis-aligned rectangle with its upper left corner at `at`.
-    pub fn rect(&mut self, at: Point, width: f64, height: f64) {
-        let Point { x, y } = at;
+    /// Draws an axis-aligned rectangle.
+    pub fn rect(&mut self, top_left: Point, width: f64, height: f64) {
+        let Point { x, y } = top_left;
         let (right, bottom) = (x + width, y + height);
-        self.outline([at, Point::new(right, y), Point::new(right, bottom), Point::new(x, bottom)]);
+        self.outline([top_left, Point::new(right, y), Point::new(right, bottom), Point::new(x, bottom)]);
     }
 
     pub fn disc(&mut self, center: Point, radius: f64) {
@@ -292,15 +294,15 @@ mod tests {
     #[test]
     fn clearing_the_scene_removes_its_layers_and_labels() {
         let mut scene = Scene::default();
-        scene.layer(Role::Ink, Style::Fill).outline([Point::new(0.0, 0.0), Point::new(1.0, 0.0)]);
-        scene.layer(Role::Bad, Style::Fill);
-        scene.label(Point::default(), Role::Ink, Anchor::Middle, format_args!("{}", 7)).strong = true;
+        scene.add_layer(Role::Ink, Style::Fill).outline([Point::new(0.0, 0.0), Point::new(1.0, 0.0)]);
+        scene.add_layer(Role::Bad, Style::Fill);
+        scene.add_label(Point::default(), Role::Ink, Anchor::Middle, format_args!("{}", 7)).strong = true;
         assert_eq!(scene.layers().count(), 1, "an empty layer is not drawn");
         assert_eq!(scene.layers().next().unwrap().lines().next().unwrap().len(), 3);
         assert_eq!(scene.labels().map(|(_, text)| text).collect::<Vec<_>>(), ["7"]);
         scene.clear();
         assert_eq!((scene.layers().count(), scene.labels().count()), (0, 0));
-        assert!(scene.layer(Role::Good, Style::Stroke(1.0)).is_empty());
+        assert!(scene.add_layer(Role::Good, Style::Stroke(1.0)).is_empty());
     }
 
     #[test]

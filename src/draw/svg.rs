@@ -19,7 +19,7 @@ pub enum SvgColours<'c> {
 
 /// Renders `scene` as an SVG document. Screen readers announce the `title`.
 pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_>) -> String {
-    let colour = |role: Role| match colours {
+    let css_colour = |role: Role| match colours {
         SvgColours::OfPage => {
             format!("var({})", role.css_property())
         }
@@ -34,41 +34,41 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
     // Writing to a String cannot fail.
     if let SvgColours::Table(_) = colours {
         let _ =
-            write!(svg, "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>", colour(scene.ground));
+            write!(svg, "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>", css_colour(scene.ground));
     }
     for layer in scene.layers() {
         let paint_attributes = match layer.style {
-            Style::Fill => format!("fill=\"{}\"", colour(layer.role)),
-            Style::Stroke(width) => stroke_attributes(&colour(layer.role), width, None),
-            Style::Dashed(width) => stroke_attributes(&colour(layer.role), width, Some((3.0, 3.0))),
-            Style::Dotted(width) => stroke_attributes(&colour(layer.role), width, Some((width, width * 2.0))),
+            Style::Fill => format!("fill=\"{}\"", css_colour(layer.role)),
+            Style::Stroke(width) => stroke_attributes(&css_colour(layer.role), width, None),
+            Style::Dashed(width) => stroke_attributes(&css_colour(layer.role), width, Some((3.0, 3.0))),
+            Style::Dotted(width) => stroke_attributes(&css_colour(layer.role), width, Some((width, width * 2.0))),
         };
-        let opacity = match layer.opacity {
+        let opacity_attribute = match layer.opacity {
             1.0.. => String::new(),
             opacity => format!(" opacity=\"{}\"", format_number(opacity)),
         };
         if !layer.points.is_empty() {
-            let _ = write!(svg, "<path {paint_attributes}{opacity} d=\"");
+            let _ = write!(svg, "<path {paint_attributes}{opacity_attribute} d=\"");
             layer.lines().for_each(|line| append_path(line, &mut svg));
             svg.push_str("\"/>");
         }
         for (Point { x, y }, radius) in &layer.discs {
             let (x, y, radius) = (format_number(*x), format_number(*y), format_number(*radius));
-            let _ = write!(svg, "<circle {paint_attributes}{opacity} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
+            let _ = write!(svg, "<circle {paint_attributes}{opacity_attribute} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
         }
     }
     for (label, text) in scene.labels() {
-        let anchor = match label.anchor {
+        let anchor_attribute = match label.anchor {
             Anchor::Start => "",
             Anchor::Middle => " text-anchor=\"middle\"",
             Anchor::End => " text-anchor=\"end\"",
         };
-        let weight = if label.strong { " font-weight=\"600\"" } else { "" };
-        let font_family = if label.mono { " font-family=\"ui-monospace, monospace\"" } else { "" };
-        let halo = if label.halo {
+        let weight_attribute = if label.strong { " font-weight=\"600\"" } else { "" };
+        let font_attribute = if label.mono { " font-family=\"ui-monospace, monospace\"" } else { "" };
+        let halo_attributes = if label.halo {
             format!(
                 " stroke=\"{}\" stroke-width=\"4\" stroke-linejoin=\"round\" paint-order=\"stroke\"",
-                colour(scene.ground)
+                css_colour(scene.ground)
             )
         } else {
             String::new()
@@ -77,9 +77,9 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
         let (x, y) = (format_number(label.at.x), format_number(label.at.y + label.size * 0.35));
         let _ = write!(
             svg,
-            "<text x=\"{x}\" y=\"{y}\" font-size=\"{}\" fill=\"{}\"{anchor}{weight}{font_family}{halo}>{}</text>",
+            "<text x=\"{x}\" y=\"{y}\" font-size=\"{}\" fill=\"{}\"{anchor_attribute}{weight_attribute}{font_attribute}{halo_attributes}>{}</text>",
             format_number(label.size),
-            colour(label.role),
+            css_colour(label.role),
             escape_xml(text)
         );
     }
@@ -88,14 +88,14 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
 }
 
 fn stroke_attributes(colour: &str, width: f64, dashes: Option<(f64, f64)>) -> String {
-    let dashes = dashes.map_or(String::new(), |(on, off)| {
-        format!(" stroke-dasharray=\"{} {}\"", format_number(on), format_number(off))
+    let dashes = dashes.map_or(String::new(), |(dash_length, gap_length)| {
+        format!(" stroke-dasharray=\"{} {}\"", format_number(dash_length), format_number(gap_length))
     });
     format!("stroke=\"{colour}\" stroke-width=\"{}\"{dashes}", format_number(width))
 }
 
-/// Appends path data, rounded to tenths of a pixel. Relative coordinates take half the bytes of absolute
-/// ones.
+/// Appends the SVG path data for `line`, rounded to tenths of a pixel. It uses relative coordinates, which
+/// take half the bytes of absolute ones.
 fn append_path(line: &[Point], svg: &mut String) {
     let to_tenths = |length: f64| (length * 10.0).round() as i64;
     let mut previous = (0, 0);
@@ -150,7 +150,7 @@ mod tests {
     fn untrusted_names_are_escaped() {
         let mut scene = Scene::default();
         let name = "<script>alert(\"1\")</script>&\u{1b}\u{b}\u{c}\u{0}";
-        scene.label(Point::default(), Role::Ink, Anchor::Middle, format_args!("{name}"));
+        scene.add_label(Point::default(), Role::Ink, Anchor::Middle, format_args!("{name}"));
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, name, SvgColours::OfPage);
         assert!(!svg.contains("<script") && !svg.contains(char::is_control), "{svg}");
         assert_eq!(svg.matches("&lt;script&gt;alert(&quot;1&quot;)").count(), 2);
@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn an_embedded_svg_uses_only_css_variables_for_colours() {
         let mut scene = Scene::default();
-        scene.layer(Role::owner(1), Style::Stroke(2.0)).line(Point::new(1.0, 1.04), Point::new(3.25, 1.0));
+        scene.add_layer(Role::owner(1), Style::Stroke(2.0)).line(Point::new(1.0, 1.04), Point::new(3.25, 1.0));
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, "A line", SvgColours::OfPage);
         assert!(
             svg.contains("<path stroke=\"var(--owner-2)\" stroke-width=\"2\" d=\"M1 1l2.3 0\"/>"),

@@ -39,6 +39,7 @@ pub enum InstanceColumn {
     Address,
     /// The state, worst first.
     State,
+    /// The age of the last heartbeat.
     Heartbeat,
     Tokens,
     Ownership,
@@ -108,7 +109,7 @@ impl InstanceColumn {
             Self::Heartbeat => a.heartbeat_age.cmp(&b.heartbeat_age),
             Self::Tokens => a.tokens.cmp(&b.tokens),
             Self::Ownership => a.percent.total_cmp(&b.percent),
-            Self::Expected => a.deviation().total_cmp(&b.deviation()),
+            Self::Expected => a.deviation_percent().total_cmp(&b.deviation_percent()),
             Self::ReadOnly => a.read_only.cmp(&b.read_only),
             Self::Registered => a.registered.cmp(&b.registered),
         }
@@ -117,11 +118,12 @@ impl InstanceColumn {
 
 impl InstanceRow {
     /// How much more than expected the instance owns, in percent of the expected ownership.
-    pub fn deviation(&self) -> f64 {
+    pub fn deviation_percent(&self) -> f64 {
         if self.expected_percent > 0.0 { (self.percent / self.expected_percent - 1.0) * 100.0 } else { 0.0 }
     }
 
-    fn matches(&self, term: &str) -> bool {
+    /// Whether the row matches a lowercase filter term.
+    fn matches_term(&self, term: &str) -> bool {
         let fields = [&*self.id, &*self.zone, &*self.address, self.state.name()];
         fields.iter().any(|field| field.to_lowercase().contains(term))
             || term == "read-only" && self.read_only
@@ -145,13 +147,13 @@ impl SortOrder {
     }
 }
 
-/// Returns the sorted indices of the `rows` that match every whitespace-separated term of `filter`. Ties are
-/// sorted by name.
+/// Returns the indices of the `rows` that match every whitespace-separated term of `filter`, sorted by
+/// `order`. Ties are sorted by name.
 pub fn filter_and_sort(rows: &[InstanceRow], filter: &str, order: SortOrder) -> Vec<u32> {
     let filter = filter.to_lowercase();
     let terms: Vec<&str> = filter.split_whitespace().collect();
     let mut indices: Vec<u32> = (0..rows.len() as u32)
-        .filter(|&index| terms.iter().all(|term| rows[index as usize].matches(term)))
+        .filter(|&index| terms.iter().all(|term| rows[index as usize].matches_term(term)))
         .collect();
     indices.sort_by(|&a, &b| {
         let (a, b) = (&rows[a as usize], &rows[b as usize]);
@@ -166,22 +168,22 @@ pub fn filter_and_sort(rows: &[InstanceRow], filter: &str, order: SortOrder) -> 
 pub fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut a_rest, mut b_rest) = (a, b);
     loop {
-        let (a_digits, b_digits) = (leading_digit_count(a_rest), leading_digit_count(b_rest));
-        if a_digits > 0 && b_digits > 0 {
-            let [x, y] =
-                [&a_rest[..a_digits], &b_rest[..b_digits]].map(|digits| digits.trim_start_matches('0'));
-            match x.len().cmp(&y.len()).then_with(|| x.cmp(y)) {
-                Ordering::Equal => (a_rest, b_rest) = (&a_rest[a_digits..], &b_rest[b_digits..]),
+        let (a_digit_count, b_digit_count) = (leading_digit_count(a_rest), leading_digit_count(b_rest));
+        if a_digit_count > 0 && b_digit_count > 0 {
+            let [a_number, b_number] =
+                [&a_rest[..a_digit_count], &b_rest[..b_digit_count]].map(|digits| digits.trim_start_matches('0'));
+            match a_number.len().cmp(&b_number.len()).then_with(|| a_number.cmp(b_number)) {
+                Ordering::Equal => (a_rest, b_rest) = (&a_rest[a_digit_count..], &b_rest[b_digit_count..]),
                 unequal => return unequal,
             }
             continue;
         }
         let (mut a_chars, mut b_chars) = (a_rest.chars(), b_rest.chars());
         match (a_chars.next(), b_chars.next()) {
-            (Some(x), Some(y)) if x == y => (a_rest, b_rest) = (a_chars.as_str(), b_chars.as_str()),
-            // `loki-01` and `loki-1` are equal as numbers, not as names.
+            (Some(a_char), Some(b_char)) if a_char == b_char => (a_rest, b_rest) = (a_chars.as_str(), b_chars.as_str()),
+            // `loki-01` and `loki-1` have equal numbers but are different names, so compare them as text.
             (None, None) => return a.cmp(b),
-            (x, y) => return x.cmp(&y),
+            (a_char, b_char) => return a_char.cmp(&b_char),
         }
     }
 }
@@ -201,13 +203,13 @@ pub struct RowWindow {
 
 impl RowWindow {
     /// The rows that are visible at a scroll position, plus a few extra on each side. Lengths are in pixels.
-    pub fn for_scroll(row_count: usize, scroll_top: f64, height: f64, row_height: f64) -> Self {
-        const OVERSCAN: usize = 6;
+    pub fn for_scroll(row_count: usize, scroll_top: f64, viewport_height: f64, row_height: f64) -> Self {
+        const OVERSCAN_ROWS: usize = 6;
         let first = (scroll_top.max(0.0) / row_height) as usize;
-        let visible_count = (height.max(0.0) / row_height).ceil() as usize + 1;
+        let visible_count = (viewport_height.max(0.0) / row_height).ceil() as usize + 1;
         // Round down to a multiple of 4, so that small scrolls don't change the window.
-        let first = first.saturating_sub(OVERSCAN) & !3;
-        Self { first: first.min(row_count), end: (first + visible_count + 2 * OVERSCAN + 4).min(row_count) }
+        let first = first.saturating_sub(OVERSCAN_ROWS) & !3;
+        Self { first: first.min(row_count), end: (first + visible_count + 2 * OVERSCAN_ROWS + 4).min(row_count) }
     }
 }
 
@@ -218,7 +220,7 @@ pub use crate::compat::in_draw_table::*;
 mod tests {
     use super::*;
 
-    fn row(index: u32, id: &str, percent: f64, state: DisplayedState) -> InstanceRow {
+    fn test_row(index: u32, id: &str, percent: f64, state: DisplayedState) -> InstanceRow {
         InstanceRow {
             index,
             id: id.to_owned(),
@@ -234,16 +236,16 @@ mod tests {
         }
     }
 
-    fn rows() -> Vec<InstanceRow> {
+    fn sample_rows() -> Vec<InstanceRow> {
         vec![
-            row(0, "loki-1", 30.0, DisplayedState::ACTIVE),
-            row(1, "loki-10", 40.0, DisplayedState::Unhealthy),
-            row(2, "loki-2", 30.0, DisplayedState::ACTIVE),
+            test_row(0, "loki-1", 30.0, DisplayedState::ACTIVE),
+            test_row(1, "loki-10", 40.0, DisplayedState::Unhealthy),
+            test_row(2, "loki-2", 30.0, DisplayedState::ACTIVE),
         ]
     }
 
     fn sorted_indices(filter: &str, column: InstanceColumn, descending: bool) -> Vec<u32> {
-        filter_and_sort(&rows(), filter, SortOrder { column: Some(column), descending })
+        filter_and_sort(&sample_rows(), filter, SortOrder { column: Some(column), descending })
     }
 
     #[test]
@@ -280,7 +282,7 @@ mod tests {
             DisplayedState::ACTIVE,
         ];
         let rows: Vec<InstanceRow> =
-            states.iter().zip(0..).map(|(&state, i)| row(i, &format!("a-{}", 10 - i), 1.0, state)).collect();
+            states.iter().zip(0..).map(|(&state, i)| test_row(i, &format!("a-{}", 10 - i), 1.0, state)).collect();
         let expected = [3, 4, 2, 1, 5, 0];
         assert_eq!(filter_and_sort(&rows, "", SortOrder::PROBLEMS_FIRST), expected);
         assert_eq!(

@@ -7,7 +7,7 @@ use crate::sim::{Command, CommandError, Simulation};
 /// A first response to an incident.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
-    /// Takes no action.
+    /// Does nothing: leaves the cluster alone.
     Leave,
     /// Deletes a pod, which Kubernetes then recreates.
     Restart(String),
@@ -19,7 +19,8 @@ pub enum Action {
     },
     /// Removes all network faults.
     Heal,
-    /// Resets `memberlist.bind_addr` to its default.
+    /// Fixes the configuration: resets `memberlist.bind_addr` to its default, and restarts the pods that
+    /// aren't ready.
     Configure,
     /// Deletes all pods.
     RestartAll,
@@ -81,12 +82,13 @@ impl Action {
 impl Drill {
     /// All available actions, least invasive first.
     pub fn actions(&mut self) -> Vec<Action> {
-        let pods: Vec<_> = self.pods().into_iter().map(|pod| pod.name).collect();
+        let pod_names: Vec<_> = self.pods().into_iter().map(|pod| pod.name).collect();
+        // Each ring entry as `(instance ID, pod that shows it, whether that pod shows it as UNHEALTHY)`.
         let mut entries: Vec<(String, String, bool)> = Vec::new();
         for index in 0..self.simulation.pods.len() as u32 {
-            let Ok(ring) = self.ring_rows(index) else { continue };
+            let Ok(ring_rows) = self.ring_rows(index) else { continue };
             let via = &self.simulation.pods[index as usize].name;
-            for entry in ring {
+            for entry in ring_rows {
                 let is_unhealthy = entry.state == "UNHEALTHY";
                 match entries.iter_mut().find(|(id, ..)| *id == entry.id) {
                     // Prefer a pod that shows the entry as UNHEALTHY, since that is where an operator would
@@ -100,7 +102,7 @@ impl Drill {
             }
         }
         entries.sort();
-        let restarts = pods.into_iter().map(Action::Restart);
+        let restarts = pod_names.into_iter().map(Action::Restart);
         let forgets = entries.into_iter().map(|(id, via, _)| Action::Forget { id, via });
         [Action::Leave]
             .into_iter()

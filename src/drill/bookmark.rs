@@ -1,4 +1,5 @@
-//! Remembers the current drill and its answer while the user leaves to watch it in the simulator.
+//! Remembers the current drill and the user's answer while the user is away watching the incident in the
+//! simulator.
 
 use super::review::Assessment;
 
@@ -7,7 +8,8 @@ use super::review::Assessment;
 pub struct Bookmark {
     /// The index of the current drill in its set.
     pub place: usize,
-    /// The user's assessment, and the index of the chosen action in `Drill::actions`.
+    /// The user's assessment, and the index of the chosen action in `Drill::actions`; `None` if the user
+    /// hasn't answered yet.
     pub answer: Option<(Assessment, usize)>,
 }
 

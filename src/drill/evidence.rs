@@ -27,8 +27,9 @@ pub struct PodRow {
     pub name: String,
     pub is_ready: bool,
     pub status: &'static str,
+    /// The number of container restarts.
     pub restarts: usize,
-    /// The time since the last restart.
+    /// The time since the last restart; `None` if there was none.
     pub restarted: Option<Duration>,
     pub age: Duration,
 }
@@ -58,7 +59,9 @@ pub struct RingRow {
 /// The results of connecting from one pod to every other pod's gossip port.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct PortCheck {
+    /// The pods that accept the connection.
     pub open: Vec<String>,
+    /// The pods that refuse the connection.
     pub refused: Vec<String>,
     /// The pods whose connections time out.
     pub silent: Vec<String>,
@@ -72,45 +75,45 @@ const MAX_LOG_LINES: usize = 12;
 const MAX_ERROR_LINES: usize = 9;
 
 impl Drill {
-    /// The time on the pods' clocks.
-    pub fn time(&self) -> WallTime {
+    /// The current wall-clock time on the pods' clocks.
+    pub fn wall_time(&self) -> WallTime {
         let world = &self.simulation.world;
-        world.clock(0).at(world.now)
+        world.clock(0).wall_time_at(world.now)
     }
 
     pub fn alert(&self) -> Alert {
-        let recent = self.simulation.world.ledger.tally.since(self.window_start_totals);
-        let share = |failed: u64, ok: u64| match failed + ok {
+        let recent_totals = self.simulation.world.ledger.tally.since(self.window_start_totals);
+        let failure_fraction = |failed: u64, ok: u64| match failed + ok {
             // Clients never pause, so if no request was counted, no pod accepted any.
             0 => 1.0,
             total => failed as f64 / total as f64,
         };
-        let pushes = share(recent.pushes_failed, recent.pushes_ok);
-        let queries = share(recent.queries_failed, recent.queries_ok);
-        let describe = |share: f64, requests: &str| match share {
+        let failed_push_fraction = failure_fraction(recent_totals.pushes_failed, recent_totals.pushes_ok);
+        let failed_query_fraction = failure_fraction(recent_totals.queries_failed, recent_totals.queries_ok);
+        let describe = |fraction: f64, requests: &str| match fraction {
             1.0 => format!("All {requests} fail"),
-            share => {
-                format!("{} of the {requests} fail", format_short_percent((share * 100.0).round().max(1.0)))
+            fraction => {
+                format!("{} of the {requests} fail", format_short_percent((fraction * 100.0).round().max(1.0)))
             }
         };
-        let text = match (pushes > 0.0, queries > 0.0) {
-            (true, true) if pushes == 1.0 && queries == 1.0 => "All pushes and queries fail".into(),
+        let text = match (failed_push_fraction > 0.0, failed_query_fraction > 0.0) {
+            (true, true) if failed_push_fraction == 1.0 && failed_query_fraction == 1.0 => "All pushes and queries fail".into(),
             (true, true) => format!(
                 "{}, and {}",
-                describe(pushes, "pushes"),
-                lowercase_leading_all(&describe(queries, "queries"))
+                describe(failed_push_fraction, "pushes"),
+                lowercase_leading_all(&describe(failed_query_fraction, "queries"))
             ),
-            (true, false) => describe(pushes, "pushes"),
-            (false, true) => describe(queries, "queries"),
+            (true, false) => describe(failed_push_fraction, "pushes"),
+            (false, true) => describe(failed_query_fraction, "queries"),
             (false, false) => {
-                let unready = self.pods().into_iter().find(|pod| !pod.is_ready);
-                return match unready {
+                let unready_pod = self.pods().into_iter().find(|pod| !pod.is_ready);
+                return match unready_pod {
                     Some(pod) => {
                         Alert { name: "KubePodNotReady", text: format!("{} isn’t ready", pod.name) }
                     }
                     None => {
                         let is_error = |group: &LogGroup| group.level >= Level::Error;
-                        let severity = if self.errors().iter().any(is_error) { "errors" } else { "warnings" };
+                        let severity = if self.recent_errors().iter().any(is_error) { "errors" } else { "warnings" };
                         Alert { name: "LokiLogErrors", text: format!("There are {severity} in Loki’s log") }
                     }
                 };
@@ -128,23 +131,23 @@ impl Drill {
     fn pod_row(&self, pod: &Pod) -> PodRow {
         let now = self.simulation.now();
         let mut created_at = None;
-        let mut restarts = 0;
-        let mut restarted = None;
+        let mut restart_count = 0;
+        let mut time_since_restart = None;
         let mut last_exit = None;
         for entry in self.simulation.world.journal.entries().filter(|entry| entry.pod == Some(pod.index)) {
             match &entry.what {
-                // A container that exits by itself restarts in the same pod. A container that was stopped
-                // gets a new pod.
+                // A container that crashes or is killed restarts in the same pod. A container that was
+                // stopped gracefully gets a new pod.
                 JournalEvent::Exited { reason } => {
                     last_exit = Some(*reason);
                     if *reason == ExitReason::Stopped {
-                        (created_at, restarts, restarted) = (Some(entry.at), 0, None);
+                        (created_at, restart_count, time_since_restart) = (Some(entry.at), 0, None);
                     }
                 }
                 JournalEvent::Started { .. } => match last_exit.take() {
                     Some(ExitReason::Killed | ExitReason::Failed) => {
-                        restarts += 1;
-                        restarted = Some(now.since(entry.at));
+                        restart_count += 1;
+                        time_since_restart = Some(now.since(entry.at));
                     }
                     _ => created_at = Some(entry.at),
                 },
@@ -156,7 +159,7 @@ impl Drill {
             _ if is_stopping => "Terminating",
             _ if pod.is_up() => "Running",
             Some(ExitReason::Stopped) | None => "ContainerCreating",
-            Some(_) if restarts > 0 => "CrashLoopBackOff",
+            Some(_) if restart_count > 0 => "CrashLoopBackOff",
             Some(ExitReason::Killed) => "OOMKilled",
             Some(ExitReason::Failed) => "Error",
         };
@@ -165,15 +168,15 @@ impl Drill {
             name: pod.name.to_string(),
             is_ready: pod.ready && pod.is_up(),
             status,
-            restarts,
-            restarted,
+            restarts: restart_count,
+            restarted: time_since_restart,
             age: created_at
                 .map_or_else(|| self.pod_age + now.since(Instant::START), |created_at| now.since(created_at)),
         }
     }
 
-    /// The warnings and errors of all pods.
-    pub fn errors(&self) -> Vec<LogGroup> {
+    /// The recent warnings and errors of all pods.
+    pub fn recent_errors(&self) -> Vec<LogGroup> {
         self.recent_log_groups(|_, line| line.level >= Level::Warn, ERROR_LOOKBACK, MAX_ERROR_LINES)
     }
 
@@ -182,29 +185,29 @@ impl Drill {
         self.recent_log_groups(|log_pod, _| log_pod == pod, Duration::MAX, MAX_LOG_LINES)
     }
 
-    /// Groups similar log lines and returns the newest `limit` groups, oldest first.
+    /// Groups similar log lines and returns the newest `max_groups` groups, oldest first.
     fn recent_log_groups(
         &self,
         include: impl Fn(u32, &LogLine) -> bool,
         max_age: Duration,
-        limit: usize,
+        max_groups: usize,
     ) -> Vec<LogGroup> {
         let now = self.simulation.now();
         let mut index_by_key = BTreeMap::new();
         let mut groups: Vec<LogGroup> = Vec::new();
-        let recent = self.simulation.world.journal.entries().rev();
-        for entry in recent.take_while(|entry| now.since(entry.at) <= max_age) {
+        let newest_first = self.simulation.world.journal.entries().rev();
+        for entry in newest_first.take_while(|entry| now.since(entry.at) <= max_age) {
             let JournalEvent::Log { line, clock } = &entry.what else { continue };
             let Some(pod) = entry.pod.filter(|pod| include(*pod, line)) else { continue };
             let text = self.with_pod_age(line, entry.at).to_string();
             let name = &self.simulation.pods[pod as usize].name;
-            let words = text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
+            let words_without_digits = text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
             // One failure makes many dependent modules fail. Their lines share one group, so that they don't
             // crowd out the cause.
             let key = if text.contains("because it depends on module") {
                 String::new()
             } else {
-                words.into_iter().collect::<Vec<_>>().join(" ")
+                words_without_digits.into_iter().collect::<Vec<_>>().join(" ")
             };
             match index_by_key.get(&key) {
                 Some(index) => {
@@ -228,7 +231,7 @@ impl Drill {
                 }
             }
         }
-        groups.truncate(limit);
+        groups.truncate(max_groups);
         groups.reverse();
         groups
     }
@@ -252,18 +255,18 @@ impl Drill {
         let world = &self.simulation.world;
         self.simulation.pods.get(from as usize).filter(|pod| pod.is_up())?;
         // Use a copy of the network, because each connection consumes random numbers for its latency.
-        let (mut network, mut result) = (world.network.clone(), PortCheck::default());
+        let (mut network, mut port_check) = (world.network.clone(), PortCheck::default());
         for pod in self.pods().into_iter().filter(|pod| pod.index != from) {
             let host = &world.hosts[pod.index as usize];
             match network.dial(from, pod.index, true, Duration::MAX) {
-                DialResult::Open { .. } if host.gossips && !host.dark => result.open.push(pod.name),
+                DialResult::Open { .. } if host.gossips && !host.dark => port_check.open.push(pod.name),
                 DialResult::Open { .. } | DialResult::Refused(_) if !host.dark => {
-                    result.refused.push(pod.name)
+                    port_check.refused.push(pod.name)
                 }
-                _ => result.silent.push(pod.name),
+                _ => port_check.silent.push(pod.name),
             }
         }
-        Some(result)
+        Some(port_check)
     }
 
     /// The instances that a pod's `/ring` lists; an error if the pod doesn't respond.
@@ -272,14 +275,14 @@ impl Drill {
         if response.status != 200 {
             return Err("no answer".into());
         }
-        let page = ring::parse(&response.body).map_err(|error| error.to_string())?;
-        let now = page.now.unwrap_or_else(|| self.time());
-        let entry = |(id, entry): (&std::sync::Arc<str>, &crate::dskit::ring::InstanceDesc)| RingRow {
+        let ring_response = ring::parse(&response.body).map_err(|error| error.to_string())?;
+        let now = ring_response.now.unwrap_or_else(|| self.wall_time());
+        let to_row = |(id, entry): (&std::sync::Arc<str>, &crate::dskit::ring::InstanceDesc)| RingRow {
             id: id.to_string(),
-            state: page.shown_state(id).name(),
+            state: ring_response.shown_state(id).name(),
             heard: now.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default(),
         };
-        Ok(page.desc.ingesters.iter().map(entry).collect())
+        Ok(ring_response.desc.ingesters.iter().map(to_row).collect())
     }
 }
 
@@ -296,6 +299,6 @@ impl RingRow {
 
 impl LogGroup {
     pub fn time_of_day(&self) -> String {
-        self.at.time_of_day()
+        self.at.format_time_of_day()
     }
 }

@@ -20,14 +20,14 @@ pub(super) struct DrillIncident {
 /// Generates the incident for a seed. Consecutive seeds go through a shuffled list of the level's incident
 /// kinds, so no kind repeats until all others have appeared.
 pub(super) fn generate(level: Difficulty, seed: u64) -> DrillIncident {
-    let mut generators = Vec::from(incident_kinds::for_level(level));
-    let index = seed.wrapping_sub(1);
-    let count = generators.len() as u64;
-    Prng::stream(index / count, "drill cards", level.number().into()).shuffle(&mut generators);
+    let mut generators = Vec::from(incident_kinds::generators_for_level(level));
+    let sequence_index = seed.wrapping_sub(1);
+    let kind_count = generators.len() as u64;
+    Prng::stream(sequence_index / kind_count, "drill cards", level.number().into()).shuffle(&mut generators);
     let mut prng = Prng::stream(seed, "drill", level.number().into());
     let pod_age = Duration::from_secs(86_400 * (3 + prng.below(40)));
     let mut builder = IncidentBuilder::new(level, prng);
-    generators[(index % count) as usize](&mut builder);
+    generators[(sequence_index % kind_count) as usize](&mut builder);
     let IncidentBuilder { options, steps, title, description, alert_secs, .. } = builder;
     let scenario = Scenario {
         name: format!("drill-{level}-{seed}"),

@@ -12,7 +12,7 @@ pub(super) struct IncidentBuilder {
     pub(super) steps: Vec<TimedCommand>,
     /// What happened, in a sentence.
     pub(super) title: String,
-    /// Explains how to recognize the incident.
+    /// The explanation of how to recognize the incident.
     pub(super) description: String,
     /// When the alert fires, in seconds from the start of the run.
     pub(super) alert_secs: u64,
@@ -24,15 +24,15 @@ pub(super) const INCIDENT_START_SECS: u64 = 60;
 impl IncidentBuilder {
     pub(super) fn new(level: Difficulty, mut prng: Prng) -> Self {
         /// 2026-11-01, 00:00 UTC.
-        const MIDNIGHT: i64 = 1_793_491_200;
+        const MIDNIGHT_UNIX_SECS: i64 = 1_793_491_200;
 
-        let mut options = Options { settled: true, epoch: MIDNIGHT, ..Options::default() };
+        let mut options = Options { settled: true, epoch: MIDNIGHT_UNIX_SECS, ..Options::default() };
         // A random time between 01:00 and 05:00.
         options.epoch += 3_600 + prng.below(4 * 3_600) as i64;
         // Disable the other rings, because requests only depend on the ingester ring.
         options.lifecycler.rings.clear();
         options.ingester.wal_replay = GoDuration::secs(20 + prng.below(20));
-        // This is the grace period that Loki's Helm chart sets for a single binary.
+        // The grace period that Loki's Helm chart sets for the single binary deployment mode.
         options.deployment.termination_grace_period = GoDuration::secs(30);
         options.workload.pushes_per_second = 10;
         options.workload.queries_per_second = 2;
@@ -57,16 +57,17 @@ impl IncidentBuilder {
         self.options.groups = vec![PodGroup { count, ..PodGroup::default() }];
     }
 
-    /// The names of `count` random pods among the first `total`, in ascending order.
-    pub(super) fn random_pods(&mut self, count: usize, total: usize) -> Vec<String> {
-        let mut pods: Vec<_> = (0..total).collect();
-        self.prng.shuffle(&mut pods);
-        pods.truncate(count);
-        pods.sort_unstable();
-        pods.iter().map(|pod| format!("loki-{pod}")).collect()
+    /// The names of `count` random pods among the first `candidate_count` pods, in ascending order.
+    pub(super) fn random_pods(&mut self, count: usize, candidate_count: usize) -> Vec<String> {
+        let mut pod_indices: Vec<_> = (0..candidate_count).collect();
+        self.prng.shuffle(&mut pod_indices);
+        pod_indices.truncate(count);
+        pod_indices.sort_unstable();
+        pod_indices.iter().map(|index| format!("loki-{index}")).collect()
     }
 
-    /// Schedules a command. The note appears in the timeline that the user sees afterwards.
+    /// Schedules a command. Unless it is empty, `note` appears in the timeline that the user sees after
+    /// answering.
     pub(super) fn schedule(&mut self, at_secs: u64, command: Command, note: &str) {
         self.steps.push(TimedCommand { at: GoDuration::secs(at_secs), command, note: note.to_owned() });
     }

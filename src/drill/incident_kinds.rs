@@ -9,9 +9,9 @@ use crate::sim::{Command, GoDuration};
 /// Adds one kind of incident to a builder.
 pub(super) type IncidentGenerator = fn(&mut IncidentBuilder);
 
-/// The incident kinds of a level. Existing links depend on these lists, so any change needs a new link
-/// version.
-pub(super) fn for_level(level: Difficulty) -> [IncidentGenerator; 5] {
+/// The generators for a level's incident kinds. Existing links depend on these lists, so any change needs a
+/// new `LINK_VERSION`.
+pub(super) fn generators_for_level(level: Difficulty) -> [IncidentGenerator; 5] {
     match level {
         Difficulty::One => [cold_start, rollout, wal_replay, hung_pods, stale_entries],
         Difficulty::Two => [cpu_starvation, network_partition, wrong_bind_address, rollout, failed_join],
@@ -57,33 +57,34 @@ impl IncidentBuilder {
         isolated
     }
 
-    /// Gives one of the first `candidates` pods CPU time for only 4 of every 18 seconds. The alert fires
+    /// Gives one of the first `candidate_count` pods CPU time for only 4 of every 18 seconds. The alert fires
     /// while that pod is running.
-    fn starve_one_pod(&mut self, candidates: usize) {
+    fn starve_one_pod(&mut self, candidate_count: usize) {
         const CYCLE_SECS: u64 = 18;
 
-        let pod = self.random_pods(1, candidates).remove(0);
-        let cycles = self.random_between(4, 7);
-        for cycle in 0..cycles + 17 {
-            let at = INCIDENT_START_SECS + CYCLE_SECS * cycle;
+        let pod = self.random_pods(1, candidate_count).remove(0);
+        let cycles_before_alert = self.random_between(4, 7);
+        for cycle in 0..cycles_before_alert + 17 {
+            let pause_at_secs = INCIDENT_START_SECS + CYCLE_SECS * cycle;
             let note = match cycle {
                 0 => format!("{pod} got CPU time for only 4 of {CYCLE_SECS} seconds from here on."),
                 _ => String::new(),
             };
-            self.schedule(at, Command::Pause { pod: pod.clone() }, &note);
-            self.schedule(at + 14, Command::Resume { pod: pod.clone() }, "");
+            self.schedule(pause_at_secs, Command::Pause { pod: pod.clone() }, &note);
+            self.schedule(pause_at_secs + 14, Command::Resume { pod: pod.clone() }, "");
         }
-        self.alert_secs = INCIDENT_START_SECS + CYCLE_SECS * cycles - 1;
+        self.alert_secs = INCIDENT_START_SECS + CYCLE_SECS * cycles_before_alert - 1;
     }
 
-    /// Scales down by `count` pods, whose entries stay in the ring. Returns the number of remaining pods.
-    fn scale_down(&mut self, count: usize) -> usize {
-        let remaining = self.random_pod_count();
-        self.set_pod_count(remaining + count);
+    /// Sets up a cluster and scales it down by `removed_count` pods, whose entries stay in the ring. Returns
+    /// the number of remaining pods.
+    fn scale_down(&mut self, removed_count: usize) -> usize {
+        let remaining_count = self.random_pod_count();
+        self.set_pod_count(remaining_count + removed_count);
         self.options.lifecycler.unregister_on_shutdown = false;
-        let note = format!("The cluster was scaled from {} pods to {remaining}.", remaining + count);
-        self.schedule(INCIDENT_START_SECS, Command::Scale { group: "loki".into(), count: remaining }, &note);
-        remaining
+        let note = format!("The cluster was scaled from {} pods to {remaining_count}.", remaining_count + removed_count);
+        self.schedule(INCIDENT_START_SECS, Command::Scale { group: "loki".into(), count: remaining_count }, &note);
+        remaining_count
     }
 }
 
@@ -124,14 +125,14 @@ fn rollout(builder: &mut IncidentBuilder) {
 fn wal_replay(builder: &mut IncidentBuilder) {
     builder.set_pod_count(3);
     builder.options.ingester.wal_replay = GoDuration::secs(builder.random_between(90, 150));
-    let killed = builder.random_pods(2, 3);
+    let killed_pods = builder.random_pods(2, 3);
     let second_kill_at = INCIDENT_START_SECS + builder.random_between(2, 9);
-    for (pod, at) in killed.iter().zip([INCIDENT_START_SECS, second_kill_at]) {
+    for (pod, kill_at) in killed_pods.iter().zip([INCIDENT_START_SECS, second_kill_at]) {
         let note = format!("{pod} ran out of memory and was killed.");
-        builder.schedule(at, Command::Kill { pod: pod.clone(), dark: false }, &note);
+        builder.schedule(kill_at, Command::Kill { pod: pod.clone(), dark: false }, &note);
     }
     builder.alert_secs = second_kill_at + builder.random_between(30, 50);
-    builder.title = format!("{} replayed their write-ahead logs", format_list(&killed));
+    builder.title = format!("{} replayed their write-ahead logs", format_list(&killed_pods));
     builder.description =
         "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
                 would begin it again. Afterwards, give them more memory."
@@ -141,8 +142,8 @@ fn wal_replay(builder: &mut IncidentBuilder) {
 /// Two of three pods hang.
 fn hung_pods(builder: &mut IncidentBuilder) {
     builder.set_pod_count(3);
-    let hung = builder.random_pods(2, 3);
-    for pod in &hung {
+    let hung_pod_names = builder.random_pods(2, 3);
+    for pod in &hung_pod_names {
         builder.schedule(
             INCIDENT_START_SECS,
             Command::Pause { pod: pod.clone() },
@@ -150,13 +151,14 @@ fn hung_pods(builder: &mut IncidentBuilder) {
         );
     }
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(75, 120);
-    builder.title = format!("{} hung", format_list(&hung));
+    builder.title = format!("{} hung", format_list(&hung_pod_names));
     builder.description =
         "Both are Running but not ready, their logs have ended, and their pages don’t answer. With 1 of \
                 them back, 2 of 3 ingesters respond, and that is enough."
             .into();
 }
 
+/// Two pods are removed without unregistering, so their entries stay in the ring.
 fn stale_entries(builder: &mut IncidentBuilder) {
     builder.scale_down(2);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(85, 150);
@@ -289,15 +291,17 @@ fn isolated_pod(builder: &mut IncidentBuilder) {
     );
 }
 
+/// One pod is removed but its entry stays in the ring, and another pod is starved of CPU time.
 fn stale_entry_with_starvation(builder: &mut IncidentBuilder) {
-    let remaining = builder.scale_down(1);
-    builder.starve_one_pod(remaining);
+    let remaining_count = builder.scale_down(1);
+    builder.starve_one_pod(remaining_count);
     builder.title = "1 pod was removed, and its entry stayed in the ring".into();
     builder.description = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
                 times, and then queries fail. Forget the entry now, and raise the CPU limit in the morning."
         .into();
 }
 
+/// A rollout is under way, and a pod that it hasn't reached yet is starved of CPU time.
 fn rollout_with_starvation(builder: &mut IncidentBuilder) {
     rollout(builder);
     // The rollout restarts the last pods first, so starve one of the earlier pods.

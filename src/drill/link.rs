@@ -70,37 +70,37 @@ impl DrillSet {
 
     /// The following set: the same number of drills, starting after the highest seed.
     pub fn next(&self) -> Self {
-        let last = self.seeds.iter().max().copied().unwrap_or_default();
+        let highest_seed = self.seeds.iter().max().copied().unwrap_or_default();
         let count = self.seeds.len().max(1) as u64;
-        let seeds = (1..=count).map(|offset| last.wrapping_add(offset)).collect();
+        let seeds = (1..=count).map(|offset| highest_seed.wrapping_add(offset)).collect();
         Self { level: self.level, seeds }
     }
 
     /// Parses a link's query string. Missing parameters get their defaults.
-    pub fn from_link(link: &str) -> Result<Self, DrillLinkError> {
-        let value = |key: &str| {
-            let found = query::decode(link).filter(|(name, _)| *name == key).last();
+    pub fn from_query_string(query_string: &str) -> Result<Self, DrillLinkError> {
+        let parameter_value = |key: &str| {
+            let found = query::decode(query_string).filter(|(name, _)| *name == key).last();
             found.map(|(_, value)| value.unwrap_or_default().chars().take(2_000).collect::<String>())
         };
-        if value("v").is_some_and(|version| version != LINK_VERSION) {
+        if parameter_value("v").is_some_and(|version| version != LINK_VERSION) {
             return Err(DrillLinkError::Version);
         }
-        let level = match value("level") {
+        let level = match parameter_value("level") {
             None => Difficulty::default(),
             Some(text) => {
                 let found = Difficulty::ALL.into_iter().find(|level| level.to_string() == text);
-                found.ok_or_else(|| DrillLinkError::Level(truncate(&text)))?
+                found.ok_or_else(|| DrillLinkError::Level(truncate_for_error(&text)))?
             }
         };
-        let Some(text) = value("seed") else { return Ok(Self::first(level)) };
+        let Some(text) = parameter_value("seed") else { return Ok(Self::first(level)) };
         let mut seeds = Vec::new();
         for part in text.split(',') {
             let (from, to) = part.split_once('-').unwrap_or((part, part));
             let (Ok(from), Ok(to)) = (from.parse::<u64>(), to.parse::<u64>()) else {
-                return Err(DrillLinkError::Seed(truncate(&text)));
+                return Err(DrillLinkError::Seed(truncate_for_error(&text)));
             };
             if from > to {
-                return Err(DrillLinkError::Seed(truncate(&text)));
+                return Err(DrillLinkError::Seed(truncate_for_error(&text)));
             }
             if to - from >= MAX_DRILLS_PER_LINK as u64
                 || seeds.len() + (to - from) as usize >= MAX_DRILLS_PER_LINK
@@ -112,7 +112,8 @@ impl DrillSet {
         Ok(Self { level, seeds })
     }
 
-    pub fn to_link(&self) -> String {
+    /// The query string of a link to these drills, such as `v=1&level=3&seed=4-6,1`.
+    pub fn to_query_string(&self) -> String {
         let mut ranges: Vec<(u64, u64)> = Vec::new();
         for seed in &self.seeds {
             match ranges.last_mut().filter(|(_, to)| to.checked_add(1) == Some(*seed)) {
@@ -127,7 +128,7 @@ impl DrillSet {
     }
 }
 
-fn truncate(text: &str) -> String {
+fn truncate_for_error(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
@@ -135,8 +136,8 @@ fn truncate(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn seeds(link: &str) -> Result<Vec<u64>, DrillLinkError> {
-        DrillSet::from_link(link).map(|drills| drills.seeds)
+    fn parse_seeds(link: &str) -> Result<Vec<u64>, DrillLinkError> {
+        DrillSet::from_query_string(link).map(|drills| drills.seeds)
     }
 
     #[test]
@@ -145,30 +146,30 @@ mod tests {
             [vec![7], vec![1, 2, 3, 4, 5, 6, 7, 8, 9, 10], vec![3, 8, 9, 2], vec![u64::MAX - 1, u64::MAX]]
         {
             let drills = DrillSet { level: Difficulty::Two, seeds };
-            assert_eq!(DrillSet::from_link(&drills.to_link()), Ok(drills));
+            assert_eq!(DrillSet::from_query_string(&drills.to_query_string()), Ok(drills));
         }
         assert_eq!(
-            DrillSet { level: Difficulty::Three, seeds: vec![4, 5, 6, 1] }.to_link(),
+            DrillSet { level: Difficulty::Three, seeds: vec![4, 5, 6, 1] }.to_query_string(),
             "v=1&level=3&seed=4-6,1"
         );
     }
 
     #[test]
     fn missing_parameters_get_their_defaults() {
-        assert_eq!(DrillSet::from_link(""), Ok(DrillSet::first(Difficulty::One)));
-        assert_eq!(seeds("level=2"), Ok(vec![1, 2, 3, 4, 5]));
+        assert_eq!(DrillSet::from_query_string(""), Ok(DrillSet::first(Difficulty::One)));
+        assert_eq!(parse_seeds("level=2"), Ok(vec![1, 2, 3, 4, 5]));
         assert_eq!(DrillSet::first(Difficulty::One).next().seeds, [6, 7, 8, 9, 10]);
     }
 
     #[test]
     fn invalid_links_are_rejected_quickly_with_a_reason() {
-        assert_eq!(seeds("v=2&seed=1"), Err(DrillLinkError::Version));
-        assert_eq!(seeds("level=4"), Err(DrillLinkError::Level("4".into())));
+        assert_eq!(parse_seeds("v=2&seed=1"), Err(DrillLinkError::Version));
+        assert_eq!(parse_seeds("level=4"), Err(DrillLinkError::Level("4".into())));
         for text in ["x", "", "3-1", "1-2-3", "-1", "1,,2"] {
-            assert_eq!(seeds(&format!("seed={text}")), Err(DrillLinkError::Seed(text.into())));
+            assert_eq!(parse_seeds(&format!("seed={text}")), Err(DrillLinkError::Seed(text.into())));
         }
         for text in ["1-1000000000000", "0-18446744073709551615", "1-30,31-60"] {
-            assert_eq!(seeds(&format!("seed={text}")), Err(DrillLinkError::TooMany), "{text}");
+            assert_eq!(parse_seeds(&format!("seed={text}")), Err(DrillLinkError::TooMany), "{text}");
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The user sees what an on-call engineer would see (`evidence`) and takes one action (`action`). The
 //! simulation continues with that action (`trial`), and copies of the simulation show the outcome of every
-//! other action (`review`). The correct answer isn't stored anywhere.
+//! other action (`review`). The correct answer isn't stored anywhere; it follows from those outcomes.
 
 pub mod action;
 mod bookmark;
@@ -42,7 +42,7 @@ pub struct Drill {
     pub seed: u64,
     /// The incident, step by step. Its title and description reveal the answer.
     pub scenario: Scenario,
-    /// The simulation, paused at the alert. Reading its endpoints doesn't change it.
+    /// The simulation, paused at the alert. Requests to its HTTP endpoints don't change it.
     pub simulation: Simulation,
     /// The request counts at the start of the alert window.
     window_start_totals: RequestTotals,
@@ -71,14 +71,14 @@ impl Drill {
         let noted_steps = self.scenario.steps.iter().filter(|step| !step.note.is_empty());
         let clock = self.simulation.world.clock(0);
         noted_steps
-            .map(|step| (clock.at(Instant::START + step.at.0).time_of_day(), step.note.clone()))
+            .map(|step| (clock.wall_time_at(Instant::START + step.at.0).format_time_of_day(), step.note.clone()))
             .collect()
     }
 
     /// A link that opens the simulator at the alert, and continues with the action of `outcome`.
     pub fn simulator_link(&self, outcome: &TrialOutcome) -> Option<String> {
         let scenario = Scenario { steps: outcome.commands.clone(), ..self.scenario.clone() };
-        Permalink { at: self.simulation.now(), ..Permalink::new(scenario) }.to_link().ok()
+        Permalink { at: self.simulation.now(), ..Permalink::new(scenario) }.to_query_string().ok()
     }
 
     /// Whether requests currently work, and every ingester is ready and ACTIVE.

@@ -22,7 +22,8 @@ pub enum Assessment {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DrillReview {
     outcomes: Vec<TrialOutcome>,
-    is_healthy: bool,
+    /// Whether everything worked at the time of the alert.
+    was_healthy_at_alert: bool,
 }
 
 impl Assessment {
@@ -38,26 +39,26 @@ impl Assessment {
 }
 
 impl DrillReview {
-    /// `is_healthy` says whether everything worked at the time of the alert.
-    pub fn new(outcomes: Vec<TrialOutcome>, is_healthy: bool) -> Self {
-        Self { outcomes, is_healthy }
+    pub fn new(outcomes: Vec<TrialOutcome>, was_healthy_at_alert: bool) -> Self {
+        Self { outcomes, was_healthy_at_alert }
     }
 
     pub fn outcome_of(&self, action: &Action) -> Option<&TrialOutcome> {
         self.outcomes.iter().find(|outcome| outcome.deed == *action)
     }
 
-    /// The best first action. If several kinds of action are equally good, the least invasive kind wins.
-    pub fn best(&self) -> Option<&TrialOutcome> {
-        let kind = |outcome: &TrialOutcome| std::mem::discriminant(&outcome.deed);
-        let least_invasive = self.outcomes.iter().find(|outcome| self.is_good(&outcome.deed)).map(kind)?;
-        let same_kind = self.outcomes.iter().filter(|outcome| kind(outcome) == least_invasive);
+    /// The outcome of the best first action. If several kinds of action are equally good, the least invasive
+    /// kind wins.
+    pub fn best_outcome(&self) -> Option<&TrialOutcome> {
+        let action_kind = |outcome: &TrialOutcome| std::mem::discriminant(&outcome.deed);
+        let least_invasive_kind = self.outcomes.iter().find(|outcome| self.is_as_good_as_best(&outcome.deed)).map(action_kind)?;
+        let same_kind = self.outcomes.iter().filter(|outcome| action_kind(outcome) == least_invasive_kind);
         same_kind.min_by_key(|outcome| outcome.failed_seconds())
     }
 
     pub fn correct_assessment(&self) -> Assessment {
-        match self.best().map(|best| &best.deed) {
-            Some(Action::Leave) | None if self.is_healthy => Assessment::Harmless,
+        match self.best_outcome().map(|best| &best.deed) {
+            Some(Action::Leave) | None if self.was_healthy_at_alert => Assessment::Harmless,
             Some(Action::Leave) | None => Assessment::Wait,
             Some(_) => Assessment::Act,
         }
@@ -74,12 +75,12 @@ impl DrillReview {
 
     /// Whether the assessment was correct and the action was as good as the best one.
     pub fn is_handled_well(&self, assessment: Assessment, action: &Action) -> bool {
-        self.is_correct(assessment) && self.is_good(action)
+        self.is_correct(assessment) && self.is_as_good_as_best(action)
     }
 
     /// Feedback on the user's action.
     pub fn advice(&self, assessment: Assessment, action: &Action) -> String {
-        match (self.is_good(action), self.best()) {
+        match (self.is_as_good_as_best(action), self.best_outcome()) {
             (false, Some(best)) => format!("The best first step was: {}.", best.deed.label()),
             _ if assessment == Assessment::Act && !self.is_correct(assessment) => {
                 "Your step did no harm, but none was needed.".into()
@@ -88,8 +89,8 @@ impl DrillReview {
         }
     }
 
-    /// Whether `action` is as good as the best one.
-    pub fn is_good(&self, action: &Action) -> bool {
+    /// Whether `action` is as good as the best one, to within `TOLERANCE_SECS` of failed requests.
+    pub fn is_as_good_as_best(&self, action: &Action) -> bool {
         let min_seconds = self.outcomes.iter().map(TrialOutcome::failed_seconds).min().unwrap_or_default();
         self.outcome_of(action)
             .is_some_and(|outcome| outcome.failed_seconds() <= min_seconds + TOLERANCE_SECS)
@@ -98,22 +99,22 @@ impl DrillReview {
 
 /// A sentence on what the chosen action cost or saved, compared with the `baseline` of doing nothing.
 pub fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> String {
-    let seconds = |count: usize| plural(count as u64, "second");
-    let (cost, baseline_cost) = (chosen.failed_seconds(), baseline.failed_seconds());
+    let format_seconds = |count: usize| plural(count as u64, "second");
+    let (failed_secs, baseline_failed_secs) = (chosen.failed_seconds(), baseline.failed_seconds());
     if chosen.deed == Action::Leave {
-        return match cost {
+        return match failed_secs {
             0 => "Nothing failed in the next 5 minutes".into(),
             _ if chosen.is_still_failing() => "Requests still fail after 5 minutes".into(),
-            _ => format!("Requests failed for {}, and then worked again", seconds(cost)),
+            _ => format!("Requests failed for {}, and then worked again", format_seconds(failed_secs)),
         };
     }
-    match (cost, baseline_cost) {
+    match (failed_secs, baseline_failed_secs) {
         (0, 0) => "Nothing failed in the next 5 minutes, with or without your step".into(),
-        _ if cost > baseline_cost + TOLERANCE_SECS => {
-            format!("Your step cost {} of failed requests", seconds(cost - baseline_cost))
+        _ if failed_secs > baseline_failed_secs + TOLERANCE_SECS => {
+            format!("Your step cost {} of failed requests", format_seconds(failed_secs - baseline_failed_secs))
         }
-        _ if cost + TOLERANCE_SECS < baseline_cost => {
-            format!("Your step saved {} of failed requests", seconds(baseline_cost - cost))
+        _ if failed_secs + TOLERANCE_SECS < baseline_failed_secs => {
+            format!("Your step saved {} of failed requests", format_seconds(baseline_failed_secs - failed_secs))
         }
         _ if chosen.is_still_failing() => "Your step changed nothing: requests still fail".into(),
         _ => "Your step made no difference".into(),
@@ -124,16 +125,16 @@ pub fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> Strin
 mod tests {
     use super::*;
 
-    fn outcome(action: Action, seconds: usize, still_failing: bool) -> TrialOutcome {
-        let fails = |second: usize| if still_failing { second >= 300 - seconds } else { second < seconds };
+    fn outcome(action: Action, failed_secs: usize, still_failing: bool) -> TrialOutcome {
+        let fails = |second: usize| if still_failing { second >= 300 - failed_secs } else { second < failed_secs };
         TrialOutcome { deed: action, failing: (0..300).map(fails).collect(), commands: Vec::new() }
     }
 
     /// Describes an action, given the seconds of failed requests with it and without it.
-    fn describe(action: Action, (chosen, baseline): (usize, usize)) -> String {
+    fn describe(action: Action, (chosen_failed_secs, baseline_failed_secs): (usize, usize)) -> String {
         describe_outcome(
-            &outcome(action, chosen, chosen > 200),
-            &outcome(Action::Leave, baseline, baseline > 200),
+            &outcome(action, chosen_failed_secs, chosen_failed_secs > 200),
+            &outcome(Action::Leave, baseline_failed_secs, baseline_failed_secs > 200),
         )
     }
 
@@ -169,23 +170,23 @@ mod tests {
 
     #[test]
     fn least_invasive_of_equally_good_actions_is_best() {
-        let review = |baseline: usize, is_healthy: bool| {
+        let review_with = |baseline_failed_secs: usize, is_healthy: bool| {
             let heal = outcome(Action::Heal, 12, false);
             let restart_all = outcome(Action::RestartAll, 9, false);
             DrillReview::new(
-                vec![outcome(Action::Leave, baseline, baseline > 200), heal, restart_all],
+                vec![outcome(Action::Leave, baseline_failed_secs, baseline_failed_secs > 200), heal, restart_all],
                 is_healthy,
             )
         };
-        let needs_action = review(300, false);
+        let needs_action = review_with(300, false);
         assert_eq!(
-            (&needs_action.best().unwrap().deed, needs_action.correct_assessment()),
+            (&needs_action.best_outcome().unwrap().deed, needs_action.correct_assessment()),
             (&Action::Heal, Assessment::Act)
         );
-        assert!(needs_action.is_good(&Action::RestartAll) && !needs_action.is_good(&Action::Leave));
-        assert_eq!(review(15, false).correct_assessment(), Assessment::Wait);
-        assert_eq!(review(0, true).correct_assessment(), Assessment::Harmless);
-        let no_failures = review(0, false);
+        assert!(needs_action.is_as_good_as_best(&Action::RestartAll) && !needs_action.is_as_good_as_best(&Action::Leave));
+        assert_eq!(review_with(15, false).correct_assessment(), Assessment::Wait);
+        assert_eq!(review_with(0, true).correct_assessment(), Assessment::Harmless);
+        let no_failures = review_with(0, false);
         assert!(Assessment::ALL.map(|assessment| no_failures.is_correct(assessment)) == [true, true, false]);
     }
 }

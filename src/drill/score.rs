@@ -39,7 +39,7 @@ impl DrillProgress {
     }
 
     /// Whether a drill was handled well; `None` if it hasn't been completed.
-    pub fn result(&self, level: Difficulty, seed: u64) -> Option<bool> {
+    pub fn was_handled_well(&self, level: Difficulty, seed: u64) -> Option<bool> {
         self.0.get(&(level, seed)).copied()
     }
 
@@ -48,7 +48,7 @@ impl DrillProgress {
         let results = drills
             .seeds
             .iter()
-            .map(|seed| self.result(drills.level, *seed))
+            .map(|seed| self.was_handled_well(drills.level, *seed))
             .collect::<Option<Vec<bool>>>()?;
         let score = DrillScore {
             well: results.iter().filter(|handled_well| **handled_well).count(),
@@ -70,7 +70,7 @@ impl DrillScore {
     }
 
     /// A sentence that explains the score.
-    pub fn advice(self) -> &'static str {
+    pub fn explanation(self) -> &'static str {
         match self.of - self.well {
             0 => "No other answer would have been better in any of them.",
             1 => "In one of them, another answer would have been better.",
@@ -90,8 +90,8 @@ mod tests {
         progress.record(Difficulty::One, 3, true);
         progress.record(Difficulty::Three, u64::MAX, true);
         assert_eq!(DrillProgress::from_text(&progress.to_text()), progress);
-        assert_eq!(progress.result(Difficulty::One, 3), Some(false));
-        assert_eq!(progress.result(Difficulty::Two, 3), None);
+        assert_eq!(progress.was_handled_well(Difficulty::One, 3), Some(false));
+        assert_eq!(progress.was_handled_well(Difficulty::Two, 3), None);
     }
 
     #[test]

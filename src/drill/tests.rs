@@ -23,14 +23,14 @@ fn drill_with(alert_secs: u64, steps: &str) -> Drill {
     .unwrap()
 }
 
-/// For example, `1/1 Running 0 9d`.
+/// Formats a pod as `kubectl get pods` does, without the name: `1/1 Running 0 9d`.
 fn format_row(pod: &PodRow) -> String {
-    let restarted = pod
+    let restart_suffix = pod
         .restarted
         .map(|ago| format!(" ({} ago)", DurationStyle::Kubernetes.format(ago)))
         .unwrap_or_default();
     let (ready, age) = (u8::from(pod.is_ready), DurationStyle::Kubernetes.format(pod.age));
-    format!("{ready}/1 {} {}{restarted} {age}", pod.status, pod.restarts)
+    format!("{ready}/1 {} {}{restart_suffix} {age}", pod.status, pod.restarts)
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn incidents_of_existing_links_never_change() {
 
 /// The first action of an engineer who investigates before acting. It only uses what the web UI shows.
 fn choose_from_symptoms(drill: &mut Drill) -> Action {
-    let (now, pods) = (drill.time(), drill.pods());
+    let (now, pods) = (drill.wall_time(), drill.pods());
     let logs: Vec<_> = pods.iter().map(|pod| drill.log_tail(pod.index)).collect();
     let rings: Vec<_> = pods.iter().map(|pod| drill.ring_rows(pod.index).ok()).collect();
     let was_logged = |text: &str, minutes: u64| {
@@ -100,8 +100,8 @@ fn choose_from_symptoms(drill: &mut Drill) -> Action {
     if drill.alert().name != "LokiRequestErrors" || pods.iter().any(is_starting) {
         return Action::Leave;
     }
-    if let Some((hung, _)) = pods.iter().zip(&rings).find(|(pod, ring)| !pod.is_ready && ring.is_none()) {
-        return Action::Restart(hung.name.clone());
+    if let Some((hung_pod, _)) = pods.iter().zip(&rings).find(|(pod, ring)| !pod.is_ready && ring.is_none()) {
+        return Action::Restart(hung_pod.name.clone());
     }
     let is_orphan = |entry: &&RingRow| pods.iter().all(|pod| pod.name != entry.id);
     if let Some(orphan) = rings.iter().flatten().flatten().find(is_orphan) {
@@ -122,7 +122,8 @@ fn choose_from_symptoms(drill: &mut Drill) -> Action {
     }
 }
 
-/// Set `RINGSIDE_SEEDS=0..500` to test more seeds.
+/// The seed range in `RINGSIDE_SEEDS`, if it is set. Use, for example, `RINGSIDE_SEEDS=0..500` to test more
+/// seeds.
 fn seeds_from_env() -> Option<Range<u64>> {
     let seeds = std::env::var("RINGSIDE_SEEDS").ok()?;
     let (from, to) = seeds.split_once("..").unwrap_or(("0", &seeds));
@@ -143,13 +144,13 @@ fn investigating_first_beats_restarting_everything() {
         investigate_secs += chosen.failed_seconds();
         restart_secs += restart_all.failed_seconds();
         do_nothing_secs += do_nothing.failed_seconds();
-        // Trying every action is slow.
+        // Trying every action is slow, so by default it is only done for every fifth seed.
         if tries_all_actions || seed % 5 == 0 {
             let actions = drill.clone().actions();
             let review = DrillReview::new(actions.iter().map(run).collect(), drill.is_healthy());
-            let best = review.best().unwrap();
+            let best = review.best_outcome().unwrap();
             best_secs += best.failed_seconds();
-            if !review.is_good(&action) {
+            if !review.is_as_good_as_best(&action) {
                 unsolved.push(format!(
                     "level {level}, seed {seed}, {}: {} ({} s) instead of {} ({} s)",
                     drill.scenario.title,
@@ -174,8 +175,8 @@ fn investigating_first_beats_restarting_everything() {
 #[test]
 fn dependent_module_failures_do_not_hide_the_cause() {
     let drills = (1..=5).map(|seed| Drill::generate(Difficulty::Two, seed).unwrap());
-    let wrong_address =
+    let wrong_address_drill =
         drills.into_iter().find(|drill| drill.scenario.title.contains("wrong address")).unwrap();
-    let errors = wrong_address.errors();
+    let errors = wrong_address_drill.recent_errors();
     assert!(errors.iter().any(|line| line.text.contains("cannot assign requested address")), "{errors:?}");
 }

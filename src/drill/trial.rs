@@ -16,7 +16,8 @@ const POD_REPLACEMENT_SECS: usize = 5;
 #[derive(Debug, Clone)]
 pub struct Trial {
     simulation: Simulation,
-    /// The deleted pods, and for how many seconds each has been down.
+    /// The index of each deleted pod that hasn't been restarted yet, and for how many seconds it has been
+    /// down.
     deleted_pods: Vec<(u32, usize)>,
     outcome: TrialOutcome,
 }
@@ -69,13 +70,13 @@ impl Trial {
 
     /// Simulates one second. Returns the outcome once the trial is over.
     pub fn step(&mut self) -> Option<&TrialOutcome> {
-        let before = self.simulation.world.ledger.tally;
+        let totals_before = self.simulation.world.ledger.tally;
         self.simulation.run_until(self.simulation.now() + SECOND);
-        let delta = self.simulation.world.ledger.tally.since(before);
-        let works = |ok: u64, failed: u64| failed == 0 && ok > 0;
+        let delta = self.simulation.world.ledger.tally.since(totals_before);
+        let all_succeeded = |ok: u64, failed: u64| failed == 0 && ok > 0;
         // Clients never pause, so if no request was answered, no pod accepted any.
         let is_served =
-            works(delta.pushes_ok, delta.pushes_failed) && works(delta.queries_ok, delta.queries_failed);
+            all_succeeded(delta.pushes_ok, delta.pushes_failed) && all_succeeded(delta.queries_ok, delta.queries_failed);
         self.outcome.failing.push(!is_served);
         let Self { simulation, deleted_pods, .. } = self;
         deleted_pods.retain_mut(|(pod, down_secs)| {

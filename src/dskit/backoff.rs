@@ -6,27 +6,28 @@ use std::time::Duration;
 
 use crate::base::prng::Prng;
 
-/// Random delays from a range that starts at `min`..2·`min` and doubles up to `max`.
+/// Produces random delays. The first is between `min` and twice `min`, and both bounds then double with each
+/// delay until they reach `max`.
 #[derive(Debug, Clone)]
 pub struct Backoff {
-    low: Duration,
-    high: Duration,
-    max: Duration,
+    next_delay_min: Duration,
+    next_delay_max: Duration,
+    max_delay: Duration,
 }
 
 impl Backoff {
     pub fn new(min: Duration, max: Duration) -> Self {
-        Self { low: min, high: (min * 2).min(max), max }
+        Self { next_delay_min: min, next_delay_max: (min * 2).min(max), max_delay: max }
     }
 
     pub fn next_delay(&mut self, prng: &mut Prng) -> Duration {
-        if self.low >= self.high {
-            return self.high;
+        if self.next_delay_min >= self.next_delay_max {
+            return self.next_delay_max;
         }
-        let delay = prng.between(self.low, self.high);
-        if self.high < self.max {
-            self.low = (self.low * 2).min(self.max);
-            self.high = (self.high * 2).min(self.max);
+        let delay = prng.between(self.next_delay_min, self.next_delay_max);
+        if self.next_delay_max < self.max_delay {
+            self.next_delay_min = (self.next_delay_min * 2).min(self.max_delay);
+            self.next_delay_max = (self.next_delay_max * 2).min(self.max_delay);
         }
         delay
     }
@@ -36,10 +37,10 @@ impl Backoff {
 mod tests {
     use super::*;
 
-    fn assert_delay_ranges(min: u64, max: u64, expected: &[(u128, u128)]) {
+    fn assert_delay_ranges(min_millis: u64, max_millis: u64, expected: &[(u128, u128)]) {
         for seed in 0..50 {
             let mut prng = Prng::stream(seed, "test", 0);
-            let mut backoff = Backoff::new(Duration::from_millis(min), Duration::from_millis(max));
+            let mut backoff = Backoff::new(Duration::from_millis(min_millis), Duration::from_millis(max_millis));
             for (low, high) in expected {
                 let delay = backoff.next_delay(&mut prng).as_millis();
                 assert!((*low..*high).contains(&delay), "{delay} is not in {low}..{high}");

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use super::Figure;
 use super::probe::{FigureProbe, FigureProbeError};
-use crate::base::text::{parse_number, plain_plural};
+use crate::base::text::{parse_number, plural_without_separators};
 use crate::base::time::Instant;
 use crate::sim::Command;
 
@@ -15,7 +15,7 @@ pub struct Goal {
     /// The goal as its author wrote it.
     pub text: String,
     probe: FigureProbe,
-    expected: String,
+    expected_value: String,
     max_steps: Option<u32>,
 }
 
@@ -38,6 +38,7 @@ pub struct GoalProgress {
     pub goal: Goal,
     /// The number of actions that the user has taken since the goal was set.
     pub steps: u32,
+    /// When and how the goal was reached; `None` until it is.
     pub reached: Option<GoalReached>,
     /// Whether the condition has been false since the goal was set.
     was_unmet: bool,
@@ -51,9 +52,9 @@ pub struct GoalReached {
     pub steps: u32,
 }
 
-/// Splits at the last ` in `. This avoids `rsplit_once`, which would add reverse-search code to the figure's
-/// WASM module.
-fn split_limit(text: &str) -> Option<(&str, &str)> {
+/// Splits a goal at the last ` in `, into its condition and its step limit. This avoids `rsplit_once`, which
+/// would add reverse-search code to the figure's WASM module.
+fn split_step_limit(text: &str) -> Option<(&str, &str)> {
     let (offset, separator) = text.match_indices(" in ").last()?;
     Some((&text[..offset], &text[offset + separator.len()..]))
 }
@@ -62,11 +63,11 @@ impl FromStr for Goal {
     type Err = GoalError;
 
     fn from_str(text: &str) -> Result<Self, GoalError> {
-        let limit = split_limit(text.trim()).and_then(|(goal, limit)| {
+        let limit = split_step_limit(text.trim()).and_then(|(condition, limit)| {
             let (count, unit) = limit.split_once(' ')?;
-            Some((goal, count.parse().ok().filter(|_| matches!(unit, "step" | "steps"))?))
+            Some((condition, count.parse().ok().filter(|_| matches!(unit, "step" | "steps"))?))
         });
-        let (condition, max_steps) = limit.map_or((text.trim(), None), |(goal, max)| (goal, Some(max)));
+        let (condition, max_steps) = limit.map_or((text.trim(), None), |(condition, max_steps)| (condition, Some(max_steps)));
         let missing_value_error = || GoalError::NoAnswer(text.trim().to_owned());
         let (keyword, rest) = condition.split_once(' ').ok_or_else(missing_value_error)?;
         let (probe_text, expected) = match keyword {
@@ -84,7 +85,7 @@ impl FromStr for Goal {
         Ok(Self {
             text: text.trim().to_owned(),
             probe: probe_text.parse()?,
-            expected: expected.to_owned(),
+            expected_value: expected.to_owned(),
             max_steps,
         })
     }
@@ -94,19 +95,19 @@ impl Goal {
     /// Whether the probe's `value` meets the goal: it matches the expected text, or is a number within a
     /// range such as `5..25`.
     fn is_met_by(&self, value: &str) -> bool {
-        let range = self.expected.split_once("..");
+        let range = self.expected_value.split_once("..");
         let range = range.and_then(|(from, to)| Some(parse_number(from)?..=parse_number(to)?));
         match range.zip(parse_number(value)) {
             Some((range, number)) => range.contains(&number),
             // `works, no spare` also counts as `works`.
             None => value
-                .strip_prefix(&*self.expected)
+                .strip_prefix(&*self.expected_value)
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with(", ")),
         }
     }
 
     fn description(&self) -> String {
-        let condition = match (&self.probe, &*self.expected) {
+        let condition = match (&self.probe, &*self.expected_value) {
             (FigureProbe::Pushes, "works") => "pushes work again".to_owned(),
             (FigureProbe::Pushes, "fails") => "pushes fail".to_owned(),
             (FigureProbe::Queries, "works") => "queries work again".to_owned(),
@@ -118,7 +119,7 @@ impl Goal {
             _ => return self.text.clone(),
         };
         match self.max_steps {
-            Some(max) => format!("{condition} in {}", plain_plural(max as usize, "step")),
+            Some(max_steps) => format!("{condition} in {}", plural_without_separators(max_steps as usize, "step")),
             None => condition,
         }
     }
@@ -131,28 +132,28 @@ impl GoalProgress {
 
     /// Whether the user has exceeded the step limit and has to start again.
     pub fn is_over_step_limit(&self) -> bool {
-        self.reached.is_none() && self.goal.max_steps.is_some_and(|max| self.steps > max)
+        self.reached.is_none() && self.goal.max_steps.is_some_and(|max_steps| self.steps > max_steps)
     }
 
     /// A sentence that describes the goal and the user's progress.
     pub fn summary(&self) -> String {
         let description = self.goal.description();
-        let steps = plain_plural(self.steps as usize, "step");
+        let steps_text = plural_without_separators(self.steps as usize, "step");
         match (&self.reached, self.goal.max_steps) {
             (Some(GoalReached { steps: 0, .. }), _) => format!("Goal reached: {description}."),
             // Drop the limit from the description, because the sentence already gives the number of steps.
             (Some(GoalReached { steps, .. }), _) => {
-                let goal = split_limit(&description).filter(|_| self.goal.max_steps.is_some());
+                let goal = split_step_limit(&description).filter(|_| self.goal.max_steps.is_some());
                 let goal = goal.map_or(&*description, |(goal, _)| goal);
-                format!("Goal reached in {}: {goal}.", plain_plural(*steps as usize, "step"))
+                format!("Goal reached in {}: {goal}.", plural_without_separators(*steps as usize, "step"))
             }
-            (None, Some(_)) if self.steps > 0 => format!("Goal: {description}. {steps} taken."),
+            (None, Some(_)) if self.steps > 0 => format!("Goal: {description}. {steps_text} taken."),
             (None, _) => format!("Goal: {description}."),
         }
     }
 
     fn update(&mut self, now: Instant, probe_value: Option<&str>) {
-        let is_met = probe_value.is_some_and(|answer| self.goal.is_met_by(answer));
+        let is_met = probe_value.is_some_and(|value| self.goal.is_met_by(value));
         if is_met && self.was_unmet && !self.is_over_step_limit() {
             self.reached = Some(GoalReached { at: now, steps: self.steps });
         }
@@ -170,10 +171,10 @@ impl Figure {
     /// Parses a goal and checks it against this cluster.
     pub fn parse_goal(&self, text: &str) -> Result<Goal, GoalError> {
         let goal: Goal = text.parse()?;
-        let may_grow = self.branch().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
+        let may_add_pods = self.branch().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
         match &goal.probe {
             FigureProbe::State(name) | FigureProbe::Owns(name) | FigureProbe::Ready(name)
-                if self.simulation().pod(name).is_none() && !may_grow =>
+                if self.simulation().pod(name).is_none() && !may_add_pods =>
             {
                 Err(GoalError::NoPod(name.clone()))
             }
@@ -185,7 +186,8 @@ impl Figure {
         self.goal_progress.as_ref()
     }
 
-    /// Checks whether the goal is met. Intermediate states during a seek or a search are ignored.
+    /// Checks whether the goal is met. Intermediate states are ignored while the simulator is seeking to a
+    /// time or searching for an event.
     pub(super) fn update_goal_progress(&mut self) {
         if self.is_busy() {
             return;
@@ -280,10 +282,10 @@ mod tests {
 
     #[test]
     fn a_goal_about_an_unknown_pod_is_rejected() {
-        let goal = |scenario, text| figure_with_goal(scenario, "queries fail").parse_goal(text).map(drop);
-        assert_eq!(goal("healthy-3", "state loki-2 UNHEALTHY"), Ok(()));
-        assert_eq!(goal("healthy-3", "state loki-9 UNHEALTHY"), Err(GoalError::NoPod("loki-9".into())));
-        assert_eq!(goal("scale-3-to-6", "ready loki-5 yes"), Ok(()));
+        let parse_goal = |scenario, text| figure_with_goal(scenario, "queries fail").parse_goal(text).map(drop);
+        assert_eq!(parse_goal("healthy-3", "state loki-2 UNHEALTHY"), Ok(()));
+        assert_eq!(parse_goal("healthy-3", "state loki-9 UNHEALTHY"), Err(GoalError::NoPod("loki-9".into())));
+        assert_eq!(parse_goal("scale-3-to-6", "ready loki-5 yes"), Ok(()));
     }
 
     #[test]

@@ -45,21 +45,21 @@ pub struct Figure {
     pub look: Interaction,
     options: FigureOptions,
     /// The ingester whose next heartbeat is followed once the seek to the start time has finished.
-    pending_follow: Option<String>,
+    pending_heartbeat_follow: Option<String>,
     /// The user's goal and their progress towards it.
     goal_progress: Option<GoalProgress>,
 }
 
 impl Figure {
     /// Creates the cluster and begins seeking to the configured start time. The seek advances with each call
-    /// to [`Self::frame`].
+    /// to [`Self::advance_frame`].
     pub fn new(options: FigureOptions) -> Result<Self, SimulatorError> {
         let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
             simulator: Simulator::new(options.shared.scenario.clone())?,
             diagram: ClusterDiagram::new(traced_stream),
             look: Interaction::default(),
-            pending_follow: options.follow.clone(),
+            pending_heartbeat_follow: options.follow.clone(),
             goal_progress: None,
             options,
         };
@@ -117,7 +117,7 @@ impl Figure {
     }
 
     /// The end time of the scenario, or the current time if that is later.
-    pub fn end(&self) -> Instant {
+    pub fn end_time(&self) -> Instant {
         self.now().max(Instant::START + self.options.shared.scenario.until.0)
     }
 
@@ -137,25 +137,26 @@ impl Figure {
         self.simulator.seek_progress().is_some()
     }
 
-    /// Advances the simulation by one animation frame. `has_budget` is called after each slice of work.
-    pub fn frame(&mut self, elapsed: Duration, has_budget: impl FnMut() -> bool) -> FrameResult {
-        let frame = self.simulator.advance_frame(elapsed, has_budget);
+    /// Advances the simulation by one animation frame. `has_budget` is called after each slice of work, and
+    /// returns whether this frame has time for more.
+    pub fn advance_frame(&mut self, elapsed: Duration, has_budget: impl FnMut() -> bool) -> FrameResult {
+        let frame_result = self.simulator.advance_frame(elapsed, has_budget);
         if !self.is_busy()
-            && let Some(name) = self.pending_follow.take()
+            && let Some(name) = self.pending_heartbeat_follow.take()
         {
-            if self.look.reduced_motion { self.follow_now(Some(&name)) } else { self.follow(&name) }
+            if self.look.reduced_motion { self.follow_heartbeat_now(Some(&name)) } else { self.follow_heartbeat(&name) }
         }
-        if frame.changed {
+        if frame_result.changed {
             self.update_diagram();
         }
-        frame
+        frame_result
     }
 
     /// Completes a pending seek or search in one call. For use outside a browser, where blocking does no
     /// harm.
     pub fn finish_pending_work(&mut self) {
         while self.is_busy() {
-            self.frame(Duration::ZERO, || true);
+            self.advance_frame(Duration::ZERO, || true);
         }
     }
 
@@ -165,8 +166,8 @@ impl Figure {
     }
 
     /// Runs until an event occurs, and pauses there.
-    pub fn run_until(&mut self, until: StopCondition) {
-        self.simulator.run_until(until);
+    pub fn run_until(&mut self, condition: StopCondition) {
+        self.simulator.run_until(condition);
     }
 
     /// The milestones after `after`, up to and including `to`.
@@ -187,7 +188,7 @@ impl Figure {
         if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
             progress.steps += 1;
         }
-        // During a search, no extra frame is needed: the search's next frame shows the effect.
+        // While searching for an event, no extra frame is needed: the search's next frame shows the effect.
         if !self.is_searching() {
             self.simulator.advance_frame(Duration::ZERO, || true);
         }
@@ -216,11 +217,11 @@ impl Figure {
 
     /// Cuts the link between two ingesters in both directions, or heals it if it is already cut.
     pub fn toggle_link(&mut self, from: &str, to: &str) -> Result<(), SimulatorError> {
-        let pair = [(from, to), (to, from)].map(|(from, to)| (from.to_owned(), to.to_owned()));
-        let index = |name| self.simulation().pod(name).map(|pod| pod.index);
-        let link = index(from).zip(index(to));
+        let directions = [(from, to), (to, from)].map(|(from, to)| (from.to_owned(), to.to_owned()));
+        let pod_index = |name| self.simulation().pod(name).map(|pod| pod.index);
+        let link = pod_index(from).zip(pod_index(to));
         let is_cut = self.simulation().world.network.cuts().any(|cut| Some(cut) == link);
-        let commands = pair
+        let commands = directions
             .map(|(from, to)| if is_cut { Command::Mend { from, to } } else { Command::Cut { from, to } });
         self.apply_all(commands.into())
     }
@@ -228,7 +229,7 @@ impl Figure {
     /// The ingester to kill for the most visible effect: a running one, preferably a replica of the traced
     /// stream.
     pub fn pod_to_kill(&self) -> Option<Arc<str>> {
-        let view = self.view();
+        let view = self.ring_view();
         let is_running = |index: &u32| view.ingesters[*index as usize].process == ProcessState::Up;
         let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|replica| replica.0);
         let all_ingesters = 0..view.ingesters.len() as u32;
@@ -244,11 +245,11 @@ impl Figure {
 
     /// Partitions the network into two halves, or heals it if it is already partitioned.
     pub fn toggle_partition(&mut self) -> Result<(), SimulatorError> {
-        self.unfollow();
+        self.unfollow_heartbeat();
         if self.is_partitioned() {
             return self.apply(Command::Heal {});
         }
-        let names: Vec<_> = self.view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
+        let names: Vec<_> = self.ring_view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
         let (first_half, second_half) = names.split_at(names.len().div_ceil(2));
         self.apply(Command::Partition { parts: vec![first_half.to_vec(), second_half.to_vec()] })
     }
@@ -258,23 +259,23 @@ impl Figure {
     }
 
     /// Follows the next heartbeat of an ingester through the cluster, in slow motion.
-    pub fn follow(&mut self, name: &str) {
+    pub fn follow_heartbeat(&mut self, name: &str) {
         self.simulator.follow(Some(name));
         self.update_diagram();
     }
 
     /// Follows a heartbeat right away, at the user's request. Without a name, picks an ingester, preferring
     /// the selected one if it is running.
-    pub fn follow_now(&mut self, name: Option<&str>) {
-        let chosen = self.simulator.followable_pod(self.look.node);
-        if let Some(name) = name.or(chosen.as_deref()) {
+    pub fn follow_heartbeat_now(&mut self, name: Option<&str>) {
+        let default_pod = self.simulator.followable_pod(self.look.node);
+        if let Some(name) = name.or(default_pod.as_deref()) {
             self.simulator.follow_now(name, !self.look.reduced_motion);
             self.update_diagram();
         }
     }
 
-    /// Stops following a heartbeat and restores the previous playback.
-    pub fn unfollow(&mut self) {
+    /// Stops following a heartbeat and restores the previous playback state.
+    pub fn unfollow_heartbeat(&mut self) {
         self.simulator.follow(None);
         self.update_diagram();
     }
@@ -284,12 +285,12 @@ impl Figure {
     }
 
     /// The name of the selected ingester.
-    pub fn selected(&self) -> Option<&Arc<str>> {
+    pub fn selected_pod_name(&self) -> Option<&Arc<str>> {
         Some(&self.simulation().pods.get(self.look.node? as usize)?.name)
     }
 
-    /// The view of the ring. If the network is partitioned, this is the first partition's view.
-    pub fn view(&self) -> &RingView {
+    /// The view of the ring. If the network is partitioned, this is the view of the first side.
+    pub fn ring_view(&self) -> &RingView {
         self.diagram.view()
     }
 
@@ -298,8 +299,8 @@ impl Figure {
         self.diagram.ring_count()
     }
 
-    /// Whether requests work, for each partition of the cluster.
-    pub fn service_statuses(&self) -> impl Iterator<Item = &RequestStatus> {
+    /// Whether requests work, for each side of a partitioned network.
+    pub fn request_statuses(&self) -> impl Iterator<Item = &RequestStatus> {
         self.diagram.request_statuses()
     }
 
@@ -321,18 +322,18 @@ impl Figure {
         self.diagram.paint(&self.look, size, scene);
     }
 
-    /// A permalink to the current time of the run. Falls back to a link to the start if the run is too long
-    /// for a link.
-    pub fn link(&self) -> Option<String> {
-        let initial = &self.options.shared;
-        let default_stream = stream_to_trace(&initial.scenario.name);
+    /// The query string of a permalink to the current time of the run. Falls back to the figure's initial
+    /// permalink if the run is too long for a link.
+    pub fn permalink_query(&self) -> Option<String> {
+        let initial_permalink = &self.options.shared;
+        let default_stream = stream_to_trace(&initial_permalink.scenario.name);
         let stream = Some(self.diagram.traced.labels.to_string()).filter(|stream| stream != default_stream);
         let permalink = Permalink {
-            observer: initial.observer.clone(),
+            observer: initial_permalink.observer.clone(),
             stream,
             ..Permalink::from_branch(self.simulator.current())
         };
-        permalink.to_link().or_else(|_| initial.to_link()).ok()
+        permalink.to_query_string().or_else(|_| initial_permalink.to_query_string()).ok()
     }
 
     /// Describes the current state in a few sentences.
@@ -350,12 +351,13 @@ impl Figure {
         self.diagram.descriptions()
     }
 
-    /// The worst status of pushes or queries in any partition.
+    /// The worst availability of pushes or queries on any side of a partitioned network.
     pub fn worst_availability(&self) -> Option<Availability> {
         self.diagram.worst_outcomes().map(|(push, query)| push.service.min(query.service))
     }
 
-    /// The worst status of the stream's pushes, and that of queries, across all partitions.
+    /// The worst availability of the traced stream's pushes, and that of queries, across all sides of a
+    /// partitioned network.
     pub fn worst_push_and_query(&self) -> (Availability, Availability) {
         let worst = self.diagram.worst_outcomes();
         worst

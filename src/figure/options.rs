@@ -18,6 +18,7 @@ pub struct FigureOptions {
     pub follow: Option<String>,
     /// The playback speed.
     pub speed: Speed,
+    /// When playback starts.
     pub play: Autoplay,
     pub controls: FigureControls,
 }
@@ -59,8 +60,9 @@ pub enum FigureOptionsError {
     Value { name: &'static str, value: String, allowed: &'static str },
 }
 
-/// The default scenario: a running cluster with clients, while a heartbeat is in flight.
-const DEFAULT_LINK: &str = "scenario=six-ingesters&t=60.8s";
+/// The permalink query for the default scenario: a running cluster with clients, at a time when a heartbeat
+/// is in flight.
+const DEFAULT_PERMALINK_QUERY: &str = "scenario=six-ingesters&t=60.8s";
 
 impl FigureOptions {
     /// Parses the element's attributes. `scenario`, `seed`, `t` and `observer` have the same meaning as in a
@@ -71,13 +73,13 @@ impl FigureOptions {
         let state = attribute("state").unwrap_or_default();
         // A copied link is usually a full URL.
         let state = state.rsplit_once('?').map_or(&*state, |(_, query)| query);
-        let link = format!("{state}&{}", query::encode(overrides));
-        let has_scenario = query::decode(&link).any(|(name, _)| name == "scenario" || name == "s");
-        let link = if has_scenario { link } else { format!("{DEFAULT_LINK}&{link}") };
-        Self::from_permalink(Permalink::from_link(&link)?.ok_or(FigureOptionsError::Nothing)?, attribute)
+        let query_string = format!("{state}&{}", query::encode(overrides));
+        let has_scenario = query::decode(&query_string).any(|(name, _)| name == "scenario" || name == "s");
+        let query_string = if has_scenario { query_string } else { format!("{DEFAULT_PERMALINK_QUERY}&{query_string}") };
+        Self::from_permalink(Permalink::from_query_string(&query_string)?.ok_or(FigureOptionsError::Nothing)?, attribute)
     }
 
-    /// Combines an already loaded scenario with the attributes that don't select the scenario.
+    /// Combines an already parsed permalink with the remaining attributes, which don't select the scenario.
     pub fn from_permalink(
         mut permalink: Permalink,
         attribute: impl Fn(&str) -> Option<String>,
@@ -94,9 +96,9 @@ impl FigureOptions {
             "full" => Some(FigureControls::Full),
             _ => None,
         };
-        let tokens = |text: &str| text.parse::<usize>().ok().filter(|tokens| (1..=512).contains(tokens));
-        if let Some(tokens) = parse_attribute("tokens", &attribute, "a number from 1 to 512", tokens)? {
-            permalink.scenario.options.lifecycler.num_tokens = tokens;
+        let parse_token_count = |text: &str| text.parse::<usize>().ok().filter(|tokens| (1..=512).contains(tokens));
+        if let Some(token_count) = parse_attribute("tokens", &attribute, "a number from 1 to 512", parse_token_count)? {
+            permalink.scenario.options.lifecycler.num_tokens = token_count;
         }
         let stream = attribute("stream").or_else(|| permalink.stream.clone());
         let default_stream = stream_to_trace(&permalink.scenario.name);
@@ -133,16 +135,16 @@ pub(super) fn parse_speed(text: &str) -> Option<Speed> {
 mod tests {
     use super::*;
 
-    fn parse(attributes: &[(&str, &str)]) -> Result<FigureOptions, FigureOptionsError> {
+    fn parse_options(attributes: &[(&str, &str)]) -> Result<FigureOptions, FigureOptionsError> {
         let value = |name: &str| attributes.iter().find(|(key, _)| *key == name);
         FigureOptions::from_attributes(|name| value(name).map(|(_, value)| (*value).to_owned()))
     }
 
     #[test]
     fn attributes_have_defaults_and_override_them_independently() {
-        let default = parse(&[]).unwrap();
+        let default = parse_options(&[]).unwrap();
         assert_eq!(default.shared.scenario.name, "six-ingesters");
-        let later = parse(&[("t", "2m35s"), ("speed", "12"), ("stream", "{app=\"api\"}")]).unwrap();
+        let later = parse_options(&[("t", "2m35s"), ("speed", "12"), ("stream", "{app=\"api\"}")]).unwrap();
         assert_eq!(later.shared.scenario, default.shared.scenario);
         assert_eq!(later.shared.at.nanos(), 155_000_000_000);
         assert_eq!((later.speed.factor(), later.stream.to_string()), (10.0, "{app=\"api\"}".into()));
@@ -151,7 +153,7 @@ mod tests {
     #[test]
     fn state_attribute_accepts_a_full_url() {
         let link = "https://docs.example/#/simulate?scenario=second-ghost&seed=3&t=1m0s&fp=0123456789abcdef";
-        let permalink = parse(&[("state", link), ("seed", "4")]).unwrap().shared;
+        let permalink = parse_options(&[("state", link), ("seed", "4")]).unwrap().shared;
         assert_eq!((&*permalink.scenario.name, permalink.scenario.seed), ("second-ghost", 4));
         assert_eq!(permalink.at.nanos(), 60_000_000_000);
     }
@@ -164,7 +166,7 @@ mod tests {
             ("speed", "fast", "speed: \"fast\" is not allowed; expected a number from 0.01 to 1000"),
             ("stream", "app=api", "stream: "),
         ] {
-            let error = parse(&[(name, value)]).unwrap_err().to_string();
+            let error = parse_options(&[(name, value)]).unwrap_err().to_string();
             assert!(error.starts_with(expected), "{error}");
         }
     }

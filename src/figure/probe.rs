@@ -13,16 +13,16 @@ use crate::sim::JournalEvent;
 /// A value that can be read from a simulation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FigureProbe {
-    /// `pushes`: the worst status of the stream's pushes in any partition: `works`, `works, no spare` or
-    /// `fails`.
+    /// `pushes`: the worst availability of the traced stream's pushes on any side of a partitioned network:
+    /// `works`, `works, no spare` or `fails`.
     Pushes,
-    /// `queries`: the worst status of queries for recent logs, with the same values as `pushes`.
+    /// `queries`: the worst availability of queries for recent logs, with the same values as `pushes`.
     Queries,
     /// `rings`: the number of separate rings.
     Rings,
     /// `copies`: the ingesters that replicate the traced stream.
     Copies,
-    /// `key`: the stream's position in the hash space.
+    /// `key`: the traced stream's position in the hash space.
     Key,
     /// `state NAME`: an ingester's state in the ring, `UNHEALTHY` or `no entry`.
     State(String),
@@ -63,7 +63,7 @@ impl FromStr for FigureProbe {
 impl Figure {
     /// The probe's current value; `None` if the named pod doesn't exist.
     pub fn evaluate(&self, probe: &FigureProbe) -> Option<String> {
-        let view = self.view();
+        let view = self.ring_view();
         let index_of = |name: &str| view.ingesters.iter().position(|ingester| *ingester.name == *name);
         Some(match probe {
             FigureProbe::Pushes => self.worst_push_and_query().0.to_string(),
@@ -75,8 +75,8 @@ impl Figure {
                 format_list(&names.into_iter().collect::<Vec<_>>())
             }
             FigureProbe::Key => view.stream.as_ref()?.key.to_string(),
-            FigureProbe::State(name) => ring_state(&view.ingesters[index_of(name)?]),
-            FigureProbe::Owns(name) => format!("{:.1}", view.ownership()[index_of(name)?] * 100.0),
+            FigureProbe::State(name) => ring_state_text(&view.ingesters[index_of(name)?]),
+            FigureProbe::Owns(name) => format!("{:.1}", view.ownership_fractions()[index_of(name)?] * 100.0),
             FigureProbe::Ready(name) => {
                 let pod = self.simulation().pod(name)?;
                 if self.simulation().peek_ready(pod.index).0 == 200 { "yes" } else { "no" }.to_owned()
@@ -105,7 +105,7 @@ impl Figure {
     }
 }
 
-fn ring_state(ingester: &IngesterView) -> String {
+fn ring_state_text(ingester: &IngesterView) -> String {
     match ingester.entry {
         None => "no entry".into(),
         Some(entry) if entry.is_unhealthy() => "UNHEALTHY".into(),

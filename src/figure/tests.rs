@@ -12,15 +12,15 @@ fn open_figure(attributes: &str) -> Figure {
     figure
 }
 
-fn six_ingesters() -> Figure {
+fn six_ingester_figure() -> Figure {
     open_figure("scenario=six-ingesters t=1m stream={app=\"api\"}")
 }
 
-fn play_for(figure: &mut Figure, time: Duration) {
+fn play_for(figure: &mut Figure, duration: Duration) {
     figure.set_playing(true);
-    let end = figure.now() + time;
+    let end = figure.now() + duration;
     while figure.now() < end {
-        figure.frame(Duration::from_millis(50), || true);
+        figure.advance_frame(Duration::from_millis(50), || true);
     }
 }
 
@@ -30,11 +30,11 @@ fn badge_texts(figure: &Figure) -> Vec<String> {
 
 #[test]
 fn killed_ingester_changes_badges_immediately_and_turns_unhealthy_later() {
-    let mut figure = six_ingesters();
+    let mut figure = six_ingester_figure();
     assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
     assert!(figure.narration().starts_with("6 ingesters, simulated on this page."), "{}", figure.narration());
-    let victim = figure.pod_to_kill().unwrap();
-    figure.kill_or_start(&victim).unwrap();
+    let killed_pod = figure.pod_to_kill().unwrap();
+    figure.kill_or_start(&killed_pod).unwrap();
     assert_eq!(badge_texts(&figure), ["{app=\"api\"}: 2 of 3 copies, no spare", "queries work, no spare"]);
     assert!(
         figure.narration().contains("The ring still shows it as ACTIVE for another"),
@@ -44,75 +44,75 @@ fn killed_ingester_changes_badges_immediately_and_turns_unhealthy_later() {
     play_for(&mut figure, Duration::from_secs(62));
     assert!(figure.narration().contains("UNHEALTHY"), "{}", figure.narration());
     assert_eq!(figure.worst_availability(), Some(Availability::NoSpare));
-    figure.kill_or_start(&victim).unwrap();
+    figure.kill_or_start(&killed_pod).unwrap();
     play_for(&mut figure, Duration::from_secs(40));
     assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
 }
 
 #[test]
 fn a_partition_splits_the_diagram_until_it_heals() {
-    let mut figure = six_ingesters();
+    let mut figure = six_ingester_figure();
     figure.toggle_partition().unwrap();
     play_for(&mut figure, Duration::from_secs(70));
-    let facts = figure.text_alternative();
-    let unreachable_count = facts.iter().filter(|fact| fact.contains("does not answer; ")).count();
-    assert_eq!(unreachable_count, 6, "each side has lost the other: {facts:?}");
+    let sentences = figure.text_alternative();
+    let unreachable_count = sentences.iter().filter(|sentence| sentence.contains("does not answer; ")).count();
+    assert_eq!(unreachable_count, 6, "each side has lost the other: {sentences:?}");
     assert_eq!(figure.worst_availability(), Some(Availability::Fails));
     figure.toggle_partition().unwrap();
     // Wait for the first heartbeats to cross the healed network.
     play_for(&mut figure, Duration::from_secs(10));
-    assert_eq!(figure.service_statuses().count(), 1);
+    assert_eq!(figure.request_statuses().count(), 1);
 }
 
 #[test]
 fn a_followed_heartbeat_reaches_all_pods_without_changing_the_run() {
-    let mut figure = six_ingesters();
-    let mut reference = six_ingesters();
-    figure.follow("ingester-2");
-    let mut counts = Vec::new();
+    let mut figure = six_ingester_figure();
+    let mut reference = six_ingester_figure();
+    figure.follow_heartbeat("ingester-2");
+    let mut received_counts = Vec::new();
     for _ in 0..400 {
         play_for(&mut figure, Duration::from_millis(20));
-        let followed = figure.view().followed.as_ref().unwrap();
-        counts.push(followed.received_count());
+        let followed = figure.ring_view().followed.as_ref().unwrap();
+        received_counts.push(followed.received_count());
     }
-    assert!(counts.is_sorted(), "nobody forgets it: {counts:?}");
-    assert!(counts[0] <= 1 && counts.last() == Some(&6), "from its sender to all: {counts:?}");
+    assert!(received_counts.is_sorted(), "nobody forgets it: {received_counts:?}");
+    assert!(received_counts[0] <= 1 && received_counts.last() == Some(&6), "from its sender to all: {received_counts:?}");
     reference.seek(figure.now());
     reference.finish_pending_work();
     assert_eq!(reference.simulation().fingerprint(), figure.simulation().fingerprint());
 }
 
 #[test]
-fn replay_undoes_all_actions() {
-    let mut figure = six_ingesters();
-    let before = figure.simulation().fingerprint();
+fn restart_undoes_all_actions() {
+    let mut figure = six_ingester_figure();
+    let initial_fingerprint = figure.simulation().fingerprint();
     figure.kill_or_start("ingester-0").unwrap();
     play_for(&mut figure, Duration::from_secs(1));
     figure.restart().unwrap();
     figure.finish_pending_work();
-    assert_eq!(figure.simulation().fingerprint(), before);
+    assert_eq!(figure.simulation().fingerprint(), initial_fingerprint);
 }
 
 #[test]
 fn toggling_twice_heals_a_link_and_resumes_an_ingester() {
-    let mut figure = six_ingesters();
+    let mut figure = six_ingester_figure();
     for expected in [2, 0] {
         figure.toggle_link("ingester-0", "ingester-3").unwrap();
         assert_eq!(figure.simulation().world.network.cuts().count(), expected);
     }
     for process in [ProcessState::Paused, ProcessState::Up] {
         figure.toggle_freeze("ingester-4").unwrap();
-        assert_eq!(figure.view().ingesters[4].process, process);
+        assert_eq!(figure.ring_view().ingesters[4].process, process);
     }
 }
 
 #[test]
 fn a_shared_link_opens_the_same_run_at_the_same_instant() {
-    let mut figure = six_ingesters();
+    let mut figure = six_ingester_figure();
     figure.kill_or_start("ingester-1").unwrap();
     play_for(&mut figure, Duration::from_secs(3));
-    let link = figure.link().unwrap();
-    let permalink = Permalink::from_link(&link).unwrap().unwrap();
+    let link = figure.permalink_query().unwrap();
+    let permalink = Permalink::from_query_string(&link).unwrap().unwrap();
     assert_eq!(permalink.at, figure.now());
     let reopened = open_figure(&format!("state={link}"));
     assert_eq!(reopened.simulation().fingerprint(), figure.simulation().fingerprint());
@@ -133,7 +133,7 @@ fn assert_drawable(scene: &Scene, size: Size) {
 
 #[test]
 fn painting_works_at_any_size_with_and_without_a_partition() {
-    let mut figure = six_ingesters();
+    let mut figure = six_ingester_figure();
     let mut scene = Scene::default();
     for is_cut in [false, true] {
         for length in [0.0, 1.0, 12.0, 26.0, 40.0, 90.0] {
@@ -144,7 +144,7 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
                 for (text, pod) in [("Heal the network", None), ("Start ingester-1", Some(1))] {
                     let position = figure.diagram.button_position(text, pod, size, &scene);
                     let is_inside =
-                        |at: Point| (0.0..=size.width).contains(&at.x) && (0.0..=size.height).contains(&at.y);
+                        |point: Point| (0.0..=size.width).contains(&point.x) && (0.0..=size.height).contains(&point.y);
                     assert!(position.is_none_or(is_inside), "{text} at {position:?} in {size:?}");
                 }
             }

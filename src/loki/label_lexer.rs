@@ -1,7 +1,5 @@
-//! Splits a label string into tokens.
-//!
 //! Models Prometheus promql/parser/lex.go, as far as label strings need it. Parsing stops at the first token
-//! that cannot be part of a label string, so nesting and durations in brackets do not matter.
+//! that cannot be part of a label string, so the lexer doesn't track nesting or lex durations in brackets.
 
 use super::label_token::{Token, TokenKind};
 use crate::base::go::strconv::{is_print, quote, quote_rune};
@@ -16,15 +14,15 @@ pub(super) struct LexError {
 #[derive(Debug)]
 pub(super) struct Lexer<'t> {
     input: &'t str,
-    /// Start of the current token.
-    start: usize,
+    /// The byte offset at which the current token starts.
+    token_start: usize,
     position: usize,
     inside_braces: bool,
 }
 
 impl<'t> Lexer<'t> {
     pub(super) fn new(input: &'t str) -> Self {
-        Self { input, start: 0, position: 0, inside_braces: false }
+        Self { input, token_start: 0, position: 0, inside_braces: false }
     }
 
     /// The next token. At the end of the input, keeps returning [`TokenKind::End`].
@@ -36,8 +34,8 @@ impl<'t> Lexer<'t> {
             }
             self.accept_while(|c| c != '\n' && c != '\r');
         }
-        self.start = self.position;
-        let Some(c) = self.next() else {
+        self.token_start = self.position;
+        let Some(c) = self.next_char() else {
             return if self.inside_braces {
                 self.error("unexpected end of input inside braces")
             } else {
@@ -61,7 +59,7 @@ impl<'t> Lexer<'t> {
             }
             '=' if self.accept("~") => self.token(TokenKind::Operator),
             '=' => self.token(TokenKind::Plain),
-            '!' => match self.next() {
+            '!' => match self.next_char() {
                 Some('~' | '=') => self.token(TokenKind::Operator),
                 other => self.error(format!(
                     "unexpected character after '!' inside braces: {}",
@@ -83,7 +81,7 @@ impl<'t> Lexer<'t> {
             '=' if self.accept("=") => self.token(TokenKind::Operator),
             '=' if self.peek() == Some('~') => self.error("unexpected character after '=': '~'"),
             '=' => self.token(TokenKind::Plain),
-            '!' => match self.next() {
+            '!' => match self.next_char() {
                 Some('=') => self.token(TokenKind::Operator),
                 other => self.error(format!("unexpected character after '!': {}", quote_rune_or_eof(other))),
             },
@@ -92,7 +90,7 @@ impl<'t> Lexer<'t> {
                 self.token(TokenKind::Operator)
             }
             _ if c.is_ascii_digit() || (c == '.' && self.peek().is_some_and(|c| c.is_ascii_digit())) => {
-                self.position = self.start;
+                self.position = self.token_start;
                 self.lex_number_or_duration()
             }
             _ if is_alpha(c) || c == ':' => {
@@ -103,7 +101,7 @@ impl<'t> Lexer<'t> {
             '(' | '[' => self.token(TokenKind::Plain),
             ')' => {
                 // As in Go, the error's position is after the parenthesis.
-                self.start = self.position;
+                self.token_start = self.position;
                 self.error("unexpected right parenthesis ')'")
             }
             ']' => self.error("unexpected right bracket ']'"),
@@ -117,7 +115,7 @@ impl<'t> Lexer<'t> {
 
     /// The kind of the word just read, outside braces.
     fn word_kind(&self) -> TokenKind {
-        match &*self.input[self.start..self.position].to_ascii_lowercase() {
+        match &*self.input[self.token_start..self.position].to_ascii_lowercase() {
             "and" | "or" | "unless" | "atan2" => TokenKind::Operator,
             "sum" | "avg" | "count" | "min" | "max" | "group" | "stddev" | "stdvar" | "topk" | "bottomk"
             | "count_values" | "quantile" | "limitk" | "limit_ratio" => TokenKind::Aggregator,
@@ -137,7 +135,7 @@ impl<'t> Lexer<'t> {
 
     fn lex_string(&mut self, quote: char) -> Result<Token<'t>, LexError> {
         loop {
-            match self.next() {
+            match self.next_char() {
                 Some('\\') => self.lex_escape(quote)?,
                 Some(char::REPLACEMENT_CHARACTER) => return self.error("invalid UTF-8 rune"),
                 None | Some('\n') => return self.error("unterminated quoted string"),
@@ -149,7 +147,7 @@ impl<'t> Lexer<'t> {
 
     fn lex_raw_string(&mut self) -> Result<Token<'t>, LexError> {
         loop {
-            match self.next() {
+            match self.next_char() {
                 Some(char::REPLACEMENT_CHARACTER) => return self.error("invalid UTF-8 rune"),
                 None => return self.error("unterminated raw string"),
                 Some('`') => return self.token(TokenKind::String),
@@ -162,8 +160,8 @@ impl<'t> Lexer<'t> {
     fn lex_escape(&mut self, quote: char) -> Result<(), LexError> {
         const MAX_RUNE: u32 = char::MAX as u32;
 
-        let Some(c) = self.next() else { return self.error("escape sequence not terminated") };
-        let (digit_count, base, max) = match c {
+        let Some(c) = self.next_char() else { return self.error("escape sequence not terminated") };
+        let (digit_count, base, max_value) = match c {
             'a' | 'b' | 'f' | 'n' | 'r' | 't' | 'v' | '\\' => return Ok(()),
             _ if c == quote => return Ok(()),
             '0'..='7' => {
@@ -177,13 +175,13 @@ impl<'t> Lexer<'t> {
         };
         let mut value: u32 = 0;
         for _ in 0..digit_count {
-            let Some(c) = self.next() else { return self.error("escape sequence not terminated") };
+            let Some(c) = self.next_char() else { return self.error("escape sequence not terminated") };
             let Some(digit) = c.to_digit(base) else {
                 return self.error(format!("illegal character {} in escape sequence", describe_rune(c)));
             };
             value = value.wrapping_mul(base) + digit;
         }
-        if value > max || (0xd800..0xe000).contains(&value) {
+        if value > max_value || (0xd800..0xe000).contains(&value) {
             return self.error("escape sequence is an invalid Unicode code point");
         }
         Ok(())
@@ -196,7 +194,7 @@ impl<'t> Lexer<'t> {
         if self.scan_rest_of_duration() {
             return self.token(TokenKind::Duration);
         }
-        let quoted_text = quote(&self.input[self.start..self.position]);
+        let quoted_text = quote(&self.input[self.token_start..self.position]);
         self.error(format!("bad number or duration syntax: {quoted_text}"))
     }
 
@@ -211,23 +209,23 @@ impl<'t> Lexer<'t> {
         let is_digit = |c: char| if is_hex { c.is_ascii_hexdigit() } else { c.is_ascii_digit() };
         self.accept(".");
         if self.peek().is_some_and(is_digit) {
-            self.next();
+            self.next_char();
         }
         let (mut seen_dot, mut seen_exponent) = (false, false);
         while let Some(c) = self.peek().filter(|&c| is_digit(c) || matches!(c, '.' | '_' | 'e' | 'E')) {
             let is_exponent = matches!(c, 'e' | 'E');
             if (c == '.' && seen_dot) || (is_exponent && seen_exponent) {
-                self.next();
+                self.next_char();
                 return false;
             }
             if c == '.' {
-                self.next();
+                self.next_char();
                 seen_dot = true;
                 if self.accept("_.") || is_hex {
                     return false;
                 }
             } else if is_exponent || c == '_' {
-                self.next();
+                self.next_char();
                 if is_exponent {
                     seen_exponent = true;
                     self.accept("+-");
@@ -242,7 +240,8 @@ impl<'t> Lexer<'t> {
         self.position > start && !self.peek().is_some_and(is_alphanumeric)
     }
 
-    /// Whether the text read by [`Self::scan_number`] starts a duration. Continues from its first unit.
+    /// Consumes the rest of a duration, starting at the unit after the digits that [`Self::scan_number`]
+    /// consumed. Returns whether the text is a valid duration.
     fn scan_rest_of_duration(&mut self) -> bool {
         if !self.accept("smhdwy") {
             return false;
@@ -257,7 +256,7 @@ impl<'t> Lexer<'t> {
         }
         if self.peek().is_some_and(is_alphanumeric) {
             // Consume this character as well, because the error message includes it.
-            self.next();
+            self.next_char();
             return false;
         }
         true
@@ -267,36 +266,38 @@ impl<'t> Lexer<'t> {
         self.input[self.position..].chars().next()
     }
 
-    fn next(&mut self) -> Option<char> {
+    fn next_char(&mut self) -> Option<char> {
         let c = self.peek()?;
         self.position += c.len_utf8();
         Some(c)
     }
 
+    /// Consumes the next character if it is one of `any_of`, and returns whether it did.
     fn accept(&mut self, any_of: &str) -> bool {
         let accepted = self.peek().is_some_and(|c| any_of.contains(c));
         if accepted {
-            self.next();
+            self.next_char();
         }
         accepted
     }
 
     fn accept_while(&mut self, predicate: impl Fn(char) -> bool) {
         while self.peek().is_some_and(&predicate) {
-            self.next();
+            self.next_char();
         }
     }
 
     fn token(&self, kind: TokenKind) -> Result<Token<'t>, LexError> {
-        Ok(Token { kind, offset: self.start, text: &self.input[self.start..self.position] })
+        Ok(Token { kind, offset: self.token_start, text: &self.input[self.token_start..self.position] })
     }
 
     fn error<T>(&self, message: impl Into<String>) -> Result<T, LexError> {
-        Err(LexError { offset: self.start, message: message.into() })
+        Err(LexError { offset: self.token_start, message: message.into() })
     }
 }
 
-/// Go's `%q` of a character that was read. Go shows the end of the input as the replacement character.
+/// Quotes a character like Go's `%q`. `None` is the end of the input, which Go shows as the replacement
+/// character.
 fn quote_rune_or_eof(c: Option<char>) -> String {
     quote_rune(c.unwrap_or(char::REPLACEMENT_CHARACTER))
 }

@@ -65,10 +65,10 @@ fn parse_metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
         token = lexer.next_token()?;
     }
     if token.kind != TokenKind::End {
-        return Err(unexpected(token, ""));
+        return Err(unexpected_token_error(token, ""));
     }
     Ok(match name {
-        Some(name) => labels.with(METRIC_NAME, name.as_bytes()),
+        Some(name) => labels.with_label(METRIC_NAME, name.as_bytes()),
         None => labels,
     })
 }
@@ -80,14 +80,14 @@ fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     while !token.is_plain("}") {
         let name_token = token;
         let is_quoted = name_token.kind == TokenKind::String;
-        expect(name_token, is_quoted || name_token.kind == TokenKind::Identifier, "identifier or \"}\"")?;
+        expect_token(name_token, is_quoted || name_token.kind == TokenKind::Identifier, "identifier or \"}\"")?;
         token = lexer.next_token()?;
         if is_quoted && !token.is_plain("=") {
             pairs.push((METRIC_NAME.into(), unquote(name_token.text)));
         } else {
-            expect(token, token.is_plain("="), "\"=\"")?;
+            expect_token(token, token.is_plain("="), "\"=\"")?;
             let value = lexer.next_token()?;
-            expect(value, value.kind == TokenKind::String, "string")?;
+            expect_token(value, value.kind == TokenKind::String, "string")?;
             let name = if is_quoted { unquote(name_token.text) } else { name_token.text.into() };
             pairs.push((name, unquote(value.text)));
             token = lexer.next_token()?;
@@ -95,17 +95,17 @@ fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
         if token.is_plain(",") {
             token = lexer.next_token()?;
         } else {
-            expect(token, token.is_plain("}"), "\",\" or \"}\"")?;
+            expect_token(token, token.is_plain("}"), "\",\" or \"}\"")?;
         }
     }
     Ok(Labels::from_pairs(pairs))
 }
 
-fn expect(token: Token<'_>, is_match: bool, expected: &str) -> Result<(), LexError> {
-    if is_match { Ok(()) } else { Err(unexpected(token, &format!(" in label set, expected {expected}"))) }
+fn expect_token(token: Token<'_>, is_match: bool, expected: &str) -> Result<(), LexError> {
+    if is_match { Ok(()) } else { Err(unexpected_token_error(token, &format!(" in label set, expected {expected}"))) }
 }
 
-fn unexpected(token: Token<'_>, context: &str) -> LexError {
+fn unexpected_token_error(token: Token<'_>, context: &str) -> LexError {
     let message = format!("unexpected {}{context}", token.describe());
     LexError { offset: token.offset, message }
 }
@@ -163,7 +163,7 @@ mod tests {
         Labels::parse(text).map_or_else(|error| error.to_string(), |labels| labels.to_string())
     }
 
-    fn check(cases: &[(&str, &str)]) {
+    fn assert_parse_results(cases: &[(&str, &str)]) {
         for (text, expected) in cases {
             assert_eq!(parse_to_string(text), *expected, "{text}");
         }
@@ -171,7 +171,7 @@ mod tests {
 
     #[test]
     fn a_metric_name_may_precede_the_braces_or_appear_alone() {
-        check(&[
+        assert_parse_results(&[
             ("up", r#"{__name__="up"}"#),
             ("a:b{x='1'}", r#"{__name__="a:b", x="1"}"#),
             (":", r#"{__name__=":"}"#),
@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn most_keywords_are_valid_metric_names_and_all_are_valid_label_names() {
-        check(&[
+        assert_parse_results(&[
             ("SUM{by='1', on='2', inf='3'}", r#"{__name__="SUM", by="1", inf="3", on="2"}"#),
             ("unless", r#"{__name__="unless"}"#),
             ("start", r#"{__name__="start"}"#),
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn a_trailing_token_is_described_in_the_error() {
-        check(&[
+        assert_parse_results(&[
             ("{} b", "1:4: parse error: unexpected identifier \"b\""),
             ("{} a:b", "1:4: parse error: unexpected metric identifier \"a:b\""),
             ("{} by", "1:4: parse error: unexpected <by>"),
@@ -220,7 +220,7 @@ mod tests {
 
     #[test]
     fn operators_and_brackets_outside_braces_are_read_as_promql() {
-        check(&[
+        assert_parse_results(&[
             ("==", "1:1: parse error: unexpected <op:==>"),
             ("=~", "1:1: parse error: unexpected character after '=': '~'"),
             ("!=", "1:1: parse error: unexpected <op:!=>"),
@@ -238,7 +238,7 @@ mod tests {
 
     #[test]
     fn number_and_duration_errors_quote_the_consumed_text() {
-        check(&[
+        assert_parse_results(&[
             ("1", "1:1: parse error: unexpected number \"1\""),
             (".5e-3", "1:1: parse error: unexpected number \".5e-3\""),
             ("0x_1F", "1:1: parse error: unexpected number \"0x_1F\""),
@@ -258,7 +258,7 @@ mod tests {
 
     #[test]
     fn errors_inside_braces_name_the_expected_token() {
-        check(&[
+        assert_parse_results(&[
             ("{,", "1:2: parse error: unexpected \",\" in label set, expected identifier or \"}\""),
             ("{a='1',,", "1:8: parse error: unexpected \",\" in label set, expected identifier or \"}\""),
             ("{='1'}", "1:2: parse error: unexpected \"=\" in label set, expected identifier or \"}\""),
@@ -282,7 +282,7 @@ mod tests {
 
     #[test]
     fn a_string_error_points_at_the_start_of_the_string() {
-        check(&[
+        assert_parse_results(&[
             (r"{a='\q'}", "1:4: parse error: unknown escape sequence U+0071 'q'"),
             (r#"{a='\"'}"#, "1:4: parse error: unknown escape sequence U+0022 '\"'"),
             ("{a='\\\n'}", "1:4: parse error: unknown escape sequence U+000A"),

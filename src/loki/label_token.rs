@@ -28,7 +28,8 @@ pub(super) enum TokenKind {
     Aggregator,
     /// `by`, ...
     Keyword,
-    /// Braces, brackets, commas, `=`, and the words `start`, `end`, `step`, ...
+    /// A token that error messages show as plain quoted text: braces, brackets, commas, `=`, and the words
+    /// `start`, `end`, `step`, ...
     Plain,
 }
 

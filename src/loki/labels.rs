@@ -23,7 +23,7 @@ const SEPARATOR: u8 = 0xff;
 pub struct Label {
     /// The name, which may be empty.
     pub name: Box<[u8]>,
-    /// An empty value means the same as no label, but hashes differently.
+    /// The value. An empty value means the same as an absent label, but hashes differently.
     pub value: Box<[u8]>,
 }
 
@@ -73,7 +73,7 @@ impl Labels {
     /// Returns a copy with a label set, or removed if the value is empty.
     ///
     /// Like Prometheus' `Builder`, this also drops all labels of a name if any of them has an empty value.
-    pub fn with(&self, name: &str, value: &[u8]) -> Self {
+    pub fn with_label(&self, name: &str, value: &[u8]) -> Self {
         let name = name.as_bytes();
         let is_deleted = |label_name: &[u8]| {
             (value.is_empty() && label_name == name)
@@ -162,6 +162,7 @@ fn is_legacy_name(name: &str) -> bool {
         && name.bytes().all(|byte| byte == b'_' || byte.is_ascii_alphanumeric())
 }
 
+/// Hashes the names and values, each followed by `SEPARATOR`.
 fn hash_separated<'l>(labels: impl Iterator<Item = &'l Label>) -> u64 {
     let mut bytes = Vec::new();
     for label in labels {
@@ -201,8 +202,8 @@ mod tests {
         ] {
             assert_eq!(labels_from(&[(name, "x")]).to_string(), format!("{{{printed}=\"x\"}}"));
         }
-        let bytes = Labels::from_pairs([(vec![0xff], vec![b'a', 0xc3])]);
-        assert_eq!(bytes.to_string(), r#"{"\xff"="a\xc3"}"#);
+        let non_utf8_labels = Labels::from_pairs([(vec![0xff], vec![b'a', 0xc3])]);
+        assert_eq!(non_utf8_labels.to_string(), r#"{"\xff"="a\xc3"}"#);
     }
 
     #[test]
@@ -231,10 +232,10 @@ mod tests {
     #[test]
     fn setting_a_label_replaces_the_first_of_that_name_and_drops_names_with_empty_values() {
         let base = labels_from(&[("a", "1"), ("a", "2"), ("c", ""), ("c", "3"), ("d", "4")]);
-        assert_eq!(base.with("a", b"9").to_string(), r#"{a="9", a="2", d="4"}"#);
-        assert_eq!(base.with("b", b"9").to_string(), r#"{a="1", a="2", b="9", d="4"}"#);
-        assert_eq!(base.with("c", b"9").to_string(), r#"{a="1", a="2", c="9", d="4"}"#);
-        assert_eq!(base.with("a", b"").to_string(), r#"{d="4"}"#);
+        assert_eq!(base.with_label("a", b"9").to_string(), r#"{a="9", a="2", d="4"}"#);
+        assert_eq!(base.with_label("b", b"9").to_string(), r#"{a="1", a="2", b="9", d="4"}"#);
+        assert_eq!(base.with_label("c", b"9").to_string(), r#"{a="1", a="2", c="9", d="4"}"#);
+        assert_eq!(base.with_label("a", b"").to_string(), r#"{d="4"}"#);
         assert_eq!(base.without_empty().to_string(), r#"{a="1", a="2", c="3", d="4"}"#);
     }
 }

@@ -14,22 +14,22 @@ pub fn failed_push_fraction(ingester_count: usize, lost_count: usize, replicatio
     )
 }
 
-/// Like [`failed_push_fraction`], for streams that have only `replicas` replicas because there are fewer
+/// Like [`failed_push_fraction`], for streams that have only `replica_count` replicas because there are fewer
 /// ingesters or zones than the replication factor.
 pub fn failed_fraction_with_replicas(
     ingester_count: usize,
     lost_count: usize,
-    replicas: usize,
+    replica_count: usize,
     replication_factor: usize,
 ) -> f64 {
-    let tolerated_losses = replicas as i64 - push_quorum(replication_factor) as i64;
-    let set_count = |lost_replicas: usize| {
+    let tolerated_losses = replica_count as i64 - push_quorum(replication_factor) as i64;
+    let count_sets_with_losses = |lost_replicas: usize| {
         binomial(lost_count, lost_replicas)
-            * binomial(ingester_count.saturating_sub(lost_count), replicas - lost_replicas)
+            * binomial(ingester_count.saturating_sub(lost_count), replica_count - lost_replicas)
     };
-    let failing_sets: f64 =
-        (0..=replicas).filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses).map(set_count).sum();
-    failing_sets / binomial(ingester_count, replicas).max(1.0)
+    let failing_set_count: f64 =
+        (0..=replica_count).filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses).map(count_sets_with_losses).sum();
+    failing_set_count / binomial(ingester_count, replica_count).max(1.0)
 }
 
 fn binomial(n: usize, k: usize) -> f64 {
@@ -47,15 +47,16 @@ mod tests {
     use super::*;
 
     /// Computes the fraction by enumerating every replica set.
-    fn brute_force(ingesters: u32, lost: u32, replication_factor: u32) -> f64 {
-        let replicas = replication_factor.min(ingesters);
-        let sets = (0_u32..1 << ingesters).filter(|set| set.count_ones() == replicas);
-        // All losses are equivalent, so it is enough to lose the first `lost` ingesters.
-        let alive_count = |set: &u32| (set >> lost).count_ones();
-        let (failing, total) = sets.fold((0, 0), |(refused, all), set| {
-            (refused + u32::from(alive_count(&set) < replication_factor / 2 + 1), all + 1)
+    fn brute_force_fraction(ingester_count: u32, lost_count: u32, replication_factor: u32) -> f64 {
+        let replica_count = replication_factor.min(ingester_count);
+        let replica_sets = (0_u32..1 << ingester_count).filter(|set| set.count_ones() == replica_count);
+        // All choices of lost ingesters are equivalent, so it is enough to lose the first `lost_count` of
+        // them.
+        let alive_count = |set: &u32| (set >> lost_count).count_ones();
+        let (failing_count, total_count) = replica_sets.fold((0, 0), |(failing, total), set| {
+            (failing + u32::from(alive_count(&set) < replication_factor / 2 + 1), total + 1)
         });
-        f64::from(failing) / f64::from(total)
+        f64::from(failing_count) / f64::from(total_count)
     }
 
     #[test]
@@ -66,7 +67,7 @@ mod tests {
             for lost in 0..=ingesters {
                 let actual =
                     failed_push_fraction(ingesters as usize, lost as usize, replication_factor as usize);
-                let expected = brute_force(ingesters, lost, replication_factor);
+                let expected = brute_force_fraction(ingesters, lost, replication_factor);
                 assert!(
                     (actual - expected).abs() < 1e-9,
                     "{ingesters}, {lost} lost, {replication_factor} copies: {actual}, {expected}"

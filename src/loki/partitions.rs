@@ -67,19 +67,20 @@ pub struct PartitionTrace {
     /// The canonical label string, from which Loki computes the key.
     pub canonical: String,
     pub key: u32,
-    /// The IDs of the partitions that the walk skipped because they are not active, in order.
+    /// The IDs of the skipped partitions: those that the walk reached first, but that are not active, in
+    /// order.
     pub passed: Vec<i32>,
-    /// The only partition that gets the stream, or dskit's error.
+    /// The ID of the only partition that gets the stream, or dskit's error.
     pub partition: Result<i32, NoActivePartition>,
     /// The owners of that partition. One of them is enough for a query.
     pub readers: Vec<PartitionReader>,
 }
 
 /// Traces the stream `labels` of `tenant`, which uses `shard_size` of the partitions
-/// (`limits_config.ingestion_partitions_tenant_shard_size`). 0 means all partitions.
+/// (`limits_config.ingestion_partitions_tenant_shard_size`). A `shard_size` of 0 means all partitions.
 pub fn trace_partition(
     partitions: &PartitionRing,
-    ingesters: Option<IngesterRingAt<'_>>,
+    ingester_ring: Option<IngesterRingAt<'_>>,
     tenant: &str,
     labels: &Labels,
     shard_size: usize,
@@ -94,12 +95,12 @@ pub fn trace_partition(
             skipped_ids.push(partition.id);
         }
     }
-    let partition = tenant_ring.active_for(key);
+    let partition = tenant_ring.active_partition_for_key(key);
     PartitionTrace {
         canonical,
         key,
         passed: skipped_ids,
-        readers: partition.map_or_else(|_| Vec::new(), |partition| partition_readers(partition, ingesters)),
+        readers: partition.map_or_else(|_| Vec::new(), |partition| partition_readers(partition, ingester_ring)),
         partition: partition.map(|partition| partition.id),
     }
 }
@@ -107,11 +108,11 @@ pub fn trace_partition(
 /// The owners of a partition, and whether queriers use them.
 pub fn partition_readers(
     partition: &Partition,
-    ingesters: Option<IngesterRingAt<'_>>,
+    ingester_ring: Option<IngesterRingAt<'_>>,
 ) -> Vec<PartitionReader> {
     let to_reader = |id: &String| PartitionReader {
         id: id.clone(),
-        health: ingesters.map(|(ring, now)| {
+        health: ingester_ring.map(|(ring, now)| {
             let instance = ring.index_of(owner_instance_id(id)).ok_or(OwnerSkipReason::Missing)?;
             check_health(ring, instance, Operation::READ, ring.health_at(now), now)
                 .map_err(OwnerSkipReason::Unhealthy)
@@ -130,8 +131,8 @@ pub fn is_queried(partition: &Partition, now: WallTime) -> bool {
     }
 }
 
-/// The partitions that queries need but that have no healthy owner. One of them is enough to make a query
-/// fail.
+/// The IDs of the partitions that queries need but that have no healthy owner. A single such partition makes
+/// a query fail.
 pub fn unreadable_partitions(partitions: &[Partition], (ring, now): IngesterRingAt<'_>) -> Vec<i32> {
     let is_unreadable = |partition: &&Partition| {
         !partition_readers(partition, Some((ring, now))).iter().any(|reader| reader.may_respond())
@@ -140,19 +141,19 @@ pub fn unreadable_partitions(partitions: &[Partition], (ring, now): IngesterRing
     queried.filter(is_unreadable).map(|partition| partition.id).collect()
 }
 
-/// The instance ID of an owner. An instance that may own several partitions appends a slash and the partition
-/// ID.
-pub fn owner_instance_id(owner: &str) -> &str {
-    owner.split('/').next().unwrap_or_default()
+/// The instance ID in an owner ID. If an instance may own several partitions, its owner ID is the instance ID
+/// followed by a slash and the partition ID.
+pub fn owner_instance_id(owner_id: &str) -> &str {
+    owner_id.split('/').next().unwrap_or_default()
 }
 
 /// The ID of the partition that an ingester reads, which is the number at the end of its name
 /// (`ExtractPartitionID`).
-pub fn extract_partition_id(instance: &str) -> Option<i32> {
-    if instance.contains("local") || instance.ends_with(".lan") {
+pub fn extract_partition_id(instance_name: &str) -> Option<i32> {
+    if instance_name.contains("local") || instance_name.ends_with(".lan") {
         return Some(0);
     }
-    let (_, number) = instance.rsplit_once('-')?;
+    let (_, number) = instance_name.rsplit_once('-')?;
     number.parse().ok().filter(|_| number.bytes().all(|byte| byte.is_ascii_digit()))
 }
 

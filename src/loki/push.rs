@@ -10,6 +10,7 @@ use crate::dskit::ring::{BatchOutcome, InstanceResponse};
 #[derive(Debug, Clone)]
 pub struct PushTracker {
     streams: Vec<StreamTracker>,
+    /// The number of streams that haven't reached their quorum yet.
     pending_count: usize,
     outcome: Option<BatchOutcome>,
 }
@@ -18,8 +19,8 @@ pub struct PushTracker {
 struct StreamTracker {
     min_success: usize,
     max_failures: usize,
-    succeeded: usize,
-    failed: usize,
+    success_count: usize,
+    failure_count: usize,
 }
 
 impl PushTracker {
@@ -31,8 +32,8 @@ impl PushTracker {
             .map(|(replica_count, max_errors)| StreamTracker {
                 min_success: replica_count.saturating_sub(max_errors),
                 max_failures: max_errors,
-                succeeded: 0,
-                failed: 0,
+                success_count: 0,
+                failure_count: 0,
             })
             .collect();
         Self { pending_count: streams.len(), streams, outcome: None }
@@ -41,19 +42,19 @@ impl PushTracker {
     /// Records an ingester's response for the streams sent to it. Returns the outcome once there is one;
     /// later responses don't change it.
     ///
-    /// `streams` are indices into the argument of [`Self::new`]. Panics if one is out of bounds.
+    /// `stream_indices` are indices into the argument of [`Self::new`]. Panics if one is out of bounds.
     pub fn record(
         &mut self,
         instance: usize,
-        streams: &[usize],
+        stream_indices: &[usize],
         response: InstanceResponse,
     ) -> Option<BatchOutcome> {
-        for &stream in streams {
-            let stream = &mut self.streams[stream];
+        for &index in stream_indices {
+            let stream = &mut self.streams[index];
             match response {
                 InstanceResponse::Ok => {
-                    stream.succeeded += 1;
-                    if stream.succeeded == stream.min_success {
+                    stream.success_count += 1;
+                    if stream.success_count == stream.min_success {
                         self.pending_count -= 1;
                         if self.pending_count == 0 {
                             self.outcome.get_or_insert(BatchOutcome::Success);
@@ -61,8 +62,8 @@ impl PushTracker {
                     }
                 }
                 InstanceResponse::Error(_) => {
-                    stream.failed += 1;
-                    if stream.failed > stream.max_failures {
+                    stream.failure_count += 1;
+                    if stream.failure_count > stream.max_failures {
                         self.outcome.get_or_insert(BatchOutcome::Failure { instance });
                     }
                 }
@@ -82,29 +83,29 @@ mod tests {
 
     #[test]
     fn errors_of_both_families_add_up() {
-        let mut push = PushTracker::new([(3, 1)]);
-        assert_eq!(push.record(0, &[0], CLIENT_ERROR), None);
-        assert_eq!(push.record(1, &[0], SERVER_ERROR), Some(BatchOutcome::Failure { instance: 1 }));
-        assert_eq!(push.record(2, &[0], InstanceResponse::Ok), Some(BatchOutcome::Failure { instance: 1 }));
+        let mut tracker = PushTracker::new([(3, 1)]);
+        assert_eq!(tracker.record(0, &[0], CLIENT_ERROR), None);
+        assert_eq!(tracker.record(1, &[0], SERVER_ERROR), Some(BatchOutcome::Failure { instance: 1 }));
+        assert_eq!(tracker.record(2, &[0], InstanceResponse::Ok), Some(BatchOutcome::Failure { instance: 1 }));
     }
 
     #[test]
     fn a_push_succeeds_once_all_streams_succeed_and_fails_once_any_fails() {
-        let mut push = PushTracker::new([(3, 1), (3, 1)]);
-        assert_eq!(push.record(0, &[0], InstanceResponse::Ok), None);
-        assert_eq!(push.record(1, &[0, 1], InstanceResponse::Ok), None);
-        assert_eq!(push.record(2, &[0, 1], SERVER_ERROR), None);
-        let mut failing = push.clone();
-        assert_eq!(push.record(3, &[1], InstanceResponse::Ok), Some(BatchOutcome::Success));
-        assert_eq!(push.record(4, &[0], SERVER_ERROR), Some(BatchOutcome::Success));
-        assert_eq!(failing.record(3, &[1], CLIENT_ERROR), Some(BatchOutcome::Failure { instance: 3 }));
+        let mut tracker = PushTracker::new([(3, 1), (3, 1)]);
+        assert_eq!(tracker.record(0, &[0], InstanceResponse::Ok), None);
+        assert_eq!(tracker.record(1, &[0, 1], InstanceResponse::Ok), None);
+        assert_eq!(tracker.record(2, &[0, 1], SERVER_ERROR), None);
+        let mut failing_tracker = tracker.clone();
+        assert_eq!(tracker.record(3, &[1], InstanceResponse::Ok), Some(BatchOutcome::Success));
+        assert_eq!(tracker.record(4, &[0], SERVER_ERROR), Some(BatchOutcome::Success));
+        assert_eq!(failing_tracker.record(3, &[1], CLIENT_ERROR), Some(BatchOutcome::Failure { instance: 3 }));
     }
 
     #[test]
     fn a_stream_that_needs_no_success_never_completes() {
         for replicas_and_max_errors in [(0, 0), (1, 1)] {
-            let mut push = PushTracker::new([replicas_and_max_errors]);
-            assert_eq!(push.record(0, &[0], InstanceResponse::Ok), None, "{replicas_and_max_errors:?}");
+            let mut tracker = PushTracker::new([replicas_and_max_errors]);
+            assert_eq!(tracker.record(0, &[0], InstanceResponse::Ok), None, "{replicas_and_max_errors:?}");
         }
     }
 }

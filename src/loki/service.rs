@@ -93,17 +93,17 @@ fn build_prediction(
         }
     };
     let unresponsive = replicas.instances.iter().filter(|instance| !is_responding(**instance));
-    let (failures, max_failures) = match replicas.max_unavailable_zones {
-        Some(max_zones) => {
+    let (failure_count, max_failures) = match replicas.max_unavailable_zones {
+        Some(max_failed_zones) => {
             let mut failed_zones: Vec<_> =
                 unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
             failed_zones.sort_unstable();
             failed_zones.dedup();
-            (failed_zones.len(), max_zones)
+            (failed_zones.len(), max_failed_zones)
         }
         None => (unresponsive.count(), replicas.max_errors),
     };
-    let availability = match max_failures.checked_sub(failures) {
+    let availability = match max_failures.checked_sub(failure_count) {
         None => Availability::Fails,
         Some(0) => Availability::NoSpare,
         Some(_) => Availability::Works,
@@ -136,7 +136,7 @@ mod tests {
         Ring::new(&entries.collect(), RingConfig { zone_awareness_enabled, ..RingConfig::default() })
     }
 
-    fn availability(ages: &[i64], dead: &[u32]) -> (Availability, Availability) {
+    fn push_and_query_availability(ages: &[i64], dead: &[u32]) -> (Availability, Availability) {
         let ring = ring_with_ages(ages, false);
         let is_responding = |instance: u32| !dead.contains(&instance);
         let now = WallTime::from_unix_secs(NOW_SECS);
@@ -147,15 +147,15 @@ mod tests {
     fn a_dead_ingester_reduces_availability_before_its_heartbeat_times_out() {
         use Availability::{Fails, NoSpare, Works};
 
-        assert_eq!(availability(&[1, 1, 1], &[]), (Works, Works));
-        assert_eq!(availability(&[1, 1, 1], &[2]), (NoSpare, NoSpare), "the ring still calls it ACTIVE");
+        assert_eq!(push_and_query_availability(&[1, 1, 1], &[]), (Works, Works));
+        assert_eq!(push_and_query_availability(&[1, 1, 1], &[2]), (NoSpare, NoSpare), "the ring still calls it ACTIVE");
         assert_eq!(
-            availability(&[1, 1, 61], &[2]),
+            push_and_query_availability(&[1, 1, 61], &[2]),
             (NoSpare, NoSpare),
             "the ring has noticed, nothing else changes"
         );
-        assert_eq!(availability(&[1, 1, 61], &[1, 2]), (Fails, Fails));
-        assert_eq!(availability(&[1, 61, 61], &[1, 2]), (Fails, Fails));
+        assert_eq!(push_and_query_availability(&[1, 1, 61], &[1, 2]), (Fails, Fails));
+        assert_eq!(push_and_query_availability(&[1, 61, 61], &[1, 2]), (Fails, Fails));
     }
 
     #[test]
@@ -171,9 +171,9 @@ mod tests {
     fn with_zone_awareness_a_whole_zone_may_be_down() {
         let now = WallTime::from_unix_secs(NOW_SECS);
         let ring = ring_with_ages(&[1; 9], true);
-        let query = |dead: &[u32]| predict_query(&ring, now, |instance| !dead.contains(&instance)).service;
-        assert_eq!(query(&[]), Availability::Works);
-        assert_eq!(query(&[0, 3, 6]), Availability::NoSpare, "all three of one zone");
-        assert_eq!(query(&[0, 1]), Availability::Fails, "one each of two zones");
+        let query_availability = |dead: &[u32]| predict_query(&ring, now, |instance| !dead.contains(&instance)).service;
+        assert_eq!(query_availability(&[]), Availability::Works);
+        assert_eq!(query_availability(&[0, 3, 6]), Availability::NoSpare, "all three of one zone");
+        assert_eq!(query_availability(&[0, 1]), Availability::Fails, "one each of two zones");
     }
 }

@@ -57,7 +57,7 @@ pub fn with_service_name(labels: &Labels) -> Labels {
     }
     let discovered =
         SERVICE_NAME_LABELS.iter().filter_map(|name| labels.get(name)).find(|value| !value.is_empty());
-    labels.with(SERVICE_NAME, discovered.unwrap_or(SERVICE_UNKNOWN))
+    labels.with_label(SERVICE_NAME, discovered.unwrap_or(SERVICE_UNKNOWN))
 }
 
 /// A stream as the distributor sends it, or one of its shards.
@@ -77,14 +77,14 @@ pub struct KeyedStream {
 
 impl KeyedStream {
     /// The whole stream, without sharding.
-    pub fn new(tenant: &str, labels: &Labels, entries: usize) -> Self {
+    pub fn new(tenant: &str, labels: &Labels, entry_count: usize) -> Self {
         let hash = labels.stable_hash();
         let labels = labels.to_string();
-        Self { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard: hash, entries }
+        Self { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard: hash, entries: entry_count }
     }
 }
 
-/// Splits a stream of `entries` log entries into up to `shard_count` streams (see
+/// Splits a stream of `entry_count` log entries into up to `shard_count` streams (see
 /// [`StreamRate::shard_count`]), but never more than there are entries. Entries are distributed round robin.
 ///
 /// Each shard has the extra label `__stream_shard__`, and therefore its own key and replicas.
@@ -92,24 +92,24 @@ pub fn shard_stream(
     tenant: &str,
     labels: &Labels,
     shard_count: u64,
-    entries: usize,
+    entry_count: usize,
     tracker: &mut ShardTracker,
 ) -> Vec<KeyedStream> {
     if shard_count <= 1 {
-        return vec![KeyedStream::new(tenant, labels, entries)];
+        return vec![KeyedStream::new(tenant, labels, entry_count)];
     }
     let hash_key_no_shard = labels.stable_hash();
-    let template = labels.with(SHARD_LABEL, SHARD_PLACEHOLDER.as_bytes()).to_string();
-    let used_shards = usize::try_from(shard_count).unwrap_or(usize::MAX).min(entries);
-    let first_shard = tracker.advance(tenant, hash_key_no_shard, used_shards as u64);
-    (0..used_shards)
+    let template = labels.with_label(SHARD_LABEL, SHARD_PLACEHOLDER.as_bytes()).to_string();
+    let used_shard_count = usize::try_from(shard_count).unwrap_or(usize::MAX).min(entry_count);
+    let first_shard = tracker.advance(tenant, hash_key_no_shard, used_shard_count as u64);
+    (0..used_shard_count)
         .map(|i| {
             let shard = (first_shard.wrapping_add(i as u64) % shard_count).to_string();
-            let hash = labels.with(SHARD_LABEL, shard.as_bytes()).stable_hash();
+            let hash = labels.with_label(SHARD_LABEL, shard.as_bytes()).stable_hash();
             // Replaces the first placeholder, even if it is part of another label's value. Loki does the same.
             let labels = template.replacen(SHARD_PLACEHOLDER, &shard, 1);
-            let entries = entries / used_shards + usize::from(i < entries % used_shards);
-            KeyedStream { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard, entries }
+            let shard_entry_count = entry_count / used_shard_count + usize::from(i < entry_count % used_shard_count);
+            KeyedStream { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard, entries: shard_entry_count }
         })
         .collect()
 }
@@ -117,7 +117,7 @@ pub fn shard_stream(
 /// Remembers the next shard number of each stream, so that small pushes also reach all shards over time.
 #[derive(Debug, Clone, Default)]
 pub struct ShardTracker {
-    /// Keyed by stripe and tenant.
+    /// The next shard number, keyed by stripe (the stream's hash modulo `SHARD_TRACKER_STRIPES`) and tenant.
     next_shard: LiteMap<(u64, Box<str>), u64>,
 }
 
@@ -162,8 +162,8 @@ impl StreamRate {
         if self.pushes == 0.0 || desired_rate == 0 {
             return 1;
         }
-        let amortized = (push_size as f64 * self.pushes.min(1.0)) as u64;
-        self.rate.saturating_add(amortized).div_ceil(desired_rate).max(1)
+        let amortized_push_size = (push_size as f64 * self.pushes.min(1.0)) as u64;
+        self.rate.saturating_add(amortized_push_size).div_ceil(desired_rate).max(1)
     }
 }
 
@@ -219,8 +219,8 @@ mod tests {
     fn a_stream_that_needs_one_shard_keeps_its_labels() {
         let stream = parse_labels(r#"{app="a"}"#);
         let mut tracker = ShardTracker::default();
-        for shards in [0, 1] {
-            let streams = shard_stream("fake", &stream, shards, 7, &mut tracker);
+        for shard_count in [0, 1] {
+            let streams = shard_stream("fake", &stream, shard_count, 7, &mut tracker);
             assert_eq!(streams, [KeyedStream::new("fake", &stream, 7)]);
             assert_eq!((streams[0].hash_key, streams[0].entries), (3_175_417_015, 7));
         }
@@ -231,8 +231,8 @@ mod tests {
     fn small_pushes_rotate_through_shards_per_tenant() {
         let stream = parse_labels(r#"{app="a"}"#);
         let mut tracker = ShardTracker::default();
-        let mut push = |tenant: &str, shards, entries| {
-            let streams = shard_stream(tenant, &stream, shards, entries, &mut tracker);
+        let mut push = |tenant: &str, shard_count, entry_count| {
+            let streams = shard_stream(tenant, &stream, shard_count, entry_count, &mut tracker);
             let shard_number = |stream: &KeyedStream| stream.labels[19..20].to_owned();
             streams.iter().map(shard_number).collect::<String>()
         };
@@ -257,7 +257,7 @@ mod tests {
         let stream = parse_labels(r#"{A="__placeholder__"}"#);
         let shards = shard_stream("fake", &stream, 2, 1, &mut ShardTracker::default());
         assert_eq!(shards[0].labels, r#"{A="0", __stream_shard__="__placeholder__"}"#);
-        assert_eq!(shards[0].hash, stream.with(SHARD_LABEL, b"0").stable_hash());
+        assert_eq!(shards[0].hash, stream.with_label(SHARD_LABEL, b"0").stable_hash());
     }
 
     #[test]

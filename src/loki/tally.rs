@@ -40,9 +40,10 @@ pub struct InstanceStats {
     pub tokens: usize,
     /// Number of keys that the instance owns in its zone.
     pub owned_keys: u64,
-    /// `owned_keys` in percent, as `/ring` computes it.
+    /// The instance's ownership: `owned_keys` in percent, as `/ring` computes it.
     pub percent: f64,
-    /// The instance's share of its zone's tokens, in percent.
+    /// The ownership that the instance would have if tokens were evenly spaced: its share of its zone's
+    /// tokens, in percent.
     pub expected_percent: f64,
 }
 
@@ -60,7 +61,7 @@ pub struct ReadStats {
 pub struct WriteStats {
     /// Number of keys without a quorum.
     pub failing_keys: u64,
-    /// The number of keys whose writes tolerate no further failure.
+    /// The number of keys whose writes succeed but tolerate no further failure.
     pub keys_without_slack: u64,
     /// One failing key and its error.
     pub example: Option<(u32, RingError)>,
@@ -92,20 +93,20 @@ impl RingStats {
 /// The state and ownership of every instance at `now`.
 pub fn instance_stats(ring: &Ring, now: WallTime) -> Vec<InstanceStats> {
     let (topology, health) = (ring.topology(), ring.health_at(now));
-    let mut zone_tokens = vec![0usize; topology.zones().len()];
+    let mut token_count_by_zone = vec![0usize; topology.zones().len()];
     for (index, (_, instance)) in ring.instances().iter().enumerate() {
-        zone_tokens[topology.zone_of(index as u32)] += instance.tokens.len();
+        token_count_by_zone[topology.zone_of(index as u32)] += instance.tokens.len();
     }
-    let to_stats = |(index, ((_, instance), owned_keys)): (usize, (&(Arc<str>, InstanceDesc), u64))| {
+    let to_stats = |(index, ((_, instance), owned_key_count)): (usize, (&(Arc<str>, InstanceDesc), u64))| {
         let token_count = instance.tokens.len();
-        let tokens_in_zone = zone_tokens[topology.zone_of(index as u32)];
+        let tokens_in_zone = token_count_by_zone[topology.zone_of(index as u32)];
         InstanceStats {
             index: index as u32,
             shown_state: DisplayedState::from_instance(instance, health),
             heartbeat_age: now.since(WallTime::from_unix_secs(instance.timestamp)),
             tokens: token_count,
-            owned_keys,
-            percent: ownership_percent(owned_keys),
+            owned_keys: owned_key_count,
+            percent: ownership_percent(owned_key_count),
             expected_percent: if tokens_in_zone == 0 {
                 0.0
             } else {
@@ -113,7 +114,7 @@ pub fn instance_stats(ring: &Ring, now: WallTime) -> Vec<InstanceStats> {
             },
         }
     };
-    ring.instances().iter().zip(topology.owned_keys()).enumerate().map(to_stats).collect()
+    ring.instances().iter().zip(topology.owned_key_counts()).enumerate().map(to_stats).collect()
 }
 
 fn read_stats(ring: &Ring, health: HeartbeatHealth) -> ReadStats {
@@ -154,13 +155,13 @@ pub fn estimate_write_stats(
     };
     let mut stats = WriteStats { failing_keys: 0, keys_without_slack: 0, example: None };
     let mut buffer = LookupBuffer::default();
-    let mut previous = last_token;
+    let mut previous_token = last_token;
     for &token in tokens {
-        let key_count = token_distance(previous, token);
-        match ring.get(previous, operation, health, &mut buffer) {
+        let key_count = token_distance(previous_token, token);
+        match ring.get(previous_token, operation, health, &mut buffer) {
             Ok(set) => {
-                let unresponsive = set.instances.iter().filter(|index| !is_responding(**index)).count();
-                match set.max_errors.checked_sub(unresponsive) {
+                let unresponsive_count = set.instances.iter().filter(|index| !is_responding(**index)).count();
+                match set.max_errors.checked_sub(unresponsive_count) {
                     None => stats.failing_keys += key_count,
                     Some(0) => stats.keys_without_slack += key_count,
                     Some(_) => {}
@@ -168,10 +169,10 @@ pub fn estimate_write_stats(
             }
             Err(error) => {
                 stats.failing_keys += key_count;
-                stats.example.get_or_insert((previous, error));
+                stats.example.get_or_insert((previous_token, error));
             }
         }
-        previous = token;
+        previous_token = token;
     }
     stats
 }

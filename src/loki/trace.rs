@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::{Labels, token_for};
 use crate::base::go::duration;
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::{WallTime, format_age};
 use crate::dskit::ring::{
     HeartbeatHealth, InstanceState, LookupBuffer, Operation, ReplicationStrategy, Ring, RingError, WalkTrace,
@@ -52,7 +52,7 @@ pub struct Candidate {
 /// The instances that a request is sent to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replicas {
-    /// Indices, clockwise from the key; for a read, ordered by ID.
+    /// Instance indices: clockwise from the key for a write, ordered by ID for a read.
     pub instances: Vec<u32>,
     /// How many instances may fail.
     pub max_errors: usize,
@@ -93,8 +93,8 @@ impl fmt::Display for UnhealthyReason {
     }
 }
 
-/// Traces the stream `labels` of `tenant`. The labels are hashed as given. Pushes over HTTP get a `service_name`
-/// first, see [`super::with_service_name`].
+/// Traces the stream `labels` of `tenant`. The labels are hashed as given; to trace a push over HTTP, first
+/// add a `service_name` with [`super::with_service_name`].
 pub fn trace_stream(ring: &Ring, tenant: &str, labels: &Labels, now: WallTime) -> StreamTrace {
     let canonical = labels.to_string();
     let key = token_for(tenant, &canonical);
@@ -161,7 +161,7 @@ fn explain_write_quorum(ring: &Ring, candidates: &[Candidate]) -> String {
     if ring.topology().tokens().is_empty() {
         return "No instance has tokens, so no stream has an ingester.".to_owned();
     }
-    let required = ring.config().strategy.required(replication_factor, candidate_count);
+    let required = ring.config().strategy.required_healthy_count(replication_factor, candidate_count);
     let noun = if candidate_count == 1 { "instance" } else { "instances" };
     let intro = format!(
         "This stream belongs to {candidate_count} {noun}, and the replication factor is {replication_factor}:"
@@ -188,7 +188,7 @@ fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
     let is_healthy = |index: usize| instances[index].1.is_healthy(Operation::READ, health);
     if !ring.config().zone_awareness_enabled {
         let healthy_count = (0..instances.len()).filter(|&index| is_healthy(index)).count();
-        let required = ring.required_for_read_of_all();
+        let required = ring.whole_ring_read_quorum();
         let instance_count = instances.len();
         return format!(
             "A query asks the whole ring. It has {instance_count} {}, and the replication factor is {replication_factor}: max({instance_count}, {replication_factor}) - \
@@ -223,9 +223,9 @@ fn describe_tolerance(healthy_count: usize, required: usize) -> String {
     match healthy_count.checked_sub(required) {
         None => format!("The ring counts only {healthy_count} as healthy"),
         Some(0) => format!("The ring counts {healthy_count} as healthy, so it tolerates no failure"),
-        Some(spare) => {
-            let failures = plain_plural(spare, "failure");
-            format!("The ring counts {healthy_count} as healthy, so it tolerates {failures}")
+        Some(spare_count) => {
+            let failures_text = plural_without_separators(spare_count, "failure");
+            format!("The ring counts {healthy_count} as healthy, so it tolerates {failures_text}")
         }
     }
 }

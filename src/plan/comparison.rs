@@ -9,7 +9,7 @@ use super::settings::PlanSettings;
 use super::tolerance::{LossImpact, RingMember, Rings};
 use super::{PlanError, restarts};
 use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::config::{Change, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change};
+use crate::doctor::config::{ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change};
 
 /// All the data that a plan is built from.
 #[derive(Debug)]
@@ -17,10 +17,11 @@ pub(crate) struct ClusterComparison {
     /// The cluster before the change; `None` if only one file was given.
     pub(super) old: Option<DeployedCluster>,
     pub(super) new: DeployedCluster,
-    pub(super) changes: Vec<Change>,
+    pub(super) changes: Vec<ConfigChange>,
     /// A description of the first difference between the files that the plan can't analyze.
     pub(super) unanalyzed_change: Option<String>,
     pub(super) settings: PlanSettings,
+    /// The cluster's real `/ring` response, if the user supplied one.
     pub(super) ring_page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
     /// The current ring.
@@ -29,9 +30,9 @@ pub(crate) struct ClusterComparison {
     pub(super) rings_after: Rings,
     /// The ring after the upgrade, with the stale entries that removed ingesters leave behind. `None` if
     /// there are no stale entries.
-    pub(super) with_stale_entries: Option<Rings>,
+    pub(super) rings_with_stale_entries: Option<Rings>,
     /// The ingesters that are permanently removed.
-    pub(super) removed: Vec<RingMember>,
+    pub(super) removed_members: Vec<RingMember>,
     /// Whether all ingesters get new tokens in the upgrade.
     pub(super) regenerates_tokens: bool,
     pub(super) simulation: Option<SimulatedUpgrade>,
@@ -51,7 +52,7 @@ impl ClusterComparison {
             |cluster: &DeployedCluster| cluster.rollout_settings().map(|rollout| rollout.release.clone());
         let (old_version, new_version) = (old.as_ref().and_then(chart_version), chart_version(&new));
         if old_version.is_some() && old_version != new_version {
-            changes.insert(0, Change { key: "chart".into(), was: old_version, is: new_version, line: None });
+            changes.insert(0, ConfigChange { key: "chart".into(), was: old_version, is: new_version, line: None });
         }
         let unanalyzed_change =
             old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
@@ -65,7 +66,7 @@ impl ClusterComparison {
         let initial_members = real_members.clone().unwrap_or_else(|| current.members());
         let rings_before = current.build_rings(&initial_members);
         let mut final_members = match real_members.filter(|_| upgrade.strategy != RolloutStrategy::Replaced) {
-            Some(members) if current.has_same_sets(&new) => {
+            Some(members) if current.has_same_stateful_sets(&new) => {
                 resize_members(&members, upgrade.ingester_counts.0, upgrade.ingester_counts.1)
             }
             Some(members) => {
@@ -77,18 +78,18 @@ impl ClusterComparison {
             None => new.members(),
         };
         let regenerates_tokens =
-            upgrade.strategy == RolloutStrategy::Rolling && old.is_some() && new.gets_new_tokens();
+            upgrade.strategy == RolloutStrategy::Rolling && old.is_some() && new.restart_changes_tokens();
         if regenerates_tokens {
             final_members.iter_mut().for_each(RingMember::regenerate_tokens);
         }
         let rings_after = new.build_rings(&final_members);
         let is_removed =
             |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
-        let removed = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
+        let removed_members = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
         let mut stale_entries: Vec<_> =
-            removed.iter().filter(|member| current.leaves_entry(member)).cloned().collect();
+            removed_members.iter().filter(|member| current.keeps_entry_on_shutdown(member)).cloned().collect();
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
-        let with_stale_entries =
+        let rings_with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
         Ok(Self {
             old,
@@ -100,8 +101,8 @@ impl ClusterComparison {
             upgrade,
             rings_before,
             rings_after,
-            with_stale_entries,
-            removed,
+            rings_with_stale_entries,
+            removed_members,
             regenerates_tokens,
             simulation: None,
         })
@@ -113,38 +114,38 @@ impl ClusterComparison {
     }
 
     /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
-    pub(super) fn worst_loss_during(&self, cluster: &DeployedCluster) -> LossImpact {
-        let is_down = self.upgrade.down_at_worst(cluster);
+    pub(super) fn worst_impact_during_upgrade(&self, cluster: &DeployedCluster) -> LossImpact {
+        let is_down = self.upgrade.worst_case_down_filter(cluster);
         let members = cluster.members();
-        let while_stopped = cluster.build_rings(&members).impact_of_losing(&is_down);
+        let impact_while_stopped = cluster.build_rings(&members).impact_of_losing(&is_down);
         if !cluster.options.lifecycler.unregister_on_shutdown {
-            return while_stopped;
+            return impact_while_stopped;
         }
-        // Ingesters that have unregistered are out of the ring. Before that, an ingester that is flushing
-        // answers queries but rejects pushes.
+        // Ingesters that have unregistered are out of the ring. Before it unregisters, an ingester that is
+        // flushing answers queries but rejects pushes.
         let remaining = members.into_iter().filter(|member| !is_down(&member.name, &member.zone));
-        let after_leaving =
+        let impact_after_leaving =
             cluster.build_rings(&remaining.into_iter().collect::<Vec<_>>()).impact_of_losing(|_, _| false);
         LossImpact {
             unwritable_share: if cluster.flushes_on_shutdown() {
-                after_leaving.unwritable_share.max(while_stopped.unwritable_share)
+                impact_after_leaving.unwritable_share.max(impact_while_stopped.unwritable_share)
             } else {
-                after_leaving.unwritable_share
+                impact_after_leaving.unwritable_share
             },
-            ..after_leaving
+            ..impact_after_leaving
         }
     }
 
-    /// A sentence that explains the restart if only Loki's configuration changed; otherwise empty.
+    /// A sentence that explains why the pods restart, if only Loki's configuration changed; otherwise empty.
     pub(super) fn restart_reason(&self) -> String {
         let effective_changes = self.changes.iter().filter(|change| {
-            restarts::effect_on_component(self.new.component(), [*change]) > RestartEffect::Nothing
+            restarts::effect_on_component(self.new.ingester_component(), [*change]) > RestartEffect::Nothing
         });
         let keys: Vec<_> = effective_changes.map(|change| change.key.as_str()).collect();
         let restarts_pods =
             matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         match keys.first() {
-            Some(key) if restarts_pods && keys.iter().all(|key| restarts::is_configuration(key)) => {
+            Some(key) if restarts_pods && keys.iter().all(|key| restarts::is_loki_config_key(key)) => {
                 format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
             }
             _ => String::new(),
@@ -153,7 +154,7 @@ impl ClusterComparison {
 
     /// The ring immediately after the upgrade, including any stale entries.
     pub(super) fn rings_right_after(&self) -> &Rings {
-        self.with_stale_entries.as_ref().unwrap_or(&self.rings_after)
+        self.rings_with_stale_entries.as_ref().unwrap_or(&self.rings_after)
     }
 
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
@@ -164,24 +165,24 @@ impl ClusterComparison {
     }
 
     /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
-    pub(super) fn deciding_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
+    pub(super) fn first_changed_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
         let is_changed = |key: &&&str| {
-            let value = |cluster: &DeployedCluster| cluster.get(key).map(|effective| effective.value.clone());
-            self.old.as_ref().is_some_and(|old| value(old) != value(&self.new))
+            let value_in = |cluster: &DeployedCluster| cluster.effective_value(key).map(|effective| effective.value.clone());
+            self.old.as_ref().is_some_and(|old| value_in(old) != value_in(&self.new))
         };
         let key = keys.iter().find(is_changed).or(keys.first())?;
         match self.new.rollout_settings() {
-            // The chart has its own value for zone awareness.
-            Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.component() == "ingester" => {
+            // The Helm chart has its own setting for zone awareness, which takes the place of Loki's.
+            Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.ingester_component() == "ingester" => {
                 Some(&rollout.zones)
             }
-            _ => self.new.get(key),
+            _ => self.new.effective_value(key),
         }
     }
 
     /// The setting that is responsible for the ring's fault tolerance, preferring one that changed.
     pub(super) fn tolerance_setting(&self) -> Option<&EffectiveValue> {
-        self.deciding_value(&[REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, self.replicas_key()])
+        self.first_changed_value(&[REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, self.replicas_key()])
     }
 
     /// The key that holds the number of ingesters.
@@ -198,7 +199,7 @@ impl ClusterComparison {
             super::deployment::HEARTBEAT_TIMEOUT_KEY,
             "ingester.lifecycler.ring.kvstore.store",
         ];
-        let loki_values = keys.iter().filter_map(|key| self.new.get(key));
+        let loki_values = keys.iter().filter_map(|key| self.new.effective_value(key));
         let chart_values = self
             .new
             .rollout_settings()

@@ -14,12 +14,12 @@ use super::restarts::RestartEffect;
 use super::rollout::RolloutStrategy;
 use super::tolerance::LossImpact;
 use super::{PlanVerdict, restarts};
-use crate::base::text::{capitalize, format_short_list, is_or_are, join_sentences, plain_plural};
+use crate::base::text::{capitalize, format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::base::version::Version;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::platform::safe_name_or;
-use crate::doctor::config::{Change, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
+use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
 use crate::dskit::ring::DisplayedState;
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -34,9 +34,11 @@ pub(super) struct Concern {
     pub(super) steps: Vec<String>,
     /// Whether simulating the upgrade still gives a meaningful result.
     pub(super) can_simulate: bool,
+    /// Whether the problem is inherent in the change, so that no order of steps avoids it.
     pub(super) is_unavoidable: bool,
 }
 
+/// Creates a concern with the verdict that the change makes the cluster worse.
 fn regression(summary: impl Into<String>, explanation: impl Into<String>) -> Concern {
     let (summary, explanation) = (summary.into(), explanation.into());
     Concern {
@@ -86,7 +88,7 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     concerns.into_iter().flatten().collect()
 }
 
-/// A configuration finding that is new with the change, and that stops Helm or Loki or makes every request
+/// A configuration finding that the change introduces, and that stops Helm or Loki or makes every request
 /// fail.
 fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
     let blocking_findings = |cluster: &DeployedCluster| {
@@ -94,10 +96,10 @@ fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
             cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act).cloned();
         findings.into_iter().collect::<Vec<ConfigFinding>>()
     };
-    let existing = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
+    let existing_findings = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
     let finding = blocking_findings(&comparison.new)
         .into_iter()
-        .find(|candidate| existing.iter().all(|old| old.rule != candidate.rule))?;
+        .find(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))?;
     let explanation = finding.why.split_inclusive(". ").next().unwrap_or_default().trim();
     Some(regression(finding.what, format!("{explanation} {}", finding.advice)).without_simulation())
 }
@@ -108,12 +110,12 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     if comparison.upgrade.strategy == RolloutStrategy::Replaced {
         return None;
     }
-    let component = new.component();
+    let component = new.ingester_component();
     let is_persistent = [old, new].iter().any(|cluster| cluster.is_persistent());
     let is_rejected = |key: &str| restarts::effect_of_key(key) == RestartEffect::Rejected(component);
     let change = comparison.changes.iter().find(|change| is_persistent && is_rejected(&change.key));
     let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.rollout_settings()?.release);
-    let adds_headless_services = new.has_set_per_zone()
+    let adds_headless_services = new.has_stateful_set_per_zone()
         && chart_version(old)
             .zip(chart_version(new))
             .is_some_and(|(old, new)| old < HEADLESS_SERVICES_SINCE && new >= HEADLESS_SERVICES_SINCE);
@@ -123,28 +125,28 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         None => return None,
     };
     let field = if change.is_some() { "the volumes" } else { "the service" };
-    let sets =
+    let set_names =
         new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
-    let delete = format!("Run kubectl delete statefulset --cascade=orphan {sets}: the pods keep running.");
+    let delete_step = format!("Run kubectl delete statefulset --cascade=orphan {set_names}: the pods keep running.");
     let concern =
         regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
-    let merge = "Merge. The new StatefulSets take over the pods and update them.";
+    let merge_step = "Merge. The new StatefulSets take over the pods and update them.";
     Some(if comparison.loses_volumes() {
-        concern.with_steps(&[&delete, FLUSH_STEP, merge])
+        concern.with_steps(&[&delete_step, FLUSH_STEP, merge_step])
     } else {
-        concern.with_steps(&[&delete, merge])
+        concern.with_steps(&[&delete_step, merge_step])
     })
 }
 
 /// Ingesters that are already unhealthy before the upgrade.
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
-    let page = comparison.ring_page.as_ref()?;
-    let ids = page.desc.ingesters.keys().filter(|id| page.shown_state(id) != DisplayedState::ACTIVE);
-    let down: Vec<_> = ids.into_iter().collect();
-    if down.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
+    let ring_response = comparison.ring_page.as_ref()?;
+    let ids = ring_response.desc.ingesters.keys().filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE);
+    let inactive_ids: Vec<_> = ids.into_iter().collect();
+    if inactive_ids.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
         return None;
     }
-    let (names, verb) = (format_short_list(&down, 3), is_or_are(down.len()));
+    let (names, verb) = (format_short_list(&inactive_ids, 3), is_or_are(inactive_ids.len()));
     Some(
         regression(
             format!("{names} {verb} not ACTIVE in the ring"),
@@ -206,8 +208,8 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
         names(new),
         names(old)
     );
-    let adds_zones = new.has_set_per_zone() && new.component() == "ingester" && old.component() == "ingester";
-    let steps: &[&str] = if adds_zones && !old.has_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
+    let adds_zones = new.has_stateful_set_per_zone() && new.ingester_component() == "ingester" && old.ingester_component() == "ingester";
+    let steps: &[&str] = if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
     Some(regression("this replaces all ingesters at the same time", explanation).with_steps(steps))
 }
 
@@ -222,8 +224,10 @@ const ZONE_MIGRATION_STEPS: [&str; 3] = [
 fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
     old.migration().or(new.migration())?;
-    let stage = |cluster: &DeployedCluster| match cluster.migration() {
-        None if cluster.has_set_per_zone() => Some(4),
+    // The stage of the migration: 0 before it, 1 enabled, 2 with the write path, 3 with the read path as
+    // well, 4 finished. `None` if the read path is on without the write path.
+    let migration_stage = |cluster: &DeployedCluster| match cluster.migration() {
+        None if cluster.has_stateful_set_per_zone() => Some(4),
         None => Some(0),
         Some(ZoneMigration { pushes: false, queries: true, .. }) => None,
         Some(migration) => Some(1 + u8::from(migration.pushes) + u8::from(migration.queries)),
@@ -232,11 +236,11 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         verdict: PlanVerdict::Unknown,
         ..regression(summary, explanation)
     };
-    match (stage(old), stage(new)) {
+    match (migration_stage(old), migration_stage(new)) {
         (Some(1), Some(2)) => {
-            let are_active = |page: &RingPage| {
-                let mut ids = page.desc.ingesters.keys();
-                ids.len() == old.ingester_count() && ids.all(|id| page.shown_state(id) == DisplayedState::ACTIVE)
+            let are_all_active = |ring_response: &RingPage| {
+                let mut ids = ring_response.desc.ingesters.keys();
+                ids.len() == old.ingester_count() && ids.all(|id| ring_response.shown_state(id) == DisplayedState::ACTIVE)
             };
             let concern = unknown_concern(
                 "the files don’t show whether the new ingesters are ACTIVE",
@@ -244,7 +248,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
                  zones have an ingester.",
             );
             let steps = ["Wait until the page /ring shows all ingesters as ACTIVE.", "Merge."];
-            (!comparison.ring_page.as_ref().is_some_and(are_active)).then(|| concern.with_steps(&steps))
+            (!comparison.ring_page.as_ref().is_some_and(are_all_active)).then(|| concern.with_steps(&steps))
         }
         (Some(2), Some(3)) => Some(
             unknown_concern(
@@ -270,19 +274,19 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Zone-aware ingesters that are removed leave stale entries in the ring.
 fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
-    let (from, to) = comparison.upgrade.ingester_counts;
-    let old = comparison.old.as_ref().filter(|_| to < from)?;
-    let stale_count = comparison.removed.iter().filter(|member| old.leaves_entry(member)).count();
-    let is_removed = |name: &str, _: &str| comparison.removed.iter().any(|member| member.name == name);
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let old = comparison.old.as_ref().filter(|_| new_count < old_count)?;
+    let stale_count = comparison.removed_members.iter().filter(|member| old.keeps_entry_on_shutdown(member)).count();
+    let is_removed = |name: &str, _: &str| comparison.removed_members.iter().any(|member| member.name == name);
     let loss = comparison.rings_before.impact_of_losing(is_removed);
-    let (removed, entries) = match stale_count {
+    let (subject, entries_text) = match stale_count {
         0 => return None,
         1 => ("the removed ingester stops", "its entry".to_owned()),
         count => ("the removed ingesters stop", format!("their {count} entries")),
     };
     Some(
         regression(
-            format!("{removed} {} until you forget {entries}", describe_failing_requests(loss)),
+            format!("{subject} {} until you forget {entries_text}", describe_failing_requests(loss)),
             "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
         )
         .without_simulation()
@@ -297,7 +301,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
 /// The new cluster tolerates fewer losses than the old one.
 fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    let tolerances = |ring: &super::tolerance::Rings| [ring.push_tolerance(), ring.query_tolerance()];
+    let tolerances = |rings: &super::tolerance::Rings| [rings.push_tolerance(), rings.query_tolerance()];
     let (before, after) = (tolerances(&comparison.rings_before), tolerances(&comparison.rings_after));
     let is_weaker = before
         .iter()
@@ -332,8 +336,8 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
 /// Requests that fail while pods restart.
 fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let new = &comparison.new;
-    // Each pair holds the share that fails and the duration in seconds. The duration is 0 without a
-    // simulation.
+    // Each pair holds the fraction of queries or streams that fail, and for how many seconds. The duration is
+    // 0 without a simulation.
     let (query_failures, stream_failures) = match &comparison.simulation {
         Some(run) => {
             let failures_of = |kind| {
@@ -346,7 +350,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             RolloutStrategy::Rolling | RolloutStrategy::Operator
         ) =>
         {
-            let LossImpact { unwritable_share, queries_fail } = comparison.worst_loss_during(new);
+            let LossImpact { unwritable_share, queries_fail } = comparison.worst_impact_during_upgrade(new);
             ((f64::from(u8::from(queries_fail)), 0), (unwritable_share, 0))
         }
         None => return None,
@@ -358,7 +362,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
         0 => " while it runs".to_owned(),
         seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
-    let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let is_total_outage = query_failures.0 >= 0.99
         && stream_failures.0 >= 0.99
         && query_failures.1.abs_diff(stream_failures.1) <= 5;
@@ -399,7 +403,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             )
         }
     } else {
-        let pushes = describe_failing_requests(LossImpact {
+        let pushes_text = describe_failing_requests(LossImpact {
             unwritable_share: stream_failures.0,
             queries_fail: false,
         });
@@ -415,13 +419,13 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
         let push_note = describe_push_impact(comparison, stream_failures.0)
             .map(|push_note| format!(" {}.", capitalize(&push_note)))
             .unwrap_or_default();
-        (format!("{pushes}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
+        (format!("{pushes_text}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
     };
-    let (from, to) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
     let cause = match comparison.upgrade.strategy {
-        RolloutStrategy::NoRestart if to < from => "All ingesters that go away stop at the same time.",
+        RolloutStrategy::NoRestart if new_count < old_count => "All ingesters that go away stop at the same time.",
         RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
-        RolloutStrategy::Rolling if new.has_set_per_zone() => {
+        RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
             "One ingester of each zone restarts at the same time."
         }
         _ if new.options.replication_factor == 1 => {
@@ -432,7 +436,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     // A single ingester can't be restarted without an outage.
     let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
     let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
-    Some(Concern { is_unavoidable, ..regression(format!("{upgrade} stops {summary}"), explanation) })
+    Some(Concern { is_unavoidable, ..regression(format!("{upgrade_phrase} stops {summary}"), explanation) })
 }
 
 /// Requests that fail only while some pods still have the old settings.
@@ -449,11 +453,11 @@ fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Describes how many multi-stream pushes fail if `unwritable_share` of all streams can't be written.
 fn describe_push_impact(comparison: &ClusterComparison, unwritable_share: f64) -> Option<String> {
-    let count = comparison.settings.count("streams_per_push").unwrap_or(super::DEFAULT_STREAMS_PER_PUSH);
-    let failure_share = 1.0 - (0..count).fold(1.0, |success, _| success * (1.0 - unwritable_share));
-    (count > 1 && unwritable_share < 0.99).then(|| match failure_share {
-        0.99.. => format!("nearly every push of {count} streams fails"),
-        share => format!("{} of {count} streams fail", describe_share(share, "pushes")),
+    let streams_per_push = comparison.settings.count("streams_per_push").unwrap_or(super::DEFAULT_STREAMS_PER_PUSH);
+    let failure_share = 1.0 - (0..streams_per_push).fold(1.0, |success_probability, _| success_probability * (1.0 - unwritable_share));
+    (streams_per_push > 1 && unwritable_share < 0.99).then(|| match failure_share {
+        0.99.. => format!("nearly every push of {streams_per_push} streams fails"),
+        share => format!("{} of {streams_per_push} streams fail", describe_share(share, "pushes")),
     })
 }
 
@@ -476,23 +480,23 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     if matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
         && comparison.loses_volumes()
     {
-        let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
-        let summary = format!("{upgrade} can lose logs that are not in object storage yet");
-        let volumes = "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
-        let explanation = join_sentences([&*comparison.restart_reason(), volumes]);
+        let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+        let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
+        let volumes_sentence = "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
+        let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
         return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
     }
-    let removed: Vec<_> = comparison.removed.iter().map(|member| &member.name).collect();
+    let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
     if comparison.current().flushes_on_shutdown()
         || comparison.upgrade.strategy == RolloutStrategy::Replaced
-        || removed.is_empty()
+        || removed_names.is_empty()
     {
         return None;
     }
     let lost_share =
-        comparison.rings_before.share_only_on(|name| removed.iter().any(|removed| *removed == name));
-    let names = format_short_list(&removed, 3);
-    let (explanation, flush_effect) = match removed.len() {
+        comparison.rings_before.share_stored_only_on(|name| removed_names.iter().any(|removed| *removed == name));
+    let names = format_short_list(&removed_names, 3);
+    let (explanation, flush_effect) = match removed_names.len() {
         1 => ("goes away without flushing its logs", "it then flushes its logs when it stops"),
         _ => ("go away without flushing their logs", "they then flush their logs when they stop"),
     };
@@ -504,36 +508,36 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.
 fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern> {
-    let pause = table::too_short_pause(&comparison.new)?;
-    if comparison.old.as_ref().is_some_and(|old| table::too_short_pause(old).is_some()) {
+    let max_tolerated_pause = table::tolerated_pause_if_short(&comparison.new)?;
+    if comparison.old.as_ref().is_some_and(|old| table::tolerated_pause_if_short(old).is_some()) {
         return None;
     }
-    let value =
-        |key| comparison.new.get(key).map(|effective| effective.value.to_string()).unwrap_or_default();
-    let is_timeout = |change: &&Change| change.key.ends_with("heartbeat_timeout");
-    let changed = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
+    let format_value =
+        |key| comparison.new.effective_value(key).map(|effective| effective.value.to_string()).unwrap_or_default();
+    let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
+    let changed_key = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
     Some(regression(
         format!(
             "an ingester that hangs for more than {} can count as dead",
-            DurationStyle::Words.format(pause)
+            DurationStyle::Words.format(max_tolerated_pause)
         ),
         format!(
             "{} is {}, and a heartbeat comes every {}. Two ingesters that are late at the same time stop all queries.",
-            changed.unwrap_or("heartbeat_timeout"),
-            value(HEARTBEAT_TIMEOUT_KEY),
-            value(HEARTBEAT_PERIOD_KEY)
+            changed_key.unwrap_or("heartbeat_timeout"),
+            format_value(HEARTBEAT_TIMEOUT_KEY),
+            format_value(HEARTBEAT_PERIOD_KEY)
         ),
     ))
 }
 
 /// The `/ring` response has a different number of ingesters than the file deploys.
 fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
-    let (in_ring, current) = (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
-    (current.has_replica_count && in_ring != current.ingester_count()).then(|| Concern {
+    let (ring_ingester_count, current) = (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
+    (current.has_replica_count && ring_ingester_count != current.ingester_count()).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!(
             "the ring page has {}, and the file deploys {}",
-            plain_plural(in_ring, "ingester"),
+            plural_without_separators(ring_ingester_count, "ingester"),
             current.ingester_count()
         ),
         ..regression("", "Give the ring page of the cluster that runs with the old file.")
@@ -547,7 +551,7 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let is_changed = comparison
         .old
         .as_ref()
-        .is_none_or(|old| old.get(key).is_some_and(|old| old.value != ConfigValue::Unknown));
+        .is_none_or(|old| old.effective_value(key).is_some_and(|old| old.value != ConfigValue::Unknown));
     (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!("a template decides {key}"),
@@ -557,21 +561,21 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// A difference between the files that the plan can't analyze.
 fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
-    let part = comparison.unanalyzed_change.as_ref()?;
+    let difference = comparison.unanalyzed_change.as_ref()?;
     let explanation = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
-        ..regression(format!("the files differ in {part}, which the plan doesn’t read"), explanation)
+        ..regression(format!("the files differ in {difference}, which the plan doesn’t read"), explanation)
     })
 }
 
 /// The busiest ingester gets noticeably more load.
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
-    let (before, after) = (comparison.rings_before.busiest_share(), comparison.rings_after.busiest_share());
-    (comparison.old.is_some() && after > before * LOAD_WARNING_FACTOR).then(|| Concern {
+    let (share_before, share_after) = (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
+    (comparison.old.is_some() && share_after > share_before * LOAD_WARNING_FACTOR).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         is_unavoidable: true,
-        summary: format!("the busiest ingester gets {:.1} times as many logs as now", after / before),
+        summary: format!("the busiest ingester gets {:.1} times as many logs as now", share_after / share_before),
         steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
         ..regression("", "The files don’t say whether it has the memory and the processors for them.")
     })

@@ -2,11 +2,11 @@
 
 use super::PlanError;
 use super::tolerance::{RingMember, Rings};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config;
 use crate::doctor::config::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, Mode,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, DeploymentMode,
     RolloutSettings, Severity, ValueOrigin, ZoneMigration,
 };
 use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
@@ -17,13 +17,13 @@ pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_aware
 pub(super) const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
 pub(super) const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
-/// A file, and the cluster that it deploys.
+/// A values file or Loki configuration, and the cluster that it deploys.
 #[derive(Debug, Clone)]
 pub(super) struct DeployedCluster {
-    pub(super) name: String,
+    pub(super) file_name: String,
     pub(super) text: String,
     pub(super) report: ConfigReport,
-    /// The cluster's settings, with all groups of pods.
+    /// The simulator options that model the cluster, including all its pod groups.
     pub(super) options: Options,
     /// Whether the file specifies the number of ingesters.
     pub(super) has_replica_count: bool,
@@ -39,12 +39,13 @@ pub(super) fn examine_for_chart(
 }
 
 impl DeployedCluster {
-    /// `ingesters` is the number of ingesters to assume if the file doesn't specify it.
+    /// Builds the cluster from a file and its report. `assumed_ingesters` is the number of ingesters to use
+    /// if the file doesn't specify it.
     pub(super) fn new(
         name: &str,
         text: String,
         report: ConfigReport,
-        ingesters: Option<usize>,
+        assumed_ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
         let mut options = config::build_scenario(&report)?.scenario.options;
         let topology = report.topology.as_ref();
@@ -52,12 +53,12 @@ impl DeployedCluster {
         if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
             options.groups.retain(|group| !group.target.has_ingester());
         }
-        if let Some(ingesters) = ingesters.filter(|_| !has_replica_count) {
+        if let Some(ingesters) = assumed_ingesters.filter(|_| !has_replica_count) {
             let set_count = options.groups.iter().filter(|group| group.target.has_ingester()).count();
             let ingester_groups = options.groups.iter_mut().filter(|group| group.target.has_ingester());
             ingester_groups.for_each(|group| group.count = ingesters.div_ceil(set_count.max(1)));
         }
-        Ok(Self { name: name.to_owned(), text, report, options, has_replica_count })
+        Ok(Self { file_name: name.to_owned(), text, report, options, has_replica_count })
     }
 
     /// The StatefulSets that run ingesters.
@@ -75,12 +76,12 @@ impl DeployedCluster {
     }
 
     /// Whether each zone has its own StatefulSet.
-    pub(super) fn has_set_per_zone(&self) -> bool {
+    pub(super) fn has_stateful_set_per_zone(&self) -> bool {
         self.report.topology.as_ref().is_some_and(|topology| topology.has_zones)
     }
 
     /// Whether both clusters have StatefulSets with the same names.
-    pub(super) fn has_same_sets(&self, other: &Self) -> bool {
+    pub(super) fn has_same_stateful_sets(&self, other: &Self) -> bool {
         self.stateful_sets().map(|set| &set.name).eq(other.stateful_sets().map(|set| &set.name))
     }
 
@@ -90,10 +91,10 @@ impl DeployedCluster {
         self.rollout_settings()?.migration
     }
 
-    /// Whether this ingester leaves its entry in the ring when it stops.
-    pub(super) fn leaves_entry(&self, member: &RingMember) -> bool {
-        let is_old = self.migration().is_some() && member.zone == "zone-default";
-        !self.options.lifecycler.unregister_on_shutdown && !is_old
+    /// Whether this ingester's entry stays in the ring when it stops.
+    pub(super) fn keeps_entry_on_shutdown(&self, member: &RingMember) -> bool {
+        let is_pre_migration = self.migration().is_some() && member.zone == "zone-default";
+        !self.options.lifecycler.unregister_on_shutdown && !is_pre_migration
     }
 
     pub(super) fn rollout_settings(&self) -> Option<&RolloutSettings> {
@@ -101,11 +102,11 @@ impl DeployedCluster {
     }
 
     /// The Helm chart's name for the component that runs the ingesters.
-    pub(super) fn component(&self) -> &'static str {
+    pub(super) fn ingester_component(&self) -> &'static str {
         match self.report.topology.as_ref().map(|topology| topology.mode) {
-            Some(Mode::Distributed) => "ingester",
-            Some(Mode::SimpleScalable | Mode::Between) => "write",
-            Some(Mode::SingleBinary) | None => "singleBinary",
+            Some(DeploymentMode::Distributed) => "ingester",
+            Some(DeploymentMode::SimpleScalable | DeploymentMode::Between) => "write",
+            Some(DeploymentMode::SingleBinary) | None => "singleBinary",
         }
     }
 
@@ -120,24 +121,25 @@ impl DeployedCluster {
     }
 
     /// Whether an ingester gets new tokens when it restarts.
-    pub(super) fn gets_new_tokens(&self) -> bool {
+    pub(super) fn restart_changes_tokens(&self) -> bool {
         let lifecycler = &self.options.lifecycler;
         lifecycler.unregister_on_shutdown && !lifecycler.persist_tokens
     }
 
-    pub(super) fn get(&self, key: &str) -> Option<&EffectiveValue> {
+    pub(super) fn effective_value(&self, key: &str) -> Option<&EffectiveValue> {
         self.report.get(key)
     }
 
+    /// The cluster's ingesters, named after their pods.
     pub(super) fn members(&self) -> Vec<RingMember> {
-        let member = |set: &PodGroup, pod: usize| {
-            let zone = set.zones.get(pod % set.zones.len().max(1)).cloned().unwrap_or_default();
-            RingMember::new(format!("{}-{pod}", set.name), zone)
+        let build_member = |set: &PodGroup, ordinal: usize| {
+            let zone = set.zones.get(ordinal % set.zones.len().max(1)).cloned().unwrap_or_default();
+            RingMember::new(format!("{}-{ordinal}", set.name), zone)
         };
-        self.stateful_sets().flat_map(|set| (0..set.count).map(move |pod| member(set, pod))).collect()
+        self.stateful_sets().flat_map(|set| (0..set.count).map(move |ordinal| build_member(set, ordinal))).collect()
     }
 
-    /// Builds a ring of `members` with this cluster's settings.
+    /// Builds the rings that distributors and queriers see for `members`, with this cluster's settings.
     pub(super) fn build_rings(&self, members: &[RingMember]) -> Rings {
         let config = RingConfig {
             replication_factor: self.options.replication_factor.max(1),
@@ -167,19 +169,19 @@ impl DeployedCluster {
             && self.report.findings.iter().any(is_timeout_finding)
     }
 
-    /// For example, `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
+    /// A one-line description of the cluster, such as `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
     pub(super) fn summary(&self) -> String {
         let mut parts = Vec::new();
         match (self.report.flavour, self.rollout_settings()) {
             (ConfigFlavour::Helm, Some(rollout)) => {
                 let version = &rollout.release;
                 parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
-                parts.extend(self.get("deploymentMode").map(|mode| mode.value.to_string()));
+                parts.extend(self.effective_value("deploymentMode").map(|mode| mode.value.to_string()));
             }
             (flavour, _) => parts.push(flavour.title()),
         }
         let zones = if self.is_zoned() { " in 3 zones" } else { "" };
-        parts.push(format!("{}{zones}", plain_plural(self.ingester_count(), "ingester")));
+        parts.push(format!("{}{zones}", plural_without_separators(self.ingester_count(), "ingester")));
         parts.join(" · ")
     }
 }
@@ -206,7 +208,7 @@ fn last_segment(key: &str) -> &str {
 
 /// The ingesters in a `/ring` response.
 pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
-    let member = |(id, instance): &(std::sync::Arc<str>, InstanceDesc)| {
+    let to_member = |(id, instance): &(std::sync::Arc<str>, InstanceDesc)| {
         let is_healthy = page.shown_state(id) == DisplayedState::ACTIVE;
         RingMember::with_tokens(
             id.to_string(),
@@ -215,12 +217,12 @@ pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
             is_healthy,
         )
     };
-    page.desc.ingesters.as_slice().iter().map(member).collect()
+    page.desc.ingesters.as_slice().iter().map(to_member).collect()
 }
 
-/// Scales the members from `from` to `to` ingesters, evenly across StatefulSets. The highest ordinals are
-/// removed first.
-pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> Vec<RingMember> {
+/// Scales the members from `old_count` to `new_count` ingesters, evenly across StatefulSets. The highest
+/// ordinals are removed first.
+pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count: usize) -> Vec<RingMember> {
     let set_name =
         |name: &str| name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned());
     let mut sets = std::collections::BTreeMap::<String, Vec<&RingMember>>::new();
@@ -231,7 +233,7 @@ pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> 
         let ordinal =
             |member: &&RingMember| member.name.rsplit('-').next().and_then(|last| last.parse::<usize>().ok());
         set_members.sort_by_key(ordinal);
-        let new_size = (set_members.len() + to / set_count).saturating_sub(from / set_count);
+        let new_size = (set_members.len() + new_count / set_count).saturating_sub(old_count / set_count);
         resized.extend(set_members.iter().take(new_size).map(|member| (*member).clone()));
         let zone = set_members.first().map(|member| member.zone.clone()).unwrap_or_default();
         resized.extend(

@@ -12,7 +12,7 @@ use crate::simulator::share::Permalink;
 const MAX_INGESTERS: usize = 60;
 const KILL_AT_SECS: u64 = 5;
 
-/// A link to a simulation that kills `count` ingesters, or `count` zones with zone awareness.
+/// A link to a simulation that kills `count` ingesters or, if the cluster is zone-aware, `count` zones.
 pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<String> {
     let zones = cluster.stateful_sets().flat_map(|set| &set.zones).map(|zone| format!("zone:{zone}"));
     let pods = cluster.members().into_iter().map(|member| member.name);
@@ -37,7 +37,9 @@ pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Op
     kill_link(cluster, "Before you merge: a dead ingester".into(), &[pod], timeout.as_secs().min(3_600) + 2)
 }
 
-fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_secs: u64) -> Option<String> {
+/// A link to a simulation that kills the pods or zones in `targets`. The link opens `after_secs` after the
+/// kill.
+fn kill_link(cluster: &DeployedCluster, title: String, targets: &[String], after_secs: u64) -> Option<String> {
     if cluster.ingester_count() > MAX_INGESTERS {
         return None;
     }
@@ -45,7 +47,7 @@ fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_se
     options.groups.retain(|group| group.target.has_ingester());
     options.groups.extend(request_path_groups(cluster));
     options.lifecycler.rings.clear();
-    // Killed pods stay down.
+    // A backoff of zero disables restarts, so killed pods stay down.
     options.deployment.restart_backoff = GoDuration::ZERO;
     let workload = WorkloadChange {
         pushes_per_second: Some(5),
@@ -61,11 +63,11 @@ fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_se
         seed: 1,
         until: GoDuration::secs(KILL_AT_SECS + after_secs + 60),
         options,
-        steps: std::iter::once(step(1, Command::Workload(workload))).chain(lost.iter().map(kill)).collect(),
+        steps: std::iter::once(step(1, Command::Workload(workload))).chain(targets.iter().map(kill)).collect(),
         watch: Vec::new(),
         expect: Vec::new(),
     };
     scenario.options.check().ok()?;
     let at = Instant::START + Duration::from_secs(KILL_AT_SECS + after_secs);
-    Permalink { at, ..Permalink::new(scenario) }.to_link().ok()
+    Permalink { at, ..Permalink::new(scenario) }.to_query_string().ok()
 }

@@ -1,8 +1,8 @@
 //! The "Before you merge" feature: what a change to a Helm values file does to a cluster, during the rollout
 //! and afterwards.
 //!
-//! Both files are analyzed as configurations. The cluster's fault tolerance is computed from its ring, the
-//! rollout is simulated, and a fix is tested before it is offered.
+//! The old and the new file are both analyzed as configurations. The cluster's fault tolerance is computed
+//! from its ring, the rollout is simulated, and a fix is tested before it is offered.
 
 mod comparison;
 mod concerns;
@@ -80,7 +80,7 @@ pub enum PlanError {
     /// The file configures a related product instead of Loki.
     #[error("new: this is {0}; a plan needs Loki’s, or values of its Helm chart")]
     Sibling(String),
-    /// The two files are in different formats.
+    /// The two files are of different kinds, such as Helm values and a Loki configuration.
     #[error("new: this is {new}, and the old file is {old}; compare two files of one kind")]
     Kinds { old: String, new: String },
     /// The `/ring` response can't be parsed.
@@ -94,8 +94,10 @@ pub enum PlanError {
     Link(#[from] LinkError),
     #[error("new: no such cluster can be simulated: {0}")]
     Options(#[from] OptionsError),
+    /// A setting has an invalid value.
     #[error("{name}: {value:?} is not allowed; it takes {allowed}")]
     Value { name: &'static str, value: String, allowed: String },
+    /// There is no setting with this name. `known` lists the valid names.
     #[error("{name}: there is no such setting; there are {known}")]
     Setting { name: String, known: String },
 }
@@ -103,12 +105,12 @@ pub enum PlanError {
 impl PlanRequest {
     /// The plan without the parts that need a simulation.
     pub fn preliminary_plan(&self) -> Result<Plan, PlanError> {
-        Ok(Plan::new(&self.compare()?, None, true))
+        Ok(Plan::new(&self.build_comparison()?, None, true))
     }
 
     /// The complete plan, including the simulation and a fix.
     pub fn plan(&self) -> Result<Plan, PlanError> {
-        let mut comparison = self.compare()?;
+        let mut comparison = self.build_comparison()?;
         comparison.simulate();
         let has_concerns = !concerns::find_concerns(&comparison).is_empty();
         let remedy = has_concerns.then(|| remedy::find_remedy(&comparison)).flatten();
@@ -129,7 +131,7 @@ impl PlanRequest {
         }
     }
 
-    fn compare(&self) -> Result<ClusterComparison, PlanError> {
+    fn build_comparison(&self) -> Result<ClusterComparison, PlanError> {
         let settings = PlanSettings::parse(&self.settings)?;
         let (old, new) = self.resolve_texts()?;
         let page = self.ring.as_deref().filter(|ring| !ring.trim().is_empty());
@@ -141,10 +143,10 @@ impl PlanRequest {
         };
         let (old_name, new_name) =
             (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
-        let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
+        let assumed_ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
         if old.trim().is_empty() {
             reject_other_products(&new_report)?;
-            let new = DeployedCluster::new(&new_name, new, new_report, ingesters)?;
+            let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
             return ClusterComparison::new(None, new, settings, page);
         }
         let old_report = examine_with_settings(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
@@ -156,8 +158,8 @@ impl PlanRequest {
                 new: new_report.flavour.title(),
             });
         }
-        let old = DeployedCluster::new(&old_name, old, old_report, ingesters)?;
-        let new = DeployedCluster::new(&new_name, new, new_report, ingesters)?;
+        let old = DeployedCluster::new(&old_name, old, old_report, assumed_ingesters)?;
+        let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
         ClusterComparison::new(Some(old), new, settings, page)
     }
 }
@@ -210,8 +212,8 @@ fn mark_version_assumed(mut report: ConfigReport) -> ConfigReport {
     report
 }
 
-/// Analyzes `text` as values for the chart version given by the plan setting `name`. Fails if the text itself
-/// names a different version.
+/// Analyzes `text` as values for the chart version in the plan setting `name`. The outer error means that the
+/// text itself names a different version; the inner one, that the text can't be parsed.
 fn examine_with_settings(
     text: &str,
     name: &'static str,
@@ -236,7 +238,7 @@ impl ClusterComparison {
         if !concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
             return;
         }
-        let unwritable_share = self.worst_loss_during(&self.new).unwritable_share;
+        let unwritable_share = self.worst_impact_during_upgrade(&self.new).unwritable_share;
         self.simulation = self.upgrade.simulate(self.current(), &self.new, &self.settings, unwritable_share);
     }
 
@@ -244,8 +246,8 @@ impl ClusterComparison {
     fn with_new_file(&self, text: &str) -> Option<Self> {
         let chart_version = self.new.rollout_settings().map(|rollout| rollout.release.as_str());
         let report = examine_for_chart(text, chart_version).ok()?;
-        let count = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
-        let new = DeployedCluster::new(&self.new.name, text.to_owned(), report, count).ok()?;
+        let assumed_ingesters = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
+        let new = DeployedCluster::new(&self.new.file_name, text.to_owned(), report, assumed_ingesters).ok()?;
         Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()
     }
 }

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 /// Why a diff can't be applied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PatchError {
+    /// A line of the diff doesn't match the file.
     #[error(
         "line {at} of the diff is not what line {line} of the file is; give the file from which the diff was made, or \
          the one that it leads to"
@@ -36,12 +37,12 @@ pub(super) fn is_diff(text: &str) -> bool {
 /// Returns the file before and after the change, given either of them and the diff.
 pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
     let hunks = parse_hunks(diff, name)?;
-    let count = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
+    let count_lines = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
     // Users who are working on a change often only have the new file.
     match (apply_hunks(file, &hunks, '-'), apply_hunks(file, &hunks, '+')) {
         // A diff that only appends lines also applies to a file that already has them, so the direction that
         // matches more lines wins.
-        (Ok(_), Ok(before)) if count('+') > count('-') => Ok((before, file.to_owned())),
+        (Ok(_), Ok(before)) if count_lines('+') > count_lines('-') => Ok((before, file.to_owned())),
         (Ok(after), _) => Ok((file.to_owned(), after)),
         (Err(_), Ok(before)) => Ok((before, file.to_owned())),
         (Err(error), Err(_)) => Err(error),
@@ -52,7 +53,7 @@ pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(St
 struct Hunk<'a> {
     /// The first line and the line count of the old side and of the new side.
     ranges: [(usize, usize); 2],
-    /// Each line's number in the diff, its sign and its text.
+    /// Each line's number in the diff, its prefix (`+`, `-` or a space) and its text.
     lines: Vec<(usize, char, &'a str)>,
 }
 
@@ -124,8 +125,8 @@ fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchErro
     files.pop().map(|(_, hunks)| hunks).ok_or(PatchError::Shape { at: 1 })
 }
 
-/// Removes the lines whose sign is `remove_sign` and adds those with the opposite sign. With `+`, this
-/// applies the diff in reverse.
+/// Applies the hunks to `file`: removes the lines whose prefix is `remove_sign`, and adds those with the
+/// opposite prefix. `-` applies the diff forwards, and `+` in reverse.
 fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<String, PatchError> {
     let side = usize::from(remove_sign == '+');
     let lines: Vec<_> = file.split_inclusive('\n').collect();
@@ -134,7 +135,7 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
     let mut next_line = 0;
     for Hunk { ranges, lines: hunk_lines } in hunks {
         let (first, count) = ranges[side];
-        // An empty range is numbered by the line before it.
+        // In a hunk header, an empty range has the number of the line before it.
         let start = if count == 0 { first } else { first.saturating_sub(1) };
         let mismatch = |line: usize| PatchError::Differs {
             at: hunk_lines.first().map_or(1, |hunk_line| hunk_line.0),
@@ -171,7 +172,7 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
 mod tests {
     use super::*;
 
-    const FILE: &str = "a: 1\nb: 2\n\nc: 3\nd: 4\ne: 5\n";
+    const BEFORE: &str = "a: 1\nb: 2\n\nc: 3\nd: 4\ne: 5\n";
     const DIFF: &str = "diff --git a/x/values.yaml b/x/values.yaml\n--- a/x/values.yaml\n+++ b/x/values.yaml\n@@ -1,3 +1,2 @@ top\n-a: 1\n b: 2\n \n@@ -6 +5,2 @@\n-e: 5\n+e: 6\n+f: 7\n";
     const AFTER: &str = "b: 2\n\nc: 3\nd: 4\ne: 6\nf: 7\n";
 
@@ -181,9 +182,9 @@ mod tests {
 
     #[test]
     fn a_diff_applies_forwards_and_in_reverse() {
-        assert!(is_diff(DIFF) && !is_diff(FILE));
-        assert_eq!(before_and_after(FILE, "values.yaml", DIFF), ok_pair(FILE, AFTER));
-        assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), ok_pair(FILE, AFTER));
+        assert!(is_diff(DIFF) && !is_diff(BEFORE));
+        assert_eq!(before_and_after(BEFORE, "values.yaml", DIFF), ok_pair(BEFORE, AFTER));
+        assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), ok_pair(BEFORE, AFTER));
     }
 
     #[test]
@@ -202,28 +203,28 @@ mod tests {
 
     #[test]
     fn change_beyond_the_hunk_length_is_rejected() {
-        assert_eq!(before_and_after(FILE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
+        assert_eq!(before_and_after(BEFORE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
     }
 
     #[test]
     fn line_endings_and_stripped_spaces_make_no_difference() {
         let to_crlf = |text: &str| text.replace('\n', "\r\n");
-        assert_eq!(before_and_after(&to_crlf(FILE), "", DIFF), ok_pair(&to_crlf(FILE), &to_crlf(AFTER)));
-        assert_eq!(before_and_after(FILE, "", &to_crlf(DIFF)), ok_pair(FILE, AFTER));
-        assert_eq!(before_and_after(FILE, "", &DIFF.replace("\n \n", "\n\n")), ok_pair(FILE, AFTER));
+        assert_eq!(before_and_after(&to_crlf(BEFORE), "", DIFF), ok_pair(&to_crlf(BEFORE), &to_crlf(AFTER)));
+        assert_eq!(before_and_after(BEFORE, "", &to_crlf(DIFF)), ok_pair(BEFORE, AFTER));
+        assert_eq!(before_and_after(BEFORE, "", &DIFF.replace("\n \n", "\n\n")), ok_pair(BEFORE, AFTER));
     }
 
     #[test]
     fn errors_give_the_mismatched_line() {
-        let other = FILE.replace("b: 2", "b: 3");
+        let other = BEFORE.replace("b: 2", "b: 3");
         assert_eq!(before_and_after(&other, "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
         assert_eq!(before_and_after("a: 1\n", "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
         assert_eq!(
-            before_and_after(FILE, "", &DIFF.replace("+f: 7\n", "")),
+            before_and_after(BEFORE, "", &DIFF.replace("+f: 7\n", "")),
             Err(PatchError::Shape { at: 8 })
         );
         assert_eq!(
-            before_and_after(FILE, "", &DIFF.replace("\n+f", "\nf")),
+            before_and_after(BEFORE, "", &DIFF.replace("\n+f", "\nf")),
             Err(PatchError::Shape { at: 11 })
         );
     }
@@ -231,17 +232,17 @@ mod tests {
     #[test]
     fn a_multi_file_diff_uses_the_file_with_the_given_name() {
         let two_files = format!("{DIFF}--- a/other.yaml\n+++ b/other.yaml\n@@ -1 +1 @@\n-x\n+y\n");
-        assert_eq!(before_and_after(FILE, "deploy/values.yaml", &two_files), ok_pair(FILE, AFTER));
-        let error = before_and_after(FILE, "loki.yaml", &two_files).unwrap_err();
+        assert_eq!(before_and_after(BEFORE, "deploy/values.yaml", &two_files), ok_pair(BEFORE, AFTER));
+        let error = before_and_after(BEFORE, "loki.yaml", &two_files).unwrap_err();
         assert_eq!(error, PatchError::Files { count: 2, name: "loki.yaml".into() });
     }
 
     #[test]
     fn damaged_diffs_never_panic() {
         for end in 0..DIFF.len() {
-            let _ = before_and_after(FILE, "values.yaml", &DIFF[..end]);
+            let _ = before_and_after(BEFORE, "values.yaml", &DIFF[..end]);
             let _ = before_and_after("", "values.yaml", &DIFF[end..]);
         }
-        let _ = before_and_after(FILE, "", "@@ -9999999999,1 +0,0 @@\n-a\n");
+        let _ = before_and_after(BEFORE, "", "@@ -9999999999,1 +0,0 @@\n-a\n");
     }
 }

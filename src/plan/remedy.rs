@@ -6,23 +6,23 @@ use serde::Serialize;
 use super::comparison::ClusterComparison;
 use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY};
 use super::report::table;
-use super::report::verdict::evaluate;
+use super::report::verdict::evaluate_plan;
 use super::rollout::RolloutStrategy;
 use super::{PlanVerdict, concerns};
 use crate::base::time::DurationStyle;
 use crate::doctor::config;
 use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
-/// Each candidate may need a simulation, so only a few are tried.
+/// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
 const MAX_CANDIDATES: usize = 3;
 /// The rules whose fixes may help with an upgrade.
 const HELPFUL_RULES: [&str; 4] = ["ZONES-ROLLOUT", "RF-REPLICAS", "RF-SLACK", "ZONES-FEW"];
 
-/// A change to the new file that leaves no concerns.
+/// A change to the new file that resolves all of the plan's concerns.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Remedy {
     pub headline: String,
-    /// The values that the change sets.
+    /// The values that the change sets, each as `key: value`.
     pub lines: Vec<String>,
     /// The change as a unified diff.
     pub patch: String,
@@ -31,13 +31,13 @@ pub struct Remedy {
     pub order: Vec<String>,
 }
 
-/// The first candidate that removes all concerns.
+/// Tries the candidate fixes, and returns the first that resolves all concerns.
 pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
     let text = &comparison.new.text;
-    candidates(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
+    candidate_fixes(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
         let changed = fix.apply(text);
         let mut with_fix = comparison.with_new_file(&changed)?;
-        let is_safe = evaluate(&with_fix, &concerns::find_concerns(&with_fix)).0 == PlanVerdict::Safe;
+        let is_safe = evaluate_plan(&with_fix, &concerns::find_concerns(&with_fix)).0 == PlanVerdict::Safe;
         let reverts_change = with_fix.old.is_some() && with_fix.changes.is_empty();
         if reverts_change || !is_safe {
             return None;
@@ -47,17 +47,17 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
     })
 }
 
-fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
-    let (from, to) = comparison.upgrade.ingester_counts;
-    if to + 1 < from
+fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    if new_count + 1 < old_count
         && comparison.upgrade.strategy == RolloutStrategy::NoRestart
-        && !comparison.new.has_set_per_zone()
+        && !comparison.new.has_stateful_set_per_zone()
     {
         // Removing ingesters one at a time leaves enough replicas.
         return config::build_setting_fix(
             &comparison.new.text,
             comparison.replicas_key(),
-            &(from - 1).to_string(),
+            &(old_count - 1).to_string(),
         )
         .into_iter()
         .collect();
@@ -66,14 +66,14 @@ fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
     let mut fixes = Vec::new();
     if let Some(period) =
-        table::too_short_pause(&comparison.new).and(comparison.new.get(HEARTBEAT_PERIOD_KEY))
+        table::tolerated_pause_if_short(&comparison.new).and(comparison.new.effective_value(HEARTBEAT_PERIOD_KEY))
     {
         let timeout_value = match period.value {
             // Four periods allow a few heartbeats to be late.
             config::ConfigValue::Span(period) => crate::base::go::duration::format(period * 4),
             _ => String::new(),
         };
-        let key = match comparison.new.get(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
+        let key = match comparison.new.effective_value(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
             Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
             _ => HEARTBEAT_TIMEOUT_KEY,
         };
@@ -91,22 +91,22 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
     let (old, new) = (&comparison.new, &with_fix.new);
     let fix_changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
     let format_change =
-        |change: &config::Change| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
+        |change: &config::ConfigChange| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
     let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
-    let patch = fix.diff(&old.name);
-    // A value may take several lines of the file.
-    let added = patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
-    let subject = if added == 1 { "this line" } else { "this change" };
-    let fails = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
-    let is_timeout_short = table::too_short_pause(&comparison.new).is_some_and(|pause| !pause.is_zero());
-    let pause = table::tolerated_pause(&with_fix.new).filter(|_| is_timeout_short && !fails);
+    let patch = fix.diff(&old.file_name);
+    // Count the patch's lines instead of the changed values, because one value may take several lines.
+    let added_line_count = patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
+    let subject = if added_line_count == 1 { "this line" } else { "this change" };
+    let fails_without_fix = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
+    let is_timeout_short = table::tolerated_pause_if_short(&comparison.new).is_some_and(|pause| !pause.is_zero());
+    let pause = table::tolerated_pause(&with_fix.new).filter(|_| is_timeout_short && !fails_without_fix);
     let headline = match (&with_fix.simulation, pause) {
         (_, Some(pause)) => {
             let pause = DurationStyle::Words.format(pause);
             format!("With {subject}, an ingester may hang for {pause} before it counts as dead.")
         }
         (Some(run), None) => {
-            let result = if fails { "nothing fails" } else { "nothing gets worse" };
+            let result = if fails_without_fix { "nothing fails" } else { "nothing gets worse" };
             format!(
                 "With {subject} {result}, and the upgrade takes {}.",
                 DurationStyle::Words.format(run.outcome.lasts)
@@ -115,18 +115,18 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         (None, None) => format!("With {subject} nothing gets worse."),
     };
     let mut manual_steps = Vec::new();
-    let (from, to) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
     if comparison.upgrade.strategy == RolloutStrategy::NoRestart
-        && to < with_fix.upgrade.ingester_counts.1
-        && to < from
+        && new_count < with_fix.upgrade.ingester_counts.1
+        && new_count < old_count
     {
-        let flush = if comparison.current().flushes_on_shutdown() {
+        let flush_hint = if comparison.current().flushes_on_shutdown() {
             ""
         } else {
             ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
         };
         manual_steps.push(format!(
-            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush}."
+            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}."
         ));
     }
     if with_fix.upgrade.strategy == RolloutStrategy::Operator

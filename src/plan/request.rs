@@ -1,4 +1,4 @@
-//! The JSON protocol between the web UI and its worker, for plans.
+//! The JSON protocol that the web UI uses to request plans from its web worker.
 //!
 //! | request | response |
 //! | --- | --- |

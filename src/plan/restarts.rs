@@ -1,20 +1,20 @@
 //! Determines from the changed keys which pods a Helm upgrade restarts. This follows the chart's templates: a
 //! value restarts a pod only if it ends up in the pod's spec or in Loki's configuration.
 
-use crate::doctor::config::{Change, known_component};
+use crate::doctor::config::{ConfigChange, known_component};
 
-/// What a changed value does to running pods.
+/// The effect of a changed chart value on running pods, ordered from the weakest to the strongest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RestartEffect {
     Nothing,
-    /// The pods of this component restart, such as `querier`.
+    /// The pods of one component (such as `querier`) restart.
     Restarts(&'static str),
     RestartsAll,
     /// Kubernetes rejects the change, because it modifies an immutable field of this component's StatefulSet.
     Rejected(&'static str),
 }
 
-/// A component's values that don't affect its pod spec.
+/// The keys in a component's section that don't affect the component's pod spec.
 const NON_POD_KEYS: [&str; 20] = [
     "replicas",
     "autoscaling",
@@ -38,7 +38,7 @@ const NON_POD_KEYS: [&str; 20] = [
     "kind",
 ];
 
-/// Top-level values that don't affect Loki's pods.
+/// The top-level keys that don't affect Loki's pods.
 const UNRELATED_KEYS: [&str; 22] = [
     "rollout_operator",
     "gateway",
@@ -64,8 +64,8 @@ const UNRELATED_KEYS: [&str; 22] = [
     "selfMonitoring",
 ];
 
-/// The cache values that end up in Loki's configuration. The other cache values only affect the cache's own
-/// pods.
+/// The keys under `chunksCache` and `resultsCache` whose values end up in Loki's configuration. The other
+/// keys only affect the cache's own pods.
 const CACHE_CLIENT_KEYS: [&str; 10] = [
     "enabled",
     "addresses",
@@ -81,18 +81,18 @@ const CACHE_CLIENT_KEYS: [&str; 10] = [
 
 /// The effect of changing the chart value at `key`.
 pub(super) fn effect_of_key(key: &str) -> RestartEffect {
-    let mut path = key.split('.');
+    let mut segments = key.split('.');
     let (first, second, third) =
-        (path.next().unwrap_or_default(), path.next().unwrap_or_default(), path.next().unwrap_or_default());
+        (segments.next().unwrap_or_default(), segments.next().unwrap_or_default(), segments.next().unwrap_or_default());
     if let Some(component) = known_component(first) {
         return match (second, third) {
-            // Distributors and queriers get this as a command-line argument.
+            // Distributors and queriers get this value as a command-line argument.
             ("zoneAwareReplication", "enabled") => RestartEffect::Restarts("distributor"),
-            ("zoneAwareReplication", "migration") => match path.next() {
+            ("zoneAwareReplication", "migration") => match segments.next() {
                 Some("readPath") => RestartEffect::Restarts("querier"),
                 _ => RestartEffect::Restarts("distributor"),
             },
-            ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC") if path.next() != Some("annotations") => {
+            ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC") if segments.next() != Some("annotations") => {
                 RestartEffect::Restarts(component)
             }
             ("persistence", "whenDeleted" | "whenScaled" | "enableStatefulSetAutoDeletePVC") => {
@@ -125,8 +125,8 @@ pub(super) fn effect_of_key(key: &str) -> RestartEffect {
     }
 }
 
-/// Whether a value is part of Loki's configuration, which all Loki pods share.
-pub(super) fn is_configuration(key: &str) -> bool {
+/// Whether the chart value at `key` is part of Loki's configuration, which all Loki pods share.
+pub(super) fn is_loki_config_key(key: &str) -> bool {
     const NON_CONFIG_SECTIONS: [&str; 3] = ["image", "podAnnotations", "podLabels"];
 
     let section = key.strip_prefix("loki.").map(|rest| rest.split('.').next().unwrap_or(rest));
@@ -137,11 +137,11 @@ pub(super) fn is_configuration(key: &str) -> bool {
 /// The strongest effect that `changes` have on a component, such as `write`.
 pub(super) fn effect_on_component<'a>(
     component: &str,
-    changes: impl IntoIterator<Item = &'a Change>,
+    changes: impl IntoIterator<Item = &'a ConfigChange>,
 ) -> RestartEffect {
     let effects =
         changes.into_iter().map(|change| effect_of_key(&change.key)).filter(|effect| match effect {
-            RestartEffect::Restarts(other) | RestartEffect::Rejected(other) => *other == component,
+            RestartEffect::Restarts(affected) | RestartEffect::Rejected(affected) => *affected == component,
             RestartEffect::Nothing | RestartEffect::RestartsAll => true,
         });
     effects.max().unwrap_or(RestartEffect::Nothing)
@@ -176,12 +176,12 @@ mod tests {
     fn only_loki_settings_count_as_configuration() {
         let keys =
             ["loki.limits_config.retention_period", "loki.image.tag", "loki.runtimeConfig.a", "write.a"];
-        assert_eq!(keys.map(is_configuration), [true, false, false, false]);
+        assert_eq!(keys.map(is_loki_config_key), [true, false, false, false]);
     }
 
     #[test]
     fn changes_to_other_components_do_not_restart_ingesters() {
-        let change = |key: &str| Change { key: key.into(), was: None, is: None, line: None };
+        let change = |key: &str| ConfigChange { key: key.into(), was: None, is: None, line: None };
         let changes = [change("querier.resources"), change("ingester.replicas")];
         assert_eq!(
             (effect_on_component("ingester", &changes), effect_on_component("querier", &changes)),

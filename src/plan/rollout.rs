@@ -8,19 +8,19 @@ use super::restarts;
 use super::restarts::RestartEffect;
 use super::settings::PlanSettings;
 use crate::base::time::Instant;
-use crate::doctor::config::{Change, ConfigFlavour, ConfigValue};
+use crate::doctor::config::{ConfigChange, ConfigFlavour, ConfigValue};
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome, RolloutRun};
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand, WorkloadChange};
 use crate::simulator::share::Permalink;
 
 /// When the upgrade starts in the simulation.
 const UPGRADE_START_SECS: u64 = 5;
-/// Larger StatefulSets are scaled down to this size, because they simulate too slowly to watch.
+/// Larger StatefulSets are scaled down to this size, because their simulation would be too slow to watch.
 const MAX_PODS_PER_SET: usize = 30;
 /// The time from a pod's exit until its successor runs. The pod is deleted, recreated and scheduled, and may
 /// have to pull an image.
 const POD_REPLACEMENT_SECS: u64 = 5;
-/// Some chat and mail clients truncate longer links.
+/// The maximum length of a simulator link. Some chat and mail clients truncate longer links.
 const MAX_LINK_LEN: usize = 4_000;
 
 /// How ingesters restart.
@@ -48,11 +48,11 @@ pub(super) struct Upgrade {
 
 impl Upgrade {
     /// Without an old file, the upgrade is assumed to only restart the ingesters.
-    pub(super) fn between(old: Option<&DeployedCluster>, new: &DeployedCluster, changes: &[Change]) -> Self {
+    pub(super) fn between(old: Option<&DeployedCluster>, new: &DeployedCluster, changes: &[ConfigChange]) -> Self {
         let counts = (old.unwrap_or(new).ingester_count(), new.ingester_count());
         let is_replaced = old.is_some_and(|old| {
             let is_migrating = old.migration().or(new.migration()).is_some();
-            !old.has_same_sets(new) && !is_migrating && counts.0 > 0
+            !old.has_same_stateful_sets(new) && !is_migrating && counts.0 > 0
         });
         let chart_changed = old.and_then(DeployedCluster::rollout_settings).map(|rollout| &rollout.release)
             != new.rollout_settings().map(|rollout| &rollout.release);
@@ -61,7 +61,7 @@ impl Upgrade {
             // The chart version is a label on every pod.
             (Some(_), ConfigFlavour::Helm) => {
                 chart_changed
-                    || restarts::effect_on_component(new.component(), changes) > RestartEffect::Nothing
+                    || restarts::effect_on_component(new.ingester_component(), changes) > RestartEffect::Nothing
             }
             (Some(_), _) => !changes.is_empty(),
         };
@@ -75,7 +75,7 @@ impl Upgrade {
             RolloutStrategy::Replaced
         } else if !restarts_pods {
             RolloutStrategy::NoRestart
-        } else if is_on_delete && has_operator && new.has_set_per_zone() {
+        } else if is_on_delete && has_operator && new.has_stateful_set_per_zone() {
             RolloutStrategy::Operator
         } else if is_on_delete {
             RolloutStrategy::Manual
@@ -85,27 +85,27 @@ impl Upgrade {
         Self { strategy, ingester_counts: counts }
     }
 
-    /// Returns a predicate on an ingester's name and zone. It matches the ingesters that are down together at
-    /// the worst point of the upgrade.
-    pub(super) fn down_at_worst<'a>(
+    /// Returns a predicate on an ingester's name and zone that matches the ingesters that are down together
+    /// at the worst point of the upgrade.
+    pub(super) fn worst_case_down_filter<'a>(
         &self,
         new: &'a DeployedCluster,
     ) -> impl Fn(&str, &str) -> bool + use<'a> {
         let (strategy, sets) = (self.strategy, new.stateful_sets().collect::<Vec<_>>());
         let batch_size = operator_batch_size(new, sets.first().map_or(0, |set| set.count));
         move |name: &str, _: &str| {
-            let is_in = |set: &PodGroup, pods: std::ops::Range<usize>| {
+            let has_ordinal_in = |set: &PodGroup, ordinals: std::ops::Range<usize>| {
                 name.strip_prefix(set.name.as_str())
                     .and_then(|rest| rest.strip_prefix('-')?.parse::<usize>().ok())
-                    .is_some_and(|pod| pods.contains(&pod))
+                    .is_some_and(|ordinal| ordinals.contains(&ordinal))
             };
             match strategy {
                 RolloutStrategy::NoRestart | RolloutStrategy::Manual => false,
                 RolloutStrategy::Replaced => true,
                 RolloutStrategy::Rolling => {
-                    sets.iter().any(|set| is_in(set, set.count.saturating_sub(1)..set.count))
+                    sets.iter().any(|set| has_ordinal_in(set, set.count.saturating_sub(1)..set.count))
                 }
-                RolloutStrategy::Operator => sets.first().is_some_and(|set| is_in(set, 0..batch_size)),
+                RolloutStrategy::Operator => sets.first().is_some_and(|set| has_ordinal_in(set, 0..batch_size)),
             }
         }
     }
@@ -119,20 +119,20 @@ impl Upgrade {
         settings: &PlanSettings,
         max_pods: usize,
     ) -> Option<Scenario> {
-        let (from, to) = self.ingester_counts;
+        let (count_before, count_after) = self.ingester_counts;
         let nothing_happens =
-            matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual) && from == to;
+            matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual) && count_before == count_after;
         if nothing_happens
             || self.strategy == RolloutStrategy::Replaced
-            || from == 0
-            || !old.has_same_sets(new)
+            || count_before == 0
+            || !old.has_same_stateful_sets(new)
         {
             return None;
         }
-        let mut options = self.options(old, new, settings);
-        let largest = old.stateful_sets().chain(new.stateful_sets()).map(|set| set.count).max().unwrap_or(0);
+        let mut options = self.simulation_options(old, new, settings);
+        let largest_set_size = old.stateful_sets().chain(new.stateful_sets()).map(|set| set.count).max().unwrap_or(0);
         let scale_down =
-            |count: usize| if largest > max_pods { (count * max_pods).div_ceil(largest) } else { count };
+            |count: usize| if largest_set_size > max_pods { (count * max_pods).div_ceil(largest_set_size) } else { count };
         let mut commands = Vec::new();
         for (set, old_set) in new.stateful_sets().zip(old.stateful_sets()) {
             let (group, old_count, count) =
@@ -143,24 +143,24 @@ impl Upgrade {
             }
         }
         options.groups.extend(request_path_groups(new));
-        let names = new.stateful_sets().map(|set| set.name.clone());
+        let set_names = new.stateful_sets().map(|set| set.name.clone());
         match self.strategy {
-            RolloutStrategy::Rolling => commands.extend(names.map(|group| Command::Rollout { group })),
+            RolloutStrategy::Rolling => commands.extend(set_names.map(|group| Command::Rollout { group })),
             RolloutStrategy::Operator => commands.push(Command::OperatorRollout {
-                groups: names.collect(),
-                max_unavailable: Some(operator_batch_size(new, scale_down(largest))),
+                groups: set_names.collect(),
+                max_unavailable: Some(operator_batch_size(new, scale_down(largest_set_size))),
             }),
             _ => {}
         }
-        let step =
+        let step_at_start =
             |command| TimedCommand { at: GoDuration::secs(UPGRADE_START_SECS), command, note: String::new() };
-        let mut steps: Vec<_> = commands.into_iter().map(step).collect();
-        if to < from {
+        let mut steps: Vec<_> = commands.into_iter().map(step_at_start).collect();
+        if count_after < count_before {
             // Removed ingesters receive requests until they have flushed, so this no-op step keeps the
             // simulation running until then.
-            let flushed_at = UPGRADE_START_SECS + assumed_seconds(settings, "flush", old) + 2;
+            let flush_end_secs = UPGRADE_START_SECS + assumed_duration_secs(settings, "flush", old) + 2;
             let command = Command::Workload(WorkloadChange::default());
-            steps.push(TimedCommand { at: GoDuration::secs(flushed_at), ..step(command) });
+            steps.push(TimedCommand { at: GoDuration::secs(flush_end_secs), ..step_at_start(command) });
         }
         Some(Scenario {
             name: "before-you-merge".into(),
@@ -175,20 +175,21 @@ impl Upgrade {
         })
     }
 
-    /// The number of restart batches if each StatefulSet has `count` pods.
-    fn batch_count(&self, new: &DeployedCluster, count: usize) -> u32 {
+    /// The number of restart batches if each StatefulSet has `pods_per_set` pods.
+    fn batch_count(&self, new: &DeployedCluster, pods_per_set: usize) -> u32 {
         let batches = match self.strategy {
             RolloutStrategy::Operator => {
-                new.stateful_sets().count() * count.div_ceil(operator_batch_size(new, count))
+                new.stateful_sets().count() * pods_per_set.div_ceil(operator_batch_size(new, pods_per_set))
             }
-            RolloutStrategy::Rolling => count,
+            RolloutStrategy::Rolling => pods_per_set,
             _ => 1,
         };
         u32::try_from(batches).unwrap_or(u32::MAX).max(1)
     }
 
-    /// Simulates the upgrade. All restarts behave alike, so only a few are simulated and the rest is
-    /// extrapolated.
+    /// Simulates the upgrade. All restarts behave alike, so only a few are simulated and the rest are
+    /// extrapolated. The failure periods of pushes in an extrapolated run get `unwritable_share`, the exact
+    /// share for the full cluster.
     pub(super) fn simulate(
         &self,
         old: &DeployedCluster,
@@ -198,35 +199,35 @@ impl Upgrade {
     ) -> Option<SimulatedUpgrade> {
         let max_pods = match self.strategy {
             RolloutStrategy::NoRestart | RolloutStrategy::Manual => MAX_PODS_PER_SET,
-            _ if new.has_set_per_zone() => 2,
+            _ if new.has_stateful_set_per_zone() => 2,
             // With fewer pods, a restart would fail requests that it doesn't fail in the full cluster.
             _ => 4.max(new.options.replication_factor + 1),
         };
         let mut outcome = RolloutRun::new(self.scenario(old, new, settings, max_pods)?).run(1).ok()?;
-        let count = new.stateful_sets().map(|set| set.count).max().unwrap_or(0);
-        if count > max_pods {
-            extrapolate(&mut outcome, self.batch_count(new, count), self.batch_count(new, max_pods));
-            let pushes = outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
-            pushes.for_each(|period| period.share = unwritable_share);
+        let largest_set_size = new.stateful_sets().map(|set| set.count).max().unwrap_or(0);
+        if largest_set_size > max_pods {
+            extrapolate(&mut outcome, self.batch_count(new, largest_set_size), self.batch_count(new, max_pods));
+            let push_failures = outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
+            push_failures.for_each(|period| period.share = unwritable_share);
         }
-        let failing = outcome
+        let linked_failure = outcome
             .failing
             .iter()
             .find(|period| period.what == RequestKind::Queries)
             .or(outcome.failing.first());
         let link_offset =
-            failing.map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
+            linked_failure.map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
         let full_scenario = self.scenario(old, new, settings, MAX_PODS_PER_SET)?;
         let simulator_link = rollout_link(full_scenario, link_offset, outcome.lasts);
         Some(SimulatedUpgrade { outcome, simulator_link })
     }
 
-    fn options(&self, old: &DeployedCluster, new: &DeployedCluster, settings: &PlanSettings) -> Options {
+    fn simulation_options(&self, old: &DeployedCluster, new: &DeployedCluster, settings: &PlanSettings) -> Options {
         let mut options = Options { groups: Vec::new(), settled: true, ..new.options.clone() };
         // The pods that stop still have the old settings.
         options.ingester.flush_on_shutdown = old.options.ingester.flush_on_shutdown;
-        options.ingester.flush_duration = GoDuration::secs(assumed_seconds(settings, "flush", old));
-        options.ingester.wal_replay = GoDuration::secs(assumed_seconds(settings, "wal_replay", new));
+        options.ingester.flush_duration = GoDuration::secs(assumed_duration_secs(settings, "flush", old));
+        options.ingester.wal_replay = GoDuration::secs(assumed_duration_secs(settings, "wal_replay", new));
         options.deployment.replacement = GoDuration::secs(POD_REPLACEMENT_SECS);
         // Only the ingester ring matters here, so the other rings are disabled.
         options.lifecycler.rings.clear();
@@ -234,24 +235,24 @@ impl Upgrade {
     }
 }
 
-/// How many pods the rollout operator restarts at once in a zone with `count` pods.
-pub(super) fn operator_batch_size(new: &DeployedCluster, count: usize) -> usize {
+/// How many pods the rollout operator restarts at once in a zone with `pod_count` pods.
+pub(super) fn operator_batch_size(new: &DeployedCluster, pod_count: usize) -> usize {
     let percent = match new.rollout_settings().map(|rollout| &rollout.percent_at_once.value) {
         Some(ConfigValue::Int(percent)) => usize::try_from(*percent).unwrap_or(0).min(100),
         _ => 33,
     };
-    (count * percent).div_ceil(100).max(1)
+    (pod_count * percent).div_ceil(100).max(1)
 }
 
-/// The seconds that a flush or a WAL replay takes: the setting `name` if the user gave it, and otherwise a
-/// default.
-pub(super) fn assumed_seconds(settings: &PlanSettings, name: &str, cluster: &DeployedCluster) -> u64 {
-    let is_applicable = match name {
+/// How many seconds a flush or a WAL replay takes. Returns the user's value for `setting_name` (`flush` or
+/// `wal_replay`) if there is one, and a default otherwise.
+pub(super) fn assumed_duration_secs(settings: &PlanSettings, setting_name: &str, cluster: &DeployedCluster) -> u64 {
+    let is_applicable = match setting_name {
         "flush" => cluster.flushes_on_shutdown(),
         // If the volume is deleted with its pod, there is no WAL to replay.
         _ => cluster.options.ingester.wal && cluster.is_persistent(),
     };
-    settings.number(name).map_or(if is_applicable { 30 } else { 0 }, |seconds| seconds as u64)
+    settings.number(setting_name).map_or(if is_applicable { 30 } else { 0 }, |seconds| seconds as u64)
 }
 
 /// The result of simulating an upgrade.
@@ -264,19 +265,19 @@ pub(super) struct SimulatedUpgrade {
 
 /// Extends an outcome from `simulated_batches` restart batches to `total_batches` by repeating its failures.
 fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batches: u32) {
-    let (cycle, duration) = (outcome.lasts, outcome.lasts * total_batches / simulated_batches);
-    let first_cycle = std::mem::take(&mut outcome.failing);
+    let (cycle_duration, total_duration) = (outcome.lasts, outcome.lasts * total_batches / simulated_batches);
+    let first_cycle_failures = std::mem::take(&mut outcome.failing);
     let mut offset = Duration::ZERO;
-    while offset < duration && !cycle.is_zero() {
-        let shifted = first_cycle.iter().map(|period| FailurePeriod {
+    while offset < total_duration && !cycle_duration.is_zero() {
+        let shifted = first_cycle_failures.iter().map(|period| FailurePeriod {
             from: period.from + offset,
-            to: (period.to + offset).min(duration),
+            to: (period.to + offset).min(total_duration),
             ..*period
         });
         outcome.failing.extend(shifted.filter(|period| period.from < period.to));
-        offset += cycle;
+        offset += cycle_duration;
     }
-    outcome.lasts = duration;
+    outcome.lasts = total_duration;
 }
 
 /// A link to `scenario` with a client workload added. The link opens at `offset` after the first restart.
@@ -286,13 +287,13 @@ fn rollout_link(mut scenario: Scenario, offset: Duration, duration: Duration) ->
         queries_per_second: Some(2),
         ..WorkloadChange::default()
     };
-    let at_start = GoDuration::secs(1);
+    let workload_start = GoDuration::secs(1);
     let command = Command::Workload(workload);
-    scenario.steps.insert(0, TimedCommand { at: at_start, command, note: String::new() });
-    let start = Duration::from_secs(UPGRADE_START_SECS);
-    scenario.until = GoDuration(start + duration + Duration::from_secs(30));
-    let permalink = Permalink { at: Instant::START + start + offset, ..Permalink::new(scenario) };
-    permalink.to_link().ok().filter(|link| link.len() <= MAX_LINK_LEN)
+    scenario.steps.insert(0, TimedCommand { at: workload_start, command, note: String::new() });
+    let upgrade_start = Duration::from_secs(UPGRADE_START_SECS);
+    scenario.until = GoDuration(upgrade_start + duration + Duration::from_secs(30));
+    let permalink = Permalink { at: Instant::START + upgrade_start + offset, ..Permalink::new(scenario) };
+    permalink.to_query_string().ok().filter(|link| link.len() <= MAX_LINK_LEN)
 }
 
 #[cfg(test)]
@@ -302,8 +303,8 @@ mod tests {
     #[test]
     fn extrapolation_repeats_failure_periods() {
         let secs = Duration::from_secs;
-        let failing = FailurePeriod { what: RequestKind::Queries, from: secs(5), to: secs(45), share: 1.0 };
-        let mut outcome = RolloutOutcome { lasts: secs(50), failing: vec![failing], finished: true };
+        let failure = FailurePeriod { what: RequestKind::Queries, from: secs(5), to: secs(45), share: 1.0 };
+        let mut outcome = RolloutOutcome { lasts: secs(50), failing: vec![failure], finished: true };
         extrapolate(&mut outcome, 5, 2);
         assert_eq!(outcome.lasts, secs(125));
         let periods = outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs()));

@@ -47,9 +47,9 @@ impl PlanSettings {
                 }
                 settings.chart_versions.insert(name, version.to_owned());
             } else {
-                let known = NUMERIC_SETTINGS.iter().map(|(name, _)| *name).chain(VERSION_SETTINGS);
-                let known = crate::base::text::format_list(&known.into_iter().collect::<Vec<_>>());
-                return Err(PlanError::Setting { name: key.chars().take(40).collect(), known });
+                let valid_names = NUMERIC_SETTINGS.iter().map(|(name, _)| *name).chain(VERSION_SETTINGS);
+                let valid_names_text = crate::base::text::format_list(&valid_names.into_iter().collect::<Vec<_>>());
+                return Err(PlanError::Setting { name: key.chars().take(40).collect(), known: valid_names_text });
             }
         }
         Ok(settings)
@@ -59,6 +59,7 @@ impl PlanSettings {
         self.numbers.get(name).copied()
     }
 
+    /// A numeric setting as a whole number.
     pub(super) fn count(&self, name: &str) -> Option<usize> {
         self.number(name).map(|number| number as usize)
     }

@@ -8,7 +8,7 @@ use crate::base::time::Instant;
 use crate::sim::Simulation;
 use crate::simulator::share::Permalink;
 
-const SCALABLE: &str = "deploymentMode: SimpleScalable
+const SCALABLE_VALUES: &str = "deploymentMode: SimpleScalable
 loki:
   image: {tag: 3.7.2}
   storage: {type: s3, bucketNames: {chunks: a, ruler: b}}
@@ -19,7 +19,7 @@ read: {replicas: 2}
 backend: {replicas: 3}
 ";
 /// A values file with three zones that restart in parallel.
-const ZONES: &str = "deploymentMode: Distributed
+const ZONED_VALUES: &str = "deploymentMode: Distributed
 loki:
   image: {tag: 3.7.2}
   storage: {type: s3, bucketNames: {chunks: a, ruler: b}}
@@ -37,7 +37,7 @@ write: {replicas: 0}
 read: {replicas: 0}
 backend: {replicas: 0}
 ";
-const SINGLE: &str = "deploymentMode: Monolithic
+const SINGLE_BINARY_VALUES: &str = "deploymentMode: Monolithic
 loki:
   image: {tag: 3.7.2}
   storage: {type: s3, bucketNames: {chunks: a, ruler: b}}
@@ -49,6 +49,7 @@ write: {replicas: 0}
 read: {replicas: 0}
 backend: {replicas: 0}
 ";
+// Edits for `apply_edits`, as (old text, new text) pairs.
 const NEW_IMAGE: (&str, &str) = ("3.7.2", "3.7.6");
 const THREE_REPLICAS: (&str, &str) = ("replicas: 6", "replicas: 3");
 const NO_ZONES: (&str, &str) =
@@ -58,8 +59,8 @@ const ENABLE_OPERATOR: [(&str, &str); 2] = [
     ("ingester:", "ingester:\n  strategy: {type: OnDelete}"),
 ];
 
-fn edited(text: &str, changes: &[(&str, &str)]) -> String {
-    changes.iter().fold(text.to_owned(), |text, (from, to)| {
+fn apply_edits(text: &str, edits: &[(&str, &str)]) -> String {
+    edits.iter().fold(text.to_owned(), |text, (from, to)| {
         assert!(text.contains(from), "{from}");
         text.replacen(from, to, 1)
     })
@@ -77,12 +78,12 @@ fn snapshot_text(plan: &Plan) -> String {
     let Plan { verdict, headline, reason, rows, fix, order: manual_steps, .. } = plan;
     let mut text = format!("{verdict:?}: {headline}\n  {reason}\n");
     for PlanRow { what: label, now, after, is_worse, line, because: cause, .. } in rows {
-        let cell = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
-        let (mark, line) = (
+        let format_cell = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
+        let (worse_marker, line_suffix) = (
             if *is_worse { "!" } else { " " },
             line.map_or_else(String::new, |line| format!(", line {line}")),
         );
-        let _ = writeln!(text, "  {mark} {label}: {} > {} ({cause}{line})", cell(now), cell(after));
+        let _ = writeln!(text, "  {worse_marker} {label}: {} > {} ({cause}{line_suffix})", format_cell(now), format_cell(after));
     }
     if let Some(fix) = fix {
         let _ = writeln!(text, "  {}\n    {}", fix.headline, fix.lines.join("\n    "));
@@ -91,141 +92,143 @@ fn snapshot_text(plan: &Plan) -> String {
     text
 }
 
-fn zones(changes: &[(&str, &str)]) -> String {
-    edited(ZONES, changes)
+fn zoned_values(edits: &[(&str, &str)]) -> String {
+    apply_edits(ZONED_VALUES, edits)
 }
 
+/// An edit that inserts a setting under `loki`. It replaces `useTestSchema`, so `setting` must end with that
+/// key.
 fn insert_loki_setting(setting: &str) -> (&str, &str) {
     ("  useTestSchema", setting)
 }
 
-fn with_operator() -> String {
-    zones(&ENABLE_OPERATOR)
+fn values_with_operator() -> String {
+    zoned_values(&ENABLE_OPERATOR)
 }
 
-fn without_zones() -> String {
-    format!("# helm.sh/chart: loki-6.55.0\n{}", zones(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")]))
+fn values_without_zones() -> String {
+    format!("# helm.sh/chart: loki-6.55.0\n{}", zoned_values(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")]))
 }
 
-fn single_copy() -> String {
-    edited(
-        &without_zones(),
+fn values_with_one_copy() -> String {
+    apply_edits(
+        &values_without_zones(),
         &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
     )
 }
 
-fn in_zones() -> String {
-    edited(
-        &without_zones(),
+fn values_after_migration() -> String {
+    apply_edits(
+        &values_without_zones(),
         &[("zoneAwareReplication: {enabled: false}", "zoneAwareReplication: {enabled: true}")],
     )
 }
 
-fn migrating(paths: &str) -> String {
-    let migration = format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{paths}}}}}");
-    edited(&without_zones(), &[("zoneAwareReplication: {enabled: false}", &migration)])
+fn values_during_migration(path_flags: &str) -> String {
+    let migration = format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{path_flags}}}}}");
+    apply_edits(&values_without_zones(), &[("zoneAwareReplication: {enabled: false}", &migration)])
 }
 
-/// A name, the old values and the new values.
-type Change = (&'static str, String, String);
+/// A test case: its name, the old values file and the new values file.
+type PlanCase = (&'static str, String, String);
 
-/// These restart pods in small clusters, so they get the full simulation.
-fn simulated_changes() -> Vec<Change> {
+/// Changes that restart pods in small clusters, and are therefore tested with the full simulation.
+fn simulated_changes() -> Vec<PlanCase> {
     vec![
-        ("a new image, zones side by side", zones(&[THREE_REPLICAS]), zones(&[THREE_REPLICAS, NEW_IMAGE])),
+        ("a new image, zones side by side", zoned_values(&[THREE_REPLICAS]), zoned_values(&[THREE_REPLICAS, NEW_IMAGE])),
         (
             "a new image, zones and the operator",
-            edited(&with_operator(), &[THREE_REPLICAS]),
-            edited(&with_operator(), &[THREE_REPLICAS, NEW_IMAGE]),
+            apply_edits(&values_with_operator(), &[THREE_REPLICAS]),
+            apply_edits(&values_with_operator(), &[THREE_REPLICAS, NEW_IMAGE]),
         ),
-        ("a new image, simple scalable", SCALABLE.to_owned(), edited(SCALABLE, &[NEW_IMAGE])),
-        ("a new image, a single binary", SINGLE.to_owned(), edited(SINGLE, &[NEW_IMAGE])),
+        ("a new image, simple scalable", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[NEW_IMAGE])),
+        ("a new image, a single binary", SINGLE_BINARY_VALUES.to_owned(), apply_edits(SINGLE_BINARY_VALUES, &[NEW_IMAGE])),
         (
             "replication factor 3 to 1",
-            SCALABLE.to_owned(),
-            edited(
-                SCALABLE,
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(
+                SCALABLE_VALUES,
                 &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
             ),
         ),
         (
             "6 ingesters to 3 without zones",
-            edited(SCALABLE, &[("replicas: 3", "replicas: 6")]),
-            SCALABLE.to_owned(),
+            apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")]),
+            SCALABLE_VALUES.to_owned(),
         ),
         (
             "the mode is not set, chart 6 to 18",
             "# helm.sh/chart: loki-6.55.0\n".to_owned()
-                + &edited(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
+                + &apply_edits(SCALABLE_VALUES, &[("deploymentMode: SimpleScalable\n", "")]),
             "# helm.sh/chart: loki-18.11.0\n".to_owned()
-                + &edited(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
+                + &apply_edits(SCALABLE_VALUES, &[("deploymentMode: SimpleScalable\n", "")]),
         ),
-        ("one file alone", String::new(), zones(&[THREE_REPLICAS])),
-        ("a new image while ingesters move to zones", migrating(""), edited(&migrating(""), &[NEW_IMAGE])),
+        ("one file alone", String::new(), zoned_values(&[THREE_REPLICAS])),
+        ("a new image while ingesters move to zones", values_during_migration(""), apply_edits(&values_during_migration(""), &[NEW_IMAGE])),
         (
             "a new image while only pushes know the zones",
-            migrating(", writePath: true"),
-            edited(&migrating(", writePath: true"), &[NEW_IMAGE]),
+            values_during_migration(", writePath: true"),
+            apply_edits(&values_during_migration(", writePath: true"), &[NEW_IMAGE]),
         ),
     ]
 }
 
-fn scaling_changes() -> Vec<Change> {
+fn scaling_changes() -> Vec<PlanCase> {
     vec![
-        ("3 ingesters to 2", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 2")])),
-        ("3 ingesters to 6", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 6")])),
-        ("6 ingesters to 3 in zones", ZONES.to_owned(), zones(&[THREE_REPLICAS])),
-        ("9 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 9")]), ZONES.to_owned()),
-        ("4 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 4")]), ZONES.to_owned()),
+        ("3 ingesters to 2", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")])),
+        ("3 ingesters to 6", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")])),
+        ("6 ingesters to 3 in zones", ZONED_VALUES.to_owned(), zoned_values(&[THREE_REPLICAS])),
+        ("9 ingesters to 6 in zones", zoned_values(&[("replicas: 6", "replicas: 9")]), ZONED_VALUES.to_owned()),
+        ("4 ingesters to 6 in zones", zoned_values(&[("replicas: 6", "replicas: 4")]), ZONED_VALUES.to_owned()),
         (
             "6 ingesters to 5 with 1 copy, chart 6.55",
-            single_copy(),
-            edited(&single_copy(), &[("replicas: 6", "replicas: 5")]),
+            values_with_one_copy(),
+            apply_edits(&values_with_one_copy(), &[("replicas: 6", "replicas: 5")]),
         ),
         (
             "6 ingesters to 5 with 3 copies, chart 6.55",
-            without_zones(),
-            edited(&without_zones(), &[("replicas: 6", "replicas: 5")]),
+            values_without_zones(),
+            apply_edits(&values_without_zones(), &[("replicas: 6", "replicas: 5")]),
         ),
         (
             "6 ingesters to 3 with 3 copies, chart 6.55",
-            without_zones(),
-            edited(&without_zones(), &[THREE_REPLICAS]),
+            values_without_zones(),
+            apply_edits(&values_without_zones(), &[THREE_REPLICAS]),
         ),
     ]
 }
 
-fn zone_changes() -> Vec<Change> {
+fn zone_changes() -> Vec<PlanCase> {
     vec![
-        ("zones on", zones(&[NO_ZONES]), ZONES.to_owned()),
-        ("zones off", ZONES.to_owned(), zones(&[NO_ZONES])),
-        ("zones, step 1: new ingesters beside the old ones", edited(&without_zones(), &[]), migrating("")),
-        ("zones, step 2: writePath", migrating(""), migrating(", writePath: true")),
+        ("zones on", zoned_values(&[NO_ZONES]), ZONED_VALUES.to_owned()),
+        ("zones off", ZONED_VALUES.to_owned(), zoned_values(&[NO_ZONES])),
+        ("zones, step 1: new ingesters beside the old ones", apply_edits(&values_without_zones(), &[]), values_during_migration("")),
+        ("zones, step 2: writePath", values_during_migration(""), values_during_migration(", writePath: true")),
         (
             "zones, step 3: readPath",
-            migrating(", writePath: true"),
-            migrating(", writePath: true, readPath: true"),
+            values_during_migration(", writePath: true"),
+            values_during_migration(", writePath: true, readPath: true"),
         ),
-        ("zones, step 4: only those in zones", migrating(", writePath: true, readPath: true"), in_zones()),
-        ("zones, from step 1 to the end", migrating(""), in_zones()),
+        ("zones, step 4: only those in zones", values_during_migration(", writePath: true, readPath: true"), values_after_migration()),
+        ("zones, from step 1 to the end", values_during_migration(""), values_after_migration()),
     ]
 }
 
-fn ring_setting_changes() -> Vec<Change> {
+fn ring_setting_changes() -> Vec<PlanCase> {
     vec![
         (
             "replication factor 1 to 3",
-            edited(
-                SCALABLE,
+            apply_edits(
+                SCALABLE_VALUES,
                 &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
             ),
-            SCALABLE.to_owned(),
+            SCALABLE_VALUES.to_owned(),
         ),
         (
             "heartbeat_timeout 1m to 10s",
-            with_operator(),
-            edited(
-                &with_operator(),
+            values_with_operator(),
+            apply_edits(
+                &values_with_operator(),
                 &[insert_loki_setting(
                     "  ingester: {lifecycler: {ring: {heartbeat_timeout: 10s}}}\n  useTestSchema",
                 )],
@@ -233,17 +236,17 @@ fn ring_setting_changes() -> Vec<Change> {
         ),
         (
             "heartbeat_timeout 10s for all rings",
-            with_operator(),
-            edited(
-                &with_operator(),
+            values_with_operator(),
+            apply_edits(
+                &values_with_operator(),
                 &[insert_loki_setting("  commonConfig: {ring: {heartbeat_timeout: 10s}}\n  useTestSchema")],
             ),
         ),
         (
             "memberlist to Consul",
-            with_operator(),
-            edited(
-                &with_operator(),
+            values_with_operator(),
+            apply_edits(
+                &values_with_operator(),
                 &[insert_loki_setting(
                     "  commonConfig: {ring: {kvstore: {store: consul, consul: {host: consul}}}}\n  useTestSchema",
                 )],
@@ -251,25 +254,25 @@ fn ring_setting_changes() -> Vec<Change> {
         ),
         (
             "a cluster label",
-            with_operator(),
-            edited(
-                &with_operator(),
+            values_with_operator(),
+            apply_edits(
+                &values_with_operator(),
                 &[insert_loki_setting("  extraMemberlistConfig: {cluster_label: prod}\n  useTestSchema")],
             ),
         ),
         (
             "autoforget",
-            SCALABLE.to_owned(),
-            edited(
-                SCALABLE,
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(
+                SCALABLE_VALUES,
                 &[insert_loki_setting("  ingester: {autoforget_unhealthy: true}\n  useTestSchema")],
             ),
         ),
         (
             "a template",
-            SCALABLE.to_owned(),
-            edited(
-                SCALABLE,
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(
+                SCALABLE_VALUES,
                 &[insert_loki_setting(
                     "  commonConfig: {replication_factor: \"${FACTOR}\"}\n  useTestSchema",
                 )],
@@ -278,51 +281,51 @@ fn ring_setting_changes() -> Vec<Change> {
     ]
 }
 
-fn other_changes() -> Vec<Change> {
+fn other_changes() -> Vec<PlanCase> {
     vec![
         (
             "a new image that waits for deleted pods",
-            zones(&ENABLE_OPERATOR[1..]),
-            edited(&zones(&ENABLE_OPERATOR[1..]), &[NEW_IMAGE]),
+            zoned_values(&ENABLE_OPERATOR[1..]),
+            apply_edits(&zoned_values(&ENABLE_OPERATOR[1..]), &[NEW_IMAGE]),
         ),
         (
             "chart 6.30 to 18.11, zones",
-            format!("# helm.sh/chart: loki-6.30.0\n{ZONES}"),
-            format!("# helm.sh/chart: loki-18.11.0\n{ZONES}"),
+            format!("# helm.sh/chart: loki-6.30.0\n{ZONED_VALUES}"),
+            format!("# helm.sh/chart: loki-18.11.0\n{ZONED_VALUES}"),
         ),
         (
             "a new image, chart 6.55, volumes that go with their pods",
-            format!("# helm.sh/chart: loki-6.55.0\n{}", zones(&[("{enabled: true}", "{enabled: false}")])),
+            format!("# helm.sh/chart: loki-6.55.0\n{}", zoned_values(&[("{enabled: true}", "{enabled: false}")])),
             format!(
                 "# helm.sh/chart: loki-6.55.0\n{}",
-                zones(&[("{enabled: true}", "{enabled: false}"), NEW_IMAGE])
+                zoned_values(&[("{enabled: true}", "{enabled: false}"), NEW_IMAGE])
             ),
         ),
-        ("only a comment", ZONES.to_owned(), format!("# Ask before you change this.\n{ZONES}")),
+        ("only a comment", ZONED_VALUES.to_owned(), format!("# Ask before you change this.\n{ZONED_VALUES}")),
         (
             "runtime configuration",
-            ZONES.to_owned(),
-            zones(&[insert_loki_setting(
+            ZONED_VALUES.to_owned(),
+            zoned_values(&[insert_loki_setting(
                 "  runtimeConfig: {overrides: {a: {retention_period: 24h}}}\n  useTestSchema",
             )]),
         ),
         (
             "limits",
-            with_operator(),
-            edited(
-                &with_operator(),
+            values_with_operator(),
+            apply_edits(
+                &values_with_operator(),
                 &[insert_loki_setting("  limits_config: {retention_period: 744h}\n  useTestSchema")],
             ),
         ),
         (
             "persistence off",
-            with_operator(),
-            edited(&with_operator(), &[("{enabled: true}", "{enabled: false}")]),
+            values_with_operator(),
+            apply_edits(&values_with_operator(), &[("{enabled: true}", "{enabled: false}")]),
         ),
         (
             "more memory for queriers",
-            ZONES.to_owned(),
-            zones(&[("querier: {", "querier: {resources: {limits: {memory: 2Gi}}, ")]),
+            ZONED_VALUES.to_owned(),
+            zoned_values(&[("querier: {", "querier: {resources: {limits: {memory: 2Gi}}, ")]),
         ),
     ]
 }
@@ -346,26 +349,26 @@ fn preliminary_plans_match_their_snapshots() {
 
 #[test]
 fn a_diff_gives_the_same_plan_as_two_files() {
-    let new = edited(SCALABLE, &[("replicas: 3", "replicas: 2")]);
+    let new = apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")]);
     let diff =
         "--- a/values.yaml\n+++ b/values.yaml\n@@ -6,2 +6,2 @@\n write:\n-  replicas: 3\n+  replicas: 2\n";
-    let expected = plan_request(SCALABLE, &new).preliminary_plan().unwrap();
+    let expected = plan_request(SCALABLE_VALUES, &new).preliminary_plan().unwrap();
     assert_eq!(expected.verdict, PlanVerdict::Worse);
-    for (old, new) in [(SCALABLE, diff), (&*new, diff), (diff, SCALABLE)] {
+    for (old, new) in [(SCALABLE_VALUES, diff), (&*new, diff), (diff, SCALABLE_VALUES)] {
         assert_eq!(plan_request(old, new).preliminary_plan().unwrap(), expected);
     }
 }
 
 #[test]
 fn invalid_input_gives_an_error_with_advice() {
-    let error = |old: &str, new: &str| plan_request(old, new).preliminary_plan().unwrap_err().to_string();
-    assert!(error(SCALABLE, "a: [1").starts_with("new: "));
-    assert!(error("groups: []\n", SCALABLE).starts_with("old: "));
-    assert!(error("", "@@ -1 +1 @@\n-a\n+b\n").contains("the whole file"));
-    assert!(error(SCALABLE, "common: {replication_factor: 3}\n").contains("one kind"));
+    let error_message = |old: &str, new: &str| plan_request(old, new).preliminary_plan().unwrap_err().to_string();
+    assert!(error_message(SCALABLE_VALUES, "a: [1").starts_with("new: "));
+    assert!(error_message("groups: []\n", SCALABLE_VALUES).starts_with("old: "));
+    assert!(error_message("", "@@ -1 +1 @@\n-a\n+b\n").contains("the whole file"));
+    assert!(error_message(SCALABLE_VALUES, "common: {replication_factor: 3}\n").contains("one kind"));
     let setting_error = |key: &str, value: &str| {
         let settings = [(key.to_owned(), value.to_owned())].into();
-        PlanRequest { settings, ..plan_request(SCALABLE, SCALABLE) }
+        PlanRequest { settings, ..plan_request(SCALABLE_VALUES, SCALABLE_VALUES) }
             .preliminary_plan()
             .unwrap_err()
             .to_string()
@@ -380,10 +383,10 @@ fn invalid_input_gives_an_error_with_advice() {
 
 #[test]
 fn damaged_files_do_not_cause_a_panic() {
-    for end in (0..ZONES.len()).step_by(41) {
-        let _ = plan_request(&ZONES[..end], ZONES).preliminary_plan();
-        let _ = plan_request(SCALABLE, &ZONES[end..]).preliminary_plan();
-        let _ = plan_request(&ZONES[end..], &ZONES.replace("replicas: 6", "replicas: 99999999"))
+    for end in (0..ZONED_VALUES.len()).step_by(41) {
+        let _ = plan_request(&ZONED_VALUES[..end], ZONED_VALUES).preliminary_plan();
+        let _ = plan_request(SCALABLE_VALUES, &ZONED_VALUES[end..]).preliminary_plan();
+        let _ = plan_request(&ZONED_VALUES[end..], &ZONED_VALUES.replace("replicas: 6", "replicas: 99999999"))
             .preliminary_plan();
     }
     let _ = respond(r#"{"plan": {"link": "x"}}"#);
@@ -391,56 +394,56 @@ fn damaged_files_do_not_cause_a_panic() {
 
 #[test]
 fn an_ineffective_store_change_is_reported() {
-    let new = edited(
-        SCALABLE,
+    let new = apply_edits(
+        SCALABLE_VALUES,
         &[("  useTestSchema", "  commonConfig: {ring: {kvstore: {store: consul}}}\n  useTestSchema")],
     );
-    let plan = plan_request(SCALABLE, &new).preliminary_plan().unwrap();
+    let plan = plan_request(SCALABLE_VALUES, &new).preliminary_plan().unwrap();
     assert!(plan.reason.contains("the ring stays in memberlist"), "{}", plan.reason);
 }
 
 #[test]
-fn a_ring_page_reveals_unhealthy_ingesters_and_a_size_mismatch() {
-    let entry = |pod: usize, state: &str| {
+fn ring_status_reveals_unhealthy_ingesters_and_a_size_mismatch() {
+    let entry_json = |pod: usize, state: &str| {
         let tokens: Vec<_> = (0..8_u32).map(|token| token * 500_000_007 + pod as u32 * 90_000_007).collect();
         format!(
             r#"{{"id":"write-{pod}","state":"{state}","address":"10.0.0.{pod}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
         )
     };
-    let page = |last_state: &str| {
-        let entries = [entry(0, "ACTIVE"), entry(1, "ACTIVE"), entry(2, last_state)].join(",");
+    let ring_json = |last_state: &str| {
+        let entries = [entry_json(0, "ACTIVE"), entry_json(1, "ACTIVE"), entry_json(2, last_state)].join(",");
         Some(format!(r#"{{"shards":[{entries}],"now":"2026-01-01T00:00:01Z"}}"#))
     };
-    let image = edited(SCALABLE, &[NEW_IMAGE]);
-    let plan = |last_state: &str| {
-        PlanRequest { ring: page(last_state), ..plan_request(SCALABLE, &image) }.preliminary_plan().unwrap()
+    let new_values = apply_edits(SCALABLE_VALUES, &[NEW_IMAGE]);
+    let plan_with_last_state = |last_state: &str| {
+        PlanRequest { ring: ring_json(last_state), ..plan_request(SCALABLE_VALUES, &new_values) }.preliminary_plan().unwrap()
     };
-    assert_eq!(plan("ACTIVE").verdict, PlanVerdict::Safe);
-    let with_unhealthy = plan("UNHEALTHY");
-    assert!(with_unhealthy.headline.contains("write-2 is not ACTIVE"), "{}", with_unhealthy.headline);
-    let larger = edited(SCALABLE, &[("replicas: 3", "replicas: 6")]);
-    let mismatched =
-        PlanRequest { ring: page("ACTIVE"), ..plan_request(&larger, &edited(&larger, &[NEW_IMAGE])) }
+    assert_eq!(plan_with_last_state("ACTIVE").verdict, PlanVerdict::Safe);
+    let unhealthy_plan = plan_with_last_state("UNHEALTHY");
+    assert!(unhealthy_plan.headline.contains("write-2 is not ACTIVE"), "{}", unhealthy_plan.headline);
+    let larger_values = apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")]);
+    let mismatched_plan =
+        PlanRequest { ring: ring_json("ACTIVE"), ..plan_request(&larger_values, &apply_edits(&larger_values, &[NEW_IMAGE])) }
             .preliminary_plan()
             .unwrap();
-    assert_eq!(mismatched.verdict, PlanVerdict::Unknown, "{}", mismatched.headline);
+    assert_eq!(mismatched_plan.verdict, PlanVerdict::Unknown, "{}", mismatched_plan.headline);
 }
 
 #[test]
-fn a_ring_page_shows_whether_new_zones_are_ready_for_pushes() {
-    let migrating = |paths: &str| {
-        let migration = format!("{{enabled: true, migration: {{enabled: true{paths}}}}}");
-        edited(
-            ZONES,
+fn ring_status_shows_whether_new_zones_are_ready_for_pushes() {
+    let migration_values = |path_flags: &str| {
+        let migration = format!("{{enabled: true, migration: {{enabled: true{path_flags}}}}}");
+        apply_edits(
+            ZONED_VALUES,
             &[
                 THREE_REPLICAS,
                 ("zoneAwareReplication: {enabled: true}", &format!("zoneAwareReplication: {migration}")),
             ],
         )
     };
-    let names = ["0", "1", "2", "zone-a-0", "zone-b-0", "zone-c-0"];
+    let name_suffixes = ["0", "1", "2", "zone-a-0", "zone-b-0", "zone-c-0"];
     let headline = |last_state: &str| {
-        let entry = |(index, name): (usize, &str)| {
+        let entry_json = |(index, name): (usize, &str)| {
             let state = if index == 5 { last_state } else { "ACTIVE" };
             let tokens: Vec<_> =
                 (0..8_u32).map(|token| token * 500_000_007 + index as u32 * 90_000_007).collect();
@@ -448,9 +451,9 @@ fn a_ring_page_shows_whether_new_zones_are_ready_for_pushes() {
                 r#"{{"id":"loki-ingester-{name}","state":"{state}","address":"10.0.0.{index}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
             )
         };
-        let entries = names.into_iter().enumerate().map(entry).collect::<Vec<_>>().join(",");
+        let entries = name_suffixes.into_iter().enumerate().map(entry_json).collect::<Vec<_>>().join(",");
         let ring = Some(format!(r#"{{"shards":[{entries}],"now":"2026-01-01T00:00:01Z"}}"#));
-        PlanRequest { ring, ..plan_request(&migrating(""), &migrating(", writePath: true")) }
+        PlanRequest { ring, ..plan_request(&migration_values(""), &migration_values(", writePath: true")) }
             .preliminary_plan()
             .unwrap()
             .headline
@@ -461,8 +464,8 @@ fn a_ring_page_shows_whether_new_zones_are_ready_for_pushes() {
 
 #[test]
 fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
-    let new = edited(SCALABLE, &[NEW_IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
-    let request = PlanRequest { new_name: "](http://evil) <b>.yaml".into(), ..plan_request(SCALABLE, &new) };
+    let new = apply_edits(SCALABLE_VALUES, &[NEW_IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
+    let request = PlanRequest { new_name: "](http://evil) <b>.yaml".into(), ..plan_request(SCALABLE_VALUES, &new) };
     let plan = request.preliminary_plan().unwrap();
     let markdown = plan.to_markdown("https://ringside.example/");
     assert!(
@@ -471,16 +474,16 @@ fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
     );
     let full_markdown = request.plan().unwrap().to_markdown("https://ringside.example/");
     assert!(full_markdown.contains("(https://ringside.example/whatif/plan.html#"), "{full_markdown}");
-    let linked = PlanRequest::from_link(&request.to_link().unwrap()).unwrap();
-    assert!(!linked.new.contains("hunter2") && linked.new.contains("3.7.6"), "{}", linked.new);
-    assert_eq!(linked.preliminary_plan().unwrap().headline, plan.headline);
+    let decoded_request = PlanRequest::from_link(&request.to_link().unwrap()).unwrap();
+    assert!(!decoded_request.new.contains("hunter2") && decoded_request.new.contains("3.7.6"), "{}", decoded_request.new);
+    assert_eq!(decoded_request.preliminary_plan().unwrap().headline, plan.headline);
     assert!(PlanRequest::from_link("AAAA").unwrap_err().to_string().contains("damaged"));
 }
 
 #[test]
 fn worker_request_returns_the_plan_as_json() {
-    let new = edited(SCALABLE, &[("replicas: 3", "replicas: 2")]);
-    let plan = serde_json::json!({ "old": SCALABLE, "new": new });
+    let new = apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")]);
+    let plan = serde_json::json!({ "old": SCALABLE_VALUES, "new": new });
     let request = serde_json::json!({ "plan": plan, "first": true, "address": "https://ringside.example/" });
     let response: serde_json::Value =
         serde_json::from_str(&crate::whatif::respond(&request.to_string())).unwrap();
@@ -495,23 +498,23 @@ fn worker_request_returns_the_plan_as_json() {
 }
 
 #[test]
-fn linked_simulations_match_their_rows() {
-    let plan = plan_request(ZONES, &edited(ZONES, &[NEW_IMAGE])).preliminary_plan().unwrap();
+fn linked_simulations_show_the_failures_that_their_rows_predict() {
+    let plan = plan_request(ZONED_VALUES, &apply_edits(ZONED_VALUES, &[NEW_IMAGE])).preliminary_plan().unwrap();
     for row in plan.rows.iter().filter(|row| row.key.starts_with("lose")) {
-        let permalink = Permalink::from_link(row.watch.as_ref().unwrap()).unwrap().unwrap();
+        let permalink = Permalink::from_query_string(row.watch.as_ref().unwrap()).unwrap().unwrap();
         let mut simulation = Simulation::from_scenario(&permalink.scenario).unwrap();
         simulation.run_until(Instant::from_nanos(permalink.at.nanos() + 5_000_000_000));
         let totals = simulation.world.ledger.tally;
-        // Losing one zone is tolerated. The other links lose one more than the cluster tolerates.
-        let fails = totals.pushes_failed + totals.queries_failed > 0;
-        assert_eq!(fails, row.key != "lose_zone", "{}: {totals:?}", row.key);
+        // Losing one zone is tolerated. The other links simulate one loss more than the cluster tolerates.
+        let has_failures = totals.pushes_failed + totals.queries_failed > 0;
+        assert_eq!(has_failures, row.key != "lose_zone", "{}: {totals:?}", row.key);
         assert!(totals.queries_ok > 0, "{}", row.key);
     }
 }
 
-/// `SCALABLE` wrapped in a Flux `HelmRelease` of the given chart and version.
+/// `SCALABLE_VALUES` wrapped in a Flux `HelmRelease` of the given chart and version.
 fn flux_release(chart: &str, version: &str) -> String {
-    let values: String = SCALABLE.lines().map(|line| format!("    {line}\n")).collect();
+    let values: String = SCALABLE_VALUES.lines().map(|line| format!("    {line}\n")).collect();
     format!(
         "kind: HelmRelease\nspec:\n  suspend: false\n  chart: {{spec: {{chart: {chart}, version: {version}}}}}\n  values:\n{values}"
     )
@@ -519,33 +522,33 @@ fn flux_release(chart: &str, version: &str) -> String {
 
 fn terraform_release() -> String {
     format!(
-        "resource \"helm_release\" \"loki\" {{\n  chart = \"loki\"\n  version = \"6.54.0\"\n  namespace = \"a\"\n  values = [<<EOT\n{SCALABLE}EOT\n  ]\n}}\n"
+        "resource \"helm_release\" \"loki\" {{\n  chart = \"loki\"\n  version = \"6.54.0\"\n  namespace = \"a\"\n  values = [<<EOT\n{SCALABLE_VALUES}EOT\n  ]\n}}\n"
     )
 }
 
 #[test]
 fn unanalyzed_difference_is_reported_and_never_safe() {
-    for (old, change, part) in [
-        (format!("{SCALABLE}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
-        (format!("{SCALABLE}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
+    for (old, edit, expected_location) in [
+        (format!("{SCALABLE_VALUES}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
+        (format!("{SCALABLE_VALUES}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
         (flux_release("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
         (flux_release("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
         (terraform_release(), ("\"a\"", "\"b\""), "line 4"),
-        (format!("{SCALABLE}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
-        (format!("{SCALABLE}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
+        (format!("{SCALABLE_VALUES}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
+        (format!("{SCALABLE_VALUES}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
     ] {
-        let new = edited(&old, &[change]);
-        for new in [edited(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
+        let new = apply_edits(&old, &[edit]);
+        for new in [apply_edits(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
             let plan = plan_request(&old, &new).preliminary_plan().unwrap();
             assert_eq!(plan.verdict, PlanVerdict::Unknown, "{new}");
             assert!(plan.headline.contains("the files differ in"), "{}", plan.headline);
         }
-        let plan = plan_request(&old, &edited(&old, &[change])).preliminary_plan().unwrap();
-        assert!(plan.headline.contains(part), "{part}: {}", plan.headline);
+        let plan = plan_request(&old, &apply_edits(&old, &[edit])).preliminary_plan().unwrap();
+        assert!(plan.headline.contains(expected_location), "{expected_location}: {}", plan.headline);
     }
     let command =
         "helm upgrade loki grafana/loki --set deploymentMode=SimpleScalable,write.replicas=3,write.kind=A\n";
-    let new = edited(command, &[("=3", "=4"), ("=A", "=B")]);
+    let new = apply_edits(command, &[("=3", "=4"), ("=A", "=B")]);
     assert_eq!(plan_request(command, &new).preliminary_plan().unwrap().verdict, PlanVerdict::Unknown);
 }
 
@@ -553,16 +556,16 @@ fn unanalyzed_difference_is_reported_and_never_safe() {
 fn comments_layout_and_chart_version_changes_are_safe() {
     let release = flux_release("loki", "6.54.0");
     let secret = "kind: Secret\ndata: {a: b, c: d}\n";
-    let reordered = "# Why\ndata:\n  c: 'd'\n  a: b\nkind: Secret\n";
+    let reordered_secret = "# Why\ndata:\n  c: 'd'\n  a: b\nkind: Secret\n";
     for (old, new) in [
-        (format!("{release}---\n{secret}"), format!("---\n{reordered}---\n{release}---\n")),
+        (format!("{release}---\n{secret}"), format!("---\n{reordered_secret}---\n{release}---\n")),
         (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
         (release, flux_release("loki", "6.55.0")),
         (
             terraform_release(),
-            edited(&terraform_release(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")]),
+            apply_edits(&terraform_release(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")]),
         ),
-        (terraform_release(), edited(&terraform_release(), &[("6.54.0", "6.55.0")])),
+        (terraform_release(), apply_edits(&terraform_release(), &[("6.54.0", "6.55.0")])),
     ] {
         let plan = plan_request(&old, &new).preliminary_plan().unwrap();
         assert_eq!(plan.verdict, PlanVerdict::Safe, "{new}: {}", plan.headline);
@@ -571,15 +574,15 @@ fn comments_layout_and_chart_version_changes_are_safe() {
 
 #[test]
 fn loki_values_are_found_among_those_of_other_charts() {
-    let tempo = flux_release("tempo-distributed", "1.0.0")
+    let tempo_release = flux_release("tempo-distributed", "1.0.0")
         .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
-    let compactor =
-        edited(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
+    let structured_config_values =
+        apply_edits(SCALABLE_VALUES, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
     for old in [
-        format!("{tempo}---\n{}", flux_release("loki", "6.55.0")),
-        compactor + "compactor: {enabled: true}\n",
+        format!("{tempo_release}---\n{}", flux_release("loki", "6.55.0")),
+        structured_config_values + "compactor: {enabled: true}\n",
     ] {
-        let plan = plan_request(&old, &edited(&old, &[("  replicas: 3", "  replicas: 1")]))
+        let plan = plan_request(&old, &apply_edits(&old, &[("  replicas: 3", "  replicas: 1")]))
             .preliminary_plan()
             .unwrap();
         assert_eq!(plan.verdict, PlanVerdict::Worse, "{old}: {}", plan.headline);
@@ -588,8 +591,8 @@ fn loki_values_are_found_among_those_of_other_charts() {
 
 #[test]
 fn names_with_shell_syntax_are_kept_out_of_commands() {
-    let old = format!("{ZONES}fullnameOverride: a$(b)\n");
-    let new = edited(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
+    let old = format!("{ZONED_VALUES}fullnameOverride: a$(b)\n");
+    let new = apply_edits(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
     let manual_steps = plan_request(&old, &new).preliminary_plan().unwrap().order;
     assert!(manual_steps[0].contains("--cascade=orphan STATEFULSET"), "{manual_steps:?}");
 }

@@ -18,7 +18,7 @@ const MAX_LOOKUPS: usize = 8_000;
 /// The timestamp of all healthy heartbeats.
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
-/// An ingester from which a ring is built.
+/// The description of one ingester, as input for `Rings::new`.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct RingMember {
     pub(super) name: String,
@@ -62,7 +62,7 @@ pub(super) struct LossImpact {
 
 impl Rings {
     pub(super) fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
-        let instance = |member: &RingMember| {
+        let to_ring_entry = |member: &RingMember| {
             let random_tokens = || {
                 let mut prng = Prng::stream(member.token_seed, &member.name, 0);
                 (0..token_count).map(|_| prng.next_u64() as u32).collect()
@@ -77,7 +77,7 @@ impl Rings {
             };
             (member.name.clone(), desc)
         };
-        Self(Ring::new(&members.iter().map(instance).collect::<Desc>(), config), None)
+        Self(Ring::new(&members.iter().map(to_ring_entry).collect::<Desc>(), config), None)
     }
 
     /// Adds a separate view for queriers, whose zone awareness differs from that of distributors.
@@ -91,7 +91,7 @@ impl Rings {
         self.1.as_ref().unwrap_or(&self.0)
     }
 
-    fn health(&self) -> HeartbeatHealth {
+    fn heartbeat_health(&self) -> HeartbeatHealth {
         self.0.health_at(NOW)
     }
 
@@ -104,7 +104,7 @@ impl Rings {
     /// How many ingesters (or zones, with zone awareness) may be lost before a push fails. `None` if pushes
     /// already fail.
     pub(super) fn push_tolerance(&self) -> Option<usize> {
-        let (health, mut buffer) = (self.health(), LookupBuffer::default());
+        let (health, mut buffer) = (self.heartbeat_health(), LookupBuffer::default());
         let mut max_errors = |key: &u32| {
             self.0.get(*key, Operation::WRITE_NO_EXTEND, health, &mut buffer).map(|set| set.max_errors)
         };
@@ -119,17 +119,17 @@ impl Rings {
         let mut buffer = LookupBuffer::default();
         let set = self
             .read_ring()
-            .replication_set_for_operation(Operation::READ, self.health(), &mut buffer)
+            .replication_set_for_operation(Operation::READ, self.heartbeat_health(), &mut buffer)
             .ok()?;
         Some(if set.zone_awareness_enabled { set.max_unavailable_zones } else { set.max_errors })
     }
 
-    /// What fails while the ingesters that match `is_lost(name, zone)` don't respond.
+    /// The impact on requests while the ingesters that match `is_lost(name, zone)` don't respond.
     pub(super) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
         let is_down = |index: u32| is_lost(self.0.id(index), &self.0.instance(index).zone);
-        let failing = estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
+        let failing_key_count = estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
         let mut buffer = LookupBuffer::default();
-        let set = self.read_ring().replication_set_for_operation(Operation::READ, self.health(), &mut buffer);
+        let set = self.read_ring().replication_set_for_operation(Operation::READ, self.heartbeat_health(), &mut buffer);
         let queries_fail = set.map_or(true, |set| {
             let lost = set.instances.iter().copied().filter(|index| is_down(*index));
             if set.zone_awareness_enabled {
@@ -139,29 +139,29 @@ impl Rings {
                 lost.count() > set.max_errors
             }
         });
-        LossImpact { unwritable_share: failing as f64 / KEY_SPACE_SIZE as f64, queries_fail }
+        LossImpact { unwritable_share: failing_key_count as f64 / KEY_SPACE_SIZE as f64, queries_fail }
     }
 
     /// The share of streams whose replicas are all on ingesters that match `is_selected`.
-    pub(super) fn share_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
+    pub(super) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
-        let exclusive = key_shares(&sample_keys).filter(|(key, _)| {
+        let exclusive_ranges = key_shares(&sample_keys).filter(|(key, _)| {
             let replicas = self.0.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
             replicas.into_iter().all(|index| is_selected(self.0.id(index)))
         });
-        exclusive.fold(0.0, |sum, (_, share)| sum + share)
+        exclusive_ranges.fold(0.0, |sum, (_, share)| sum + share)
     }
 
     /// The share of all pushed logs that the busiest ingester gets.
-    pub(super) fn busiest_share(&self) -> f64 {
-        let mut load = vec![0.0; self.0.instances().len()];
+    pub(super) fn busiest_ingester_share(&self) -> f64 {
+        let mut load_shares = vec![0.0; self.0.instances().len()];
         let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
         for (key, share) in key_shares(&sample_keys) {
             for index in self.0.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken {
-                load[index as usize] += share;
+                load_shares[index as usize] += share;
             }
         }
-        load.into_iter().fold(0.0, f64::max)
+        load_shares.into_iter().fold(0.0, f64::max)
     }
 
     /// The share of new logs that goes to different ingesters than in the ring `before`.
@@ -177,8 +177,8 @@ impl Rings {
                 replicas.into_iter().map(|index| Arc::clone(ring.id(index))).collect::<Vec<_>>()
             };
             let (old, new) = (replica_ids(&before.0), replica_ids(&self.0));
-            let added = new.iter().filter(|id| !old.contains(id)).count();
-            moved += share * added as f64 / new.len().max(1) as f64;
+            let added_count = new.iter().filter(|id| !old.contains(id)).count();
+            moved += share * added_count as f64 / new.len().max(1) as f64;
         }
         moved
     }
@@ -186,44 +186,45 @@ impl Rings {
 
 /// Pairs each key with the share of the key space between it and the next key.
 fn key_shares(sample_keys: &[u32]) -> impl Iterator<Item = (u32, f64)> {
-    let next = sample_keys.iter().cycle().skip(1);
-    let share = |(key, next): (&u32, &u32)| {
+    let next_keys = sample_keys.iter().cycle().skip(1);
+    let with_share = |(key, next): (&u32, &u32)| {
         let range_size = if sample_keys.len() == 1 { KEY_SPACE_SIZE } else { token_distance(*key, *next) };
         (*key, range_size as f64 / KEY_SPACE_SIZE as f64)
     };
-    sample_keys.iter().zip(next).map(share)
+    sample_keys.iter().zip(next_keys).map(with_share)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn ring(ingesters: usize, zones: usize, replication_factor: usize) -> Rings {
-        let zone = |index: usize| if zones == 0 { String::new() } else { format!("zone-{}", index % zones) };
+    fn build_rings(ingester_count: usize, zone_count: usize, replication_factor: usize) -> Rings {
+        let zone = |index: usize| if zone_count == 0 { String::new() } else { format!("zone-{}", index % zone_count) };
         let members: Vec<_> =
-            (0..ingesters).map(|index| RingMember::new(format!("loki-{index}"), zone(index))).collect();
+            (0..ingester_count).map(|index| RingMember::new(format!("loki-{index}"), zone(index))).collect();
         let config =
-            RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
+            RingConfig { replication_factor, zone_awareness_enabled: zone_count > 0, ..RingConfig::default() };
         Rings::new(&members, config, 16)
     }
 
-    /// Returns whether pushes, and whether queries, fail for any way to lose `lost` ingesters or zones.
-    fn any_loss_fails(ring: &Rings, units: usize, lost: usize, is_zone: bool) -> (bool, bool) {
-        let loss_sets = (0_u32..1 << units).filter(|set| set.count_ones() as usize == lost);
-        loss_sets.fold((false, false), |(pushes, queries), set| {
+    /// Tries every way to lose `lost_count` of `unit_count` ingesters (or zones, if `units_are_zones`).
+    /// Returns whether any of them fails pushes, and whether any fails queries.
+    fn any_loss_fails(rings: &Rings, unit_count: usize, lost_count: usize, units_are_zones: bool) -> (bool, bool) {
+        let loss_masks = (0_u32..1 << unit_count).filter(|mask| mask.count_ones() as usize == lost_count);
+        loss_masks.fold((false, false), |(pushes_fail, queries_fail), mask| {
             let is_lost = |name: &str, zone: &str| {
-                let unit = if is_zone { zone } else { name };
+                let unit = if units_are_zones { zone } else { name };
                 let number = unit.rsplit('-').next().and_then(|number| number.parse::<u32>().ok());
-                set >> number.unwrap() & 1 == 1
+                mask >> number.unwrap() & 1 == 1
             };
-            let loss = ring.impact_of_losing(is_lost);
-            (pushes || loss.unwritable_share > 0.0, queries || loss.queries_fail)
+            let loss = rings.impact_of_losing(is_lost);
+            (pushes_fail || loss.unwritable_share > 0.0, queries_fail || loss.queries_fail)
         })
     }
 
     #[test]
     fn tolerance_matches_exhaustive_search() {
-        for (ingesters, zones, replication_factor) in [
+        for (ingester_count, zone_count, replication_factor) in [
             (1, 0, 1),
             (1, 0, 3),
             (2, 0, 3),
@@ -238,28 +239,28 @@ mod tests {
             (6, 2, 3),
             (10, 5, 5),
         ] {
-            let ring = ring(ingesters, zones, replication_factor);
-            let units = if zones == 0 { ingesters } else { zones };
+            let rings = build_rings(ingester_count, zone_count, replication_factor);
+            let unit_count = if zone_count == 0 { ingester_count } else { zone_count };
             let max_tolerated = |select: fn((bool, bool)) -> bool| {
                 let tolerated =
-                    (0..=units).take_while(|lost| !select(any_loss_fails(&ring, units, *lost, zones > 0)));
+                    (0..=unit_count).take_while(|lost_count| !select(any_loss_fails(&rings, unit_count, *lost_count, zone_count > 0)));
                 tolerated.last()
             };
-            let computed = (ring.push_tolerance(), ring.query_tolerance());
+            let computed = (rings.push_tolerance(), rings.query_tolerance());
             assert_eq!(
                 computed,
                 (max_tolerated(|fails| fails.0), max_tolerated(|fails| fails.1)),
-                "{ingesters} {zones} {replication_factor}"
+                "{ingester_count} {zone_count} {replication_factor}"
             );
         }
     }
 
     #[test]
     fn doubling_the_ingesters_moves_half_of_the_load() {
-        let (three, six) = (ring(3, 0, 3), ring(6, 0, 3));
+        let (three, six) = (build_rings(3, 0, 3), build_rings(6, 0, 3));
         assert!((six.moved_share(&three) - 0.5).abs() < 0.05);
         assert!(three.moved_share(&three) < 1e-9);
-        assert!((three.busiest_share() - 1.0).abs() < 1e-9, "each of 3 gets everything");
-        assert!((0.5..0.75).contains(&six.busiest_share()));
+        assert!((three.busiest_ingester_share() - 1.0).abs() < 1e-9, "each of 3 gets everything");
+        assert!((0.5..0.75).contains(&six.busiest_ingester_share()));
     }
 }

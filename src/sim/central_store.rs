@@ -1,8 +1,8 @@
 //! A key-value store outside the cluster (Consul, etcd), or in one process's own memory.
 //!
-//! Models dskit kv/{consul/client,etcd/etcd,consul/mock}.go: read, modify, and write unless the value has
-//! changed in between. Differences from dskit: the store is a single machine that responds in order, and
-//! Consul's rate limit on watches is not modelled.
+//! Models dskit kv/{consul/client,etcd/etcd,consul/mock}.go: a compare-and-swap reads a value, modifies it,
+//! and writes it back unless it has changed in the meantime. Differences from dskit: the store is a single
+//! machine that responds in order, and Consul's rate limit on watches is not modelled.
 
 use std::sync::Arc;
 
@@ -14,7 +14,8 @@ use crate::dskit::ring::{Desc, InstanceState};
 
 #[derive(Debug, Clone, Default)]
 pub struct CentralStore {
-    /// The version and the value for each pair of owner and key.
+    /// The version and the value for each pair of owner and key. Owner 0 is the shared store, and any other
+    /// owner is a process with an in-memory store.
     values: LiteMap<(u32, Key), (u64, Arc<Desc>)>,
     last_version: u64,
     is_down: bool,
@@ -28,8 +29,8 @@ impl CentralStore {
         self.is_down
     }
 
-    pub fn set_down(&mut self, down: bool) {
-        self.is_down = down;
+    pub fn set_down(&mut self, is_down: bool) {
+        self.is_down = is_down;
     }
 
     /// Reads a key from `owner`'s in-memory store. Owner 0 is the shared store.
@@ -58,9 +59,9 @@ impl CentralStore {
         true
     }
 
-    /// Stores an initial ring, as if `writes` writes had built it before the run began.
-    pub(super) fn preload(&mut self, owner: u32, key: Key, writes: u64, desc: Arc<Desc>) {
-        self.last_version += writes;
+    /// Stores an initial ring, as if `write_count` writes had built it before the run began.
+    pub(super) fn preload(&mut self, owner: u32, key: Key, write_count: u64, desc: Arc<Desc>) {
+        self.last_version += write_count;
         self.values.insert((owner, key), (self.last_version, desc));
     }
 
@@ -96,9 +97,9 @@ mod tests {
     fn cas_with_a_stale_version_fails_and_changes_nothing() {
         let mut store = CentralStore::default();
         let key = Key(0);
-        let edit = |id: &str| RingEdit::put(&id.into(), InstanceDesc::default());
-        assert!(store.cas(0, key, 0, &edit("a")));
-        assert!(!store.cas(0, key, 0, &edit("b")));
+        let put_edit = |id: &str| RingEdit::put(&id.into(), InstanceDesc::default());
+        assert!(store.cas(0, key, 0, &put_edit("a")));
+        assert!(!store.cas(0, key, 0, &put_edit("b")));
         let (version, desc) = store.get(0, key);
         assert_eq!(desc.unwrap().ingesters.len(), 1);
         assert!(store.cas(0, key, version, &RingEdit::remove(&"a".into())));

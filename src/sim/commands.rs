@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::clients::workload::PushStream;
-use super::events::event::{EventKind, WORLD};
+use super::events::event::{EventKind, WORLD_POD_INDEX};
 use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::scenario::validate::MAX_PODS;
-use super::simulation::deliver;
+use super::simulation::deliver_to_process;
 use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
 use crate::base::prng::Ratio;
 use crate::base::sort;
@@ -25,22 +25,22 @@ impl Simulation {
 
     /// Schedules a future command. It runs before all other events with the same timestamp, so the result
     /// doesn't depend on when it was scheduled.
-    pub fn schedule_command(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
-        self.check(&timed.command)?;
-        let at = crate::base::time::Instant::START + timed.at.0;
+    pub fn schedule_command(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
+        self.check(&timed_command.command)?;
+        let at = crate::base::time::Instant::START + timed_command.at.0;
         if at < self.world.now || at == self.world.now && self.event_count() > 0 {
-            return Err(CommandError::Past { at: timed.at });
+            return Err(CommandError::Past { at: timed_command.at });
         }
-        self.commands.push(timed);
+        self.commands.push(timed_command);
         self.enqueue_command(self.commands.len() - 1);
         Ok(())
     }
 
     fn enqueue_command(&mut self, index: usize) {
         let at = crate::base::time::Instant::START + self.commands[index].at.0;
-        let rank = index as u32;
-        let event = super::events::event::Event { pod: WORLD, epoch: 0, what: EventKind::Command(rank) };
-        self.world.scheduler.schedule_first(at, rank, event);
+        let command_index = index as u32;
+        let event = super::events::event::Event { pod: WORLD_POD_INDEX, epoch: 0, what: EventKind::Command(command_index) };
+        self.world.scheduler.schedule_first(at, command_index, event);
     }
 
     /// All commands, past and scheduled.
@@ -48,15 +48,17 @@ impl Simulation {
         &self.commands
     }
 
-    /// Replaces the command list. Commands that have already run must stay, as the earliest of `commands`.
+    /// Replaces the command list. `commands` must still contain the commands that have already run, and those
+    /// must come first in execution order.
     pub(super) fn replace_commands(&mut self, commands: &[TimedCommand]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
         self.commands = commands.to_vec();
-        let pending: Vec<_> = execution_order(commands).into_iter().skip(self.commands_done).collect();
+        let pending: Vec<_> = execution_order(commands).into_iter().skip(self.executed_command_count).collect();
         pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
-    /// Checks that everything a command names exists, or will exist because of earlier commands.
+    /// Checks that every pod, group or ring that a command names exists, or will exist because of earlier
+    /// commands.
     pub fn check(&self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Kill { pod, .. }
@@ -128,12 +130,12 @@ impl Simulation {
     fn check_start(
         &self,
         pod: &str,
-        rename: Option<&str>,
+        new_name: Option<&str>,
         address: Option<&str>,
     ) -> Result<(), CommandError> {
         if is_multi_pod_selector(pod) {
-            let field = if rename.is_some() { "rename" } else { "address" };
-            let value = rename.or(address).unwrap_or_default().to_owned();
+            let field = if new_name.is_some() { "rename" } else { "address" };
+            let value = new_name.or(address).unwrap_or_default().to_owned();
             return Err(CommandError::Value {
                 what: field,
                 value,
@@ -153,8 +155,8 @@ impl Simulation {
         let invalid = |field, value, allowed: &str| {
             Err(CommandError::Value { what: field, value, allowed: allowed.into() })
         };
-        let duplicate = (1..groups.len()).find(|index| groups[..*index].contains(&groups[*index]));
-        match (duplicate, max_unavailable) {
+        let duplicate_index = (1..groups.len()).find(|index| groups[..*index].contains(&groups[*index]));
+        match (duplicate_index, max_unavailable) {
             _ if groups.is_empty() => invalid("groups", "[]".into(), "at least one group"),
             (Some(index), _) => invalid("groups", groups[index].clone(), "once"),
             (None, Some(0)) => invalid("max_unavailable", "0".into(), "at least 1"),
@@ -176,6 +178,7 @@ impl Simulation {
         }
     }
 
+    /// Records a command in the journal and executes it immediately.
     pub(super) fn apply_now(&mut self, command: &Command) -> Result<(), CommandError> {
         self.world
             .record(None, JournalEvent::Fault { text: command.describe(), hurts: command.is_harmful() });
@@ -205,34 +208,34 @@ impl Simulation {
             | Command::Network { .. } => self.apply_to_network(command)?,
             Command::Workload(_) => {
                 command.update_options(Arc::make_mut(&mut self.world.options));
-                self.start_clients();
+                self.restart_clients();
             }
             Command::Dns { down } => self.world.dns.set_down(*down),
             Command::Store { down } => self.world.central.set_down(*down),
             Command::Forget { via, ring, id } => {
                 let ring = self.find_ring(ring)?;
                 self.with_process(via, |process, pod, world| {
-                    process.forget(ring, id, pod, world);
+                    process.forget_instance(ring, id, pod, world);
                 })?;
             }
             Command::Push { via, labels, lines } => {
                 let lines = u32::try_from(*lines).unwrap_or(u32::MAX);
-                let streams = [PushStream { labels: parse_labels(labels)?, lines }];
+                let streams = [PushStream { labels: parse_labels(labels)?, line_count: lines }];
                 self.with_process(via, |process, _, world| process.push(&streams, world))?;
             }
             Command::Query { via } => self.with_process(via, |process, _, world| process.query(world))?,
             Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
-                let (status, body) = process.ready(world);
+                let (status, body) = process.handle_ready_request(world);
                 world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
             })?,
             Command::Rollout { group } => {
                 let group = self.find_group(group)?;
-                self.begin_rollout(group);
+                self.start_rolling_update(group);
             }
             Command::OperatorRollout { groups, max_unavailable } => {
                 let groups = groups.iter().map(|group| self.find_group(group));
                 let groups = groups.collect::<Result<Vec<_>, _>>()?;
-                self.begin_operator_rollout(&groups, *max_unavailable);
+                self.start_operator_rollout(&groups, *max_unavailable);
             }
             Command::Scale { group, count } => {
                 let group = self.find_group(group)?;
@@ -269,7 +272,7 @@ impl Simulation {
                     let pod = &mut self.pods[index as usize];
                     pod.clock_offset = pod.clock_offset.saturating_add(step_ms.saturating_mul(1_000_000));
                     if let Some(process) = &mut pod.process {
-                        process.set_clock(pod.clock_offset, &self.world);
+                        process.set_clock_offset(pod.clock_offset, &self.world);
                     }
                 }
             }
@@ -280,18 +283,18 @@ impl Simulation {
             }
             Command::WalReplay { pod, takes: duration } => {
                 let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].wal_replay = Some(*duration);
+                self.pods[pod as usize].wal_replay_override = Some(*duration);
             }
             Command::Init { pod, takes: memberlist_delay, modules: modules_delay } => {
                 let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].next_init = super::kubernetes::pod::InitOverride {
+                self.pods[pod as usize].init_override = super::kubernetes::pod::InitOverride {
                     memberlist_delay: Some(*memberlist_delay),
                     modules_delay: Some(*modules_delay),
                 };
             }
             Command::FinalSleep { pod, takes: duration } => {
                 let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].final_sleep = Some(*duration);
+                self.pods[pod as usize].final_sleep_override = Some(*duration);
             }
             Command::Bind { pod, bind, advertise, taken: is_port_taken } => {
                 let pod = self.find_pod(pod)?;
@@ -334,7 +337,7 @@ impl Simulation {
             }
             Command::BlockPort { pod, blocked } => {
                 for pod in self.select_pods(pod)? {
-                    self.world.network.block_port(pod, *blocked);
+                    self.world.network.set_port_blocked(pod, *blocked);
                 }
             }
             Command::Loss { millionths } => self.world.network.set_loss(Ratio::from_millionths(*millionths)),
@@ -372,13 +375,13 @@ impl Simulation {
         self.world.schedule(deadline, index, pod.epoch, EventKind::GraceOver);
         if pod.paused {
             // A paused process gets the signal when it resumes.
-            pod.backlog.push(EventKind::Terminate);
+            pod.events_while_paused.push(EventKind::Terminate);
         } else {
-            deliver(pod, EventKind::Terminate, &mut self.world);
+            deliver_to_process(pod, EventKind::Terminate, &mut self.world);
         }
     }
 
-    fn start(&mut self, index: u32, rename: Option<&str>, address: Option<&str>) -> Result<(), CommandError> {
+    fn start(&mut self, index: u32, new_name: Option<&str>, address: Option<&str>) -> Result<(), CommandError> {
         let group = self.pods[index as usize].group;
         self.groups[group as usize].scaled_down.retain(|pod| *pod != index);
         if self.pods[index as usize].is_up() {
@@ -388,8 +391,8 @@ impl Simulation {
             let ip = self.parse_free_address(address)?;
             self.world.move_host(index, ip);
         }
-        if let Some(name) = rename {
-            self.rename(index, name);
+        if let Some(name) = new_name {
+            self.rename_pod(index, name);
             let pod = &mut self.pods[index as usize];
             pod.tokens.clear();
             self.world.ledger.discard_wal(&std::mem::take(&mut pod.wal));
@@ -402,9 +405,9 @@ impl Simulation {
     fn resume(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
         pod.paused = false;
-        for event in std::mem::take(&mut pod.backlog) {
+        for event in std::mem::take(&mut pod.events_while_paused) {
             if pod.process.is_some() {
-                deliver(pod, event, &mut self.world);
+                deliver_to_process(pod, event, &mut self.world);
             }
         }
     }
@@ -415,7 +418,7 @@ impl Simulation {
             self.add_pod(group, ordinal);
         }
         let pods = self.groups[group].pods.clone();
-        self.groups[group].desired = count;
+        self.groups[group].desired_count = count;
         self.groups[group].scaled_down = pods.iter().skip(count).copied().collect();
         for (ordinal, pod) in pods.into_iter().enumerate() {
             let is_up = self.pods[pod as usize].is_up();
@@ -459,25 +462,25 @@ impl Simulation {
     }
 
     fn parse_free_address(&self, address: &str) -> Result<u32, CommandError> {
-        let free = parse_address(address).ok().filter(|ip| !self.world.is_up_at(*ip));
-        free.ok_or_else(|| CommandError::Address { address: address.into() })
+        let free_ip = parse_address(address).ok().filter(|ip| !self.world.is_up_at(*ip));
+        free_ip.ok_or_else(|| CommandError::Address { address: address.into() })
     }
 }
 
 impl Command {
     /// Applies the command to `options`, if it changes settings.
     pub fn update_options(&self, options: &mut Options) {
-        fn set<T: Copy>(setting: &mut T, value: Option<T>) {
+        fn set_if_some<T: Copy>(setting: &mut T, value: Option<T>) {
             *setting = value.unwrap_or(*setting);
         }
 
         let Options { network, workload, .. } = options;
         match self {
             Self::Network { latency_min, latency_max, latency_between_zones, duplication } => {
-                set(&mut network.latency_min, *latency_min);
-                set(&mut network.latency_max, *latency_max);
-                set(&mut network.latency_between_zones, *latency_between_zones);
-                set(&mut network.duplication, *duplication);
+                set_if_some(&mut network.latency_min, *latency_min);
+                set_if_some(&mut network.latency_max, *latency_max);
+                set_if_some(&mut network.latency_between_zones, *latency_between_zones);
+                set_if_some(&mut network.duplication, *duplication);
                 match (latency_min, latency_max) {
                     (Some(min), None) => network.latency_max = network.latency_max.max(*min),
                     (None, Some(max)) => network.latency_min = network.latency_min.min(*max),
@@ -485,13 +488,13 @@ impl Command {
                 }
             }
             Self::Workload(change) => {
-                set(&mut workload.pushes_per_second, change.pushes_per_second);
-                set(&mut workload.queries_per_second, change.queries_per_second);
-                set(&mut workload.streams, change.streams);
-                set(&mut workload.streams_per_push, change.streams_per_push);
-                set(&mut workload.lines_per_stream, change.lines_per_stream);
-                set(&mut workload.skew, change.skew);
-                set(&mut workload.shards, change.shards);
+                set_if_some(&mut workload.pushes_per_second, change.pushes_per_second);
+                set_if_some(&mut workload.queries_per_second, change.queries_per_second);
+                set_if_some(&mut workload.streams, change.streams);
+                set_if_some(&mut workload.streams_per_push, change.streams_per_push);
+                set_if_some(&mut workload.lines_per_stream, change.lines_per_stream);
+                set_if_some(&mut workload.skew, change.skew);
+                set_if_some(&mut workload.shards, change.shards);
             }
             _ => {}
         }

@@ -18,38 +18,42 @@ use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 #[error("after {seconds:.9} s: {rule}: {detail}", seconds = .at.nanos() as f64 / 1e9)]
 pub struct Violation {
     pub at: Instant,
+    /// The name of the invariant.
     pub rule: &'static str,
     pub detail: String,
 }
 
 /// Checks invariants by comparing each pod with its last observed state.
 #[derive(Debug, Clone, Default)]
-pub struct Checker {
-    pods: Vec<PodSnapshot>,
+pub struct InvariantChecker {
+    pod_snapshots: Vec<PodSnapshot>,
 }
 
 #[derive(Debug, Clone, Default)]
 struct PodSnapshot {
     epoch: u32,
-    versions: Vec<u64>,
+    /// The version of each of the process's rings in its KV store.
+    ring_versions: Vec<u64>,
     rings: BTreeMap<RingKind, BTreeMap<Arc<str>, EntrySummary>>,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct EntrySummary {
+    /// The entry's `InstanceDesc::precedence`. Half of this value is its heartbeat time in Unix seconds.
     precedence: i64,
     state: InstanceState,
 }
 
-/// On a violation, the error holds the name of the rule and the details.
-type RuleResult = Result<(), (&'static str, String)>;
+/// The result of checking an invariant. The error holds the invariant's name and the details of the
+/// violation.
+type InvariantResult = Result<(), (&'static str, String)>;
 
-impl Checker {
+impl InvariantChecker {
     /// Runs the simulation up to `until`, and checks the invariants after every event.
     pub fn run(&mut self, simulation: &mut Simulation, until: Instant) -> Result<(), Violation> {
-        while let Some(next) = simulation.next_event_at().filter(|at| *at <= until) {
-            if next < simulation.now() {
-                let detail = format!("something was planned for {next:?} only now");
+        while let Some(next_event_at) = simulation.next_event_at().filter(|at| *at <= until) {
+            if next_event_at < simulation.now() {
+                let detail = format!("something was planned for {next_event_at:?} only now");
                 return Err(Violation { at: simulation.now(), rule: "nothing happens in the past", detail });
             }
             let Some(pod) = simulation.step() else { break };
@@ -69,11 +73,11 @@ impl Checker {
         })
     }
 
-    fn check_pod(&mut self, pod: &Pod, simulation: &Simulation) -> RuleResult {
-        if self.pods.len() <= pod.index as usize {
-            self.pods.resize_with(simulation.pods.len(), PodSnapshot::default);
+    fn check_pod(&mut self, pod: &Pod, simulation: &Simulation) -> InvariantResult {
+        if self.pod_snapshots.len() <= pod.index as usize {
+            self.pod_snapshots.resize_with(simulation.pods.len(), PodSnapshot::default);
         }
-        let snapshot = &mut self.pods[pod.index as usize];
+        let snapshot = &mut self.pod_snapshots[pod.index as usize];
         let Some(process) = &pod.process else {
             *snapshot = PodSnapshot::default();
             return Ok(());
@@ -99,15 +103,15 @@ impl Checker {
             .iter()
             .map(|slot| process.kv.store.get(slot.key).map_or(0, |value| value.version))
             .collect();
-        if versions == snapshot.versions {
+        if versions == snapshot.ring_versions {
             return Ok(());
         }
-        if versions.iter().zip(&snapshot.versions).any(|(current, previous)| current < previous) {
+        if versions.iter().zip(&snapshot.ring_versions).any(|(current, previous)| current < previous) {
             return Err(("versions count up", format!("{}: {versions:?}", pod.name)));
         }
-        snapshot.versions = versions;
+        snapshot.ring_versions = versions;
         for slot in &process.rings {
-            let Some(desc) = process.desc(slot.kind) else { continue };
+            let Some(desc) = process.ring_desc(slot.kind) else { continue };
             let summaries = snapshot.rings.entry(slot.kind).or_default();
             for (id, entry) in &desc.ingesters {
                 check_entry(id, entry)?;
@@ -125,12 +129,12 @@ impl Checker {
             }
             // An already expired tombstone removes the entry on arrival, so the checker may never observe the
             // tombstone.
-            let timeout = simulation.world.options.memberlist.left_ingesters_timeout.0;
+            let tombstone_timeout = simulation.world.options.memberlist.left_ingesters_timeout.0;
             let wall_time = process.wall_time(&simulation.world);
             for (id, summary) in summaries.iter().filter(|(id, _)| !desc.ingesters.contains_key(id)) {
                 let age =
                     wall_time.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
-                if age <= timeout {
+                if age <= tombstone_timeout {
                     let detail = format!("{} dropped {id}, {} of {age:?} ago", pod.name, summary.state);
                     return Err(("only what is older than a tombstone's time is dropped", detail));
                 }
@@ -142,7 +146,7 @@ impl Checker {
 }
 
 /// Checks the invariants that hold for every entry of every ring.
-fn check_entry(id: &str, entry: &InstanceDesc) -> RuleResult {
+fn check_entry(id: &str, entry: &InstanceDesc) -> InvariantResult {
     let tokens = &entry.tokens;
     if entry.state == InstanceState::Left && !tokens.is_empty() {
         return Err(("a tombstone owns nothing", format!("{id} has {} tokens", tokens.len())));
@@ -157,15 +161,15 @@ impl Simulation {
     /// Checks that all processes that can reach each other agree on the ingester ring, and that every active
     /// instance finds itself in that ring. Only meaningful once all faults are fixed and updates have had
     /// time to spread.
-    pub fn check_liveness(&self) -> Result<(), String> {
+    pub fn check_convergence(&self) -> Result<(), String> {
         for component in self.connected_components() {
             self.check_component(&component)?;
-            let empty = Desc::default();
-            let view = |pod: &u32| {
+            let empty_desc = Desc::default();
+            let ring_view_of = |pod: &u32| {
                 let process = self.pods[*pod as usize].process.as_ref();
-                process.and_then(|process| process.view(RingKind::Ingester)).unwrap_or(DescView::new(&empty))
+                process.and_then(|process| process.ring_view(RingKind::Ingester)).unwrap_or(DescView::new(&empty_desc))
             };
-            let mut views = component.iter().map(|pod| (pod, view(pod)));
+            let mut views = component.iter().map(|pod| (pod, ring_view_of(pod)));
             let Some((first, first_view)) = views.next() else { continue };
             for (other, other_view) in views {
                 if first_view.first_difference(other_view).is_some() {
@@ -184,7 +188,7 @@ impl Simulation {
     fn check_accounting(&self) -> Result<(), String> {
         let wal_records = self.pods.iter().flat_map(|pod| pod.wal.iter().map(|(_, record)| *record));
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_ref());
-        let memory_records = processes.flat_map(|process| process.requests.records());
+        let memory_records = processes.flat_map(|process| process.requests.record_indices());
         self.world.ledger.check_accounting(wal_records.chain(memory_records))
     }
 
@@ -193,36 +197,36 @@ impl Simulation {
     fn check_component(&self, component: &[u32]) -> Result<(), String> {
         const MAX_HEARTBEAT_AGE: Duration = Duration::from_secs(60);
 
-        let name = |pod: u32| &self.pods[pod as usize].name;
+        let name_of = |pod: u32| &self.pods[pod as usize].name;
         let processes = component.iter().filter_map(|pod| self.pods[*pod as usize].process.as_ref());
         for process in processes {
-            let Some(desc) = process.desc(RingKind::Ingester) else { continue };
-            let mut owners = BTreeMap::new();
+            let Some(desc) = process.ring_desc(RingKind::Ingester) else { continue };
+            let mut token_owners = BTreeMap::new();
             for (id, entry) in &desc.ingesters {
                 for token in &*entry.tokens {
-                    if let Some(other) = owners.insert(*token, id) {
-                        return Err(format!("{other} and {id} own {token} at {}", name(process.pod)));
+                    if let Some(other) = token_owners.insert(*token, id) {
+                        return Err(format!("{other} and {id} own {token} at {}", name_of(process.pod)));
                     }
                 }
             }
-            for other in component {
-                let Some(peer) = self.pods[*other as usize].process.as_ref() else { continue };
+            for peer_index in component {
+                let Some(peer) = self.pods[*peer_index as usize].process.as_ref() else { continue };
                 if let (Some(own_memberlist), Some(peer_memberlist)) = (&process.swim, &peer.swim)
                     && own_memberlist
                         .member(peer_memberlist.name())
                         .is_none_or(|member| member.dead_or_left())
                 {
-                    return Err(format!("{} does not know {}", name(process.pod), name(*other)));
+                    return Err(format!("{} does not know {}", name_of(process.pod), name_of(*peer_index)));
                 }
-                let entry = desc.ingesters.get(name(*other));
-                if self.is_active(*other)
+                let entry = desc.ingesters.get(name_of(*peer_index));
+                if self.is_active(*peer_index)
                     && let Some(entry) = entry
                     && let wall_time = peer.wall_time(&self.world)
                     && let age =
                         wall_time.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
                     && age > MAX_HEARTBEAT_AGE
                 {
-                    let (reader, writer) = (name(process.pod), name(*other));
+                    let (reader, writer) = (name_of(process.pod), name_of(*peer_index));
                     return Err(format!("{reader} heard of {writer} {age:?} ago"));
                 }
             }
@@ -233,18 +237,19 @@ impl Simulation {
     /// Whether a pod's instance is ACTIVE and is going to stay in the ingester ring.
     fn is_active(&self, pod: u32) -> bool {
         let process = self.pods[pod as usize].process.as_ref();
-        let slot = process.and_then(|process| process.slot(RingKind::Ingester));
+        let slot = process.and_then(|process| process.ring_slot(RingKind::Ingester));
         let lifecycler = slot.and_then(|slot| slot.lifecycler.as_ref());
         lifecycler
             .is_some_and(|lifecycler| lifecycler.is_running() && lifecycler.state() == InstanceState::Active)
     }
 
+    /// Checks that an ACTIVE instance is also ACTIVE in its own copy of the ingester ring.
     fn check_own_entry(&self, pod: &Pod) -> Result<(), String> {
         let Some(process) = &pod.process else { return Ok(()) };
         if process.stop_received || !self.is_active(pod.index) {
             return Ok(());
         }
-        let entry = process.desc(RingKind::Ingester).and_then(|desc| desc.ingesters.get(&pod.name));
+        let entry = process.ring_desc(RingKind::Ingester).and_then(|desc| desc.ingesters.get(&pod.name));
         match entry.map(|entry| entry.state) {
             Some(InstanceState::Active) => Ok(()),
             other => Err(format!("{} is ACTIVE and finds itself {other:?}", pod.name)),
@@ -259,7 +264,7 @@ impl Simulation {
                 .is_some_and(|process| process.kv_state == ServiceState::Running && !process.stop_received);
             is_running
                 && !pod.paused
-                && process.is_some_and(|process| process.slot(RingKind::Ingester).is_some())
+                && process.is_some_and(|process| process.ring_slot(RingKind::Ingester).is_some())
         };
         let pods: Vec<_> = self.pods.iter().filter(is_live).map(|pod| pod.index).collect();
         match self.world.options.store {
@@ -295,6 +300,7 @@ impl Simulation {
     }
 }
 
+/// Lists the entries on which two views of a ring disagree, as each view has them.
 fn format_difference(left: DescView<'_>, right: DescView<'_>) -> String {
     let only_in = |view: DescView<'_>, other: DescView<'_>| {
         let entries = view.iter().filter(|(id, _)| !view.agrees_on(other, id));
@@ -306,7 +312,8 @@ fn format_difference(left: DescView<'_>, right: DescView<'_>) -> String {
     format!("[{}] against [{}]", only_in(left, right), only_in(right, left))
 }
 
-/// How long updates may take to spread without faults: a few rounds of full state exchanges.
+/// How long ring updates may take to reach all processes in a cluster without faults: a few rounds of full
+/// state exchanges.
 pub const SETTLE_TIME: Duration = Duration::from_secs(240);
 
 #[cfg(test)]
@@ -320,7 +327,7 @@ mod tests {
             serde_json::from_str(include_str!("../../public/scenarios/healthy-3.json")).unwrap();
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();
         let until = Instant::START + Duration::from_millis(10_123);
-        Checker::default().run(&mut simulation, until).unwrap();
+        InvariantChecker::default().run(&mut simulation, until).unwrap();
         assert_eq!(simulation.now(), until);
     }
 }

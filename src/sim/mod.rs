@@ -28,7 +28,7 @@ mod world;
 
 pub use central_store::CentralStore;
 pub use clients::ledger::{Ledger, RequestTotals};
-pub use clients::requests::Requests;
+pub use clients::requests::RequestState;
 pub use endpoints::{Response, http_get};
 pub use events::event::{
     Event, EventKind, IngesterPush, PacketArrival, StreamError, StreamReply, StreamRequest,
@@ -36,7 +36,7 @@ pub use events::event::{
 pub use events::heartbeat_trace::HeartbeatDelivery;
 pub use events::journal::{ExitReason, Journal, JournalEntry, JournalEvent, TracedHeartbeat};
 pub use events::scheduler::{DueEvent, Scheduler};
-pub use invariants::{Checker, SETTLE_TIME, Violation};
+pub use invariants::{InvariantChecker, SETTLE_TIME, Violation};
 pub use kubernetes::pod::Pod;
 pub use network::dns::Dns;
 pub use network::traffic::{MessageKind, Traffic, TrafficTotals};
@@ -59,7 +59,7 @@ pub use scenario::{
     Command, Condition, Expectation, OptionsError, Scenario, ScenarioError, TimedCommand, WorkloadChange,
 };
 pub use simulation::{AdvanceResult, Simulation};
-pub use timeline::{Timeline, first_difference};
+pub use timeline::{Timeline, first_difference_time};
 pub use world::{Host, World};
 
 #[doc(hidden)]

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::clients::workload::Clients;
-use super::events::event::{Event, EventKind, WORLD};
+use super::clients::workload::StreamSampler;
+use super::events::event::{Event, EventKind, WORLD_POD_INDEX};
 use super::events::journal::JournalEvent;
 use super::events::prefetch;
 use super::kubernetes::pod::Pod;
@@ -24,21 +24,20 @@ pub struct Simulation {
     /// Everything the pods share.
     pub world: World,
     /// Pod indices, sorted by name.
-    by_name: Vec<u32>,
+    pods_by_name: Vec<u32>,
     pub(super) commands: Vec<TimedCommand>,
     pub(super) rollouts: Vec<Rollout>,
     pub(super) groups: Vec<GroupState>,
-    /// How many commands have been executed.
-    pub(super) commands_done: usize,
-    clients: Clients,
+    pub(super) executed_command_count: usize,
+    stream_sampler: StreamSampler,
     client_prng: Prng,
     /// Whether the workload's next push is scheduled.
     is_push_scheduled: bool,
     /// Whether the workload's next query is scheduled.
     is_query_scheduled: bool,
     event_count: u64,
-    /// The approximate CPU time used so far, in microseconds; see [`Self::work`].
-    work: u64,
+    /// The estimated CPU time used so far, in microseconds.
+    total_work: u64,
 }
 
 /// A group's pods, by ordinal.
@@ -46,7 +45,7 @@ pub struct Simulation {
 pub(super) struct GroupState {
     pub(super) pods: Vec<u32>,
     /// How many pods should be running.
-    pub(super) desired: usize,
+    pub(super) desired_count: usize,
     /// Pods that were removed by a scale-down and must not be restarted.
     pub(super) scaled_down: Vec<u32>,
 }
@@ -54,18 +53,20 @@ pub(super) struct GroupState {
 /// The state of a rolling restart.
 #[derive(Debug, Clone, Default)]
 pub(super) enum Rollout {
-    /// `RollingUpdate`: pods restart from last to first, each once the previous one is ready.
+    /// Kubernetes's `RollingUpdate` strategy: pods restart from last to first, each once the previous one is
+    /// ready.
     RollingUpdate {
         /// The pods that still have to restart. The last one is next.
         remaining: Vec<u32>,
         stage: RestartStage,
     },
     /// The rollout operator, for StatefulSets with the `OnDelete` strategy.
-    Operator(Vec<OperatorSet>),
+    Operator(Vec<OperatorStatefulSet>),
     #[default]
     Finished,
 }
 
+/// The next step in the restart of one pod during a rolling update.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RestartStage {
     Stop,
@@ -75,7 +76,7 @@ pub(super) enum RestartStage {
 
 /// A StatefulSet that the rollout operator restarts.
 #[derive(Debug, Clone)]
-pub(super) struct OperatorSet {
+pub(super) struct OperatorStatefulSet {
     pub(super) pods: Vec<u32>,
     /// The pods that the operator still has to delete. The first one is next.
     pub(super) remaining: Vec<u32>,
@@ -98,8 +99,8 @@ impl Simulation {
     pub fn from_scenario(scenario: &Scenario) -> Result<Self, SimulationError> {
         scenario.check()?;
         let mut simulation = Self::new(scenario.options.clone(), scenario.seed)?;
-        for (index, timed) in scenario.steps.iter().enumerate() {
-            let result = simulation.schedule_command(timed.clone());
+        for (index, step) in scenario.steps.iter().enumerate() {
+            let result = simulation.schedule_command(step.clone());
             result.map_err(|error| SimulationError::Command { index, error })?;
         }
         Ok(simulation)
@@ -112,35 +113,35 @@ impl Simulation {
         let rings: Arc<[RingKind]> = enabled_rings(&options).into();
         let mut simulation = Self {
             pods: Vec::new(),
-            by_name: Vec::new(),
+            pods_by_name: Vec::new(),
             commands: Vec::new(),
             rollouts: Vec::new(),
             groups: vec![GroupState::default(); options.groups.len()],
-            clients: Clients::new(&options),
+            stream_sampler: StreamSampler::new(&options),
             client_prng: Prng::stream(seed, "clients", 0),
-            commands_done: 0,
+            executed_command_count: 0,
             is_push_scheduled: false,
             is_query_scheduled: false,
             event_count: 0,
-            work: 0,
+            total_work: 0,
             world: World::new(Arc::clone(&options), seed, rings),
         };
         for group in 0..options.groups.len() {
             simulation.create_group(group);
         }
         simulation.start_settled_pods();
-        simulation.schedule_clients();
+        simulation.schedule_client_requests();
         Ok(simulation)
     }
 
-    /// Starts new clients after a change of the workload.
-    pub(super) fn start_clients(&mut self) {
-        self.clients = Clients::new(&self.world.options);
-        self.schedule_clients();
+    /// Applies changed workload options to the simulated clients.
+    pub(super) fn restart_clients(&mut self) {
+        self.stream_sampler = StreamSampler::new(&self.world.options);
+        self.schedule_client_requests();
     }
 
     /// Schedules the next push and the next query, unless the rate is zero or one is already scheduled.
-    fn schedule_clients(&mut self) {
+    fn schedule_client_requests(&mut self) {
         let Self { world, is_push_scheduled, is_query_scheduled, .. } = self;
         let options = Arc::clone(&world.options);
         for (rate, is_scheduled, event_kind) in [
@@ -148,7 +149,7 @@ impl Simulation {
             (options.workload.queries_per_second, is_query_scheduled, EventKind::Query),
         ] {
             if rate > 0 && !std::mem::replace(is_scheduled, true) {
-                world.schedule(world.now + interval_for_rate(rate), WORLD, 0, event_kind);
+                world.schedule(world.now + interval_for_rate(rate), WORLD_POD_INDEX, 0, event_kind);
             }
         }
     }
@@ -156,18 +157,18 @@ impl Simulation {
     /// Creates a group's pods and schedules their starts.
     fn create_group(&mut self, group: usize) {
         let options = Arc::clone(&self.world.options);
-        let desired = options.groups[group].initial_count();
+        let desired_count = options.groups[group].initial_pod_count();
         for ordinal in 0..options.groups[group].count {
             self.add_pod(group, ordinal);
         }
-        self.groups[group].desired = desired;
+        self.groups[group].desired_count = desired_count;
         if options.starts_settled(&options.groups[group]) {
             return;
         }
         let start_at = Instant::START + options.groups[group].start_at.0;
         let mut prng = Prng::stream(self.world.seed, "start", group as u64);
         let spread = options.deployment.start_spread.0;
-        for ordinal in 0..desired {
+        for ordinal in 0..desired_count {
             let pod = self.groups[group].pods[ordinal];
             let at = match options.deployment.pod_management {
                 PodManagement::Parallel => start_at + prng.between(Duration::ZERO, spread),
@@ -181,21 +182,21 @@ impl Simulation {
     /// Adds a pod to a group, and returns the pod's index.
     pub(super) fn add_pod(&mut self, group: usize, ordinal: usize) -> u32 {
         let options = Arc::clone(&self.world.options);
-        let settings = &options.groups[group];
-        let zone_name = match settings.zones.len() {
+        let group_options = &options.groups[group];
+        let zone_name = match group_options.zones.len() {
             0 => "",
-            zones => &settings.zones[ordinal % zones],
+            zone_count => &group_options.zones[ordinal % zone_count],
         };
         let zone = self.world.intern_zone(zone_name);
-        let mut ip = settings.first_ip(group).wrapping_add(ordinal as u32);
+        let mut ip = group_options.first_ip(group).wrapping_add(ordinal as u32);
         while self.world.is_ip_taken(ip) {
             ip = ip.wrapping_add(1);
         }
         let index = self.world.add_host(ip, zone);
-        if let Some(label) = &settings.cluster_label {
+        if let Some(label) = &group_options.cluster_label {
             self.world.hosts[index as usize].label = label.as_str().into();
         }
-        let name = settings.pod_name(ordinal);
+        let name = group_options.pod_name(ordinal);
         let mut tokens = BTreeMap::new();
         tokens
             .extend(options.tokens_files.get(&name).map(|saved| (RingKind::Ingester, saved.clone().into())));
@@ -208,8 +209,8 @@ impl Simulation {
             zone: Arc::clone(&self.world.zones[zone as usize]),
             zone_number: zone,
             is_bridge,
-            target: settings.target,
-            foreign: settings.foreign,
+            target: group_options.target,
+            foreign: group_options.foreign,
             epoch: 0,
             process: None,
             paused: false,
@@ -218,34 +219,34 @@ impl Simulation {
             tokens,
             disk_full: false,
             wal: Vec::new(),
-            wal_replay: None,
-            next_init: super::kubernetes::pod::InitOverride::default(),
-            final_sleep: None,
+            wal_replay_override: None,
+            init_override: super::kubernetes::pod::InitOverride::default(),
+            final_sleep_override: None,
             bind: super::kubernetes::pod::BindConfig::default(),
-            backlog: Vec::new(),
-            crashes: 0,
+            events_while_paused: Vec::new(),
+            crash_count: 0,
             probe_failures: 0,
         });
         self.groups[group].pods.push(index);
-        self.insert_by_name(index);
+        self.add_to_name_index(index);
         index
     }
 
-    pub(super) fn rename(&mut self, pod: u32, name: &str) {
+    pub(super) fn rename_pod(&mut self, pod: u32, name: &str) {
         self.pods[pod as usize].name = name.into();
-        self.by_name.retain(|other| *other != pod);
-        self.insert_by_name(pod);
+        self.pods_by_name.retain(|other| *other != pod);
+        self.add_to_name_index(pod);
     }
 
-    fn insert_by_name(&mut self, pod: u32) {
-        let key = |pod: u32| (&self.pods[pod as usize].name, pod);
-        let position = self.by_name.partition_point(|other| key(*other) < key(pod));
-        self.by_name.insert(position, pod);
+    fn add_to_name_index(&mut self, pod: u32) {
+        let sort_key = |pod: u32| (&self.pods[pod as usize].name, pod);
+        let position = self.pods_by_name.partition_point(|other| sort_key(*other) < sort_key(pod));
+        self.pods_by_name.insert(position, pod);
     }
 
     /// How many pods of a group should currently be running.
     pub fn desired_count(&self, group: usize) -> usize {
-        self.groups.get(group).map_or(0, |group| group.desired)
+        self.groups.get(group).map_or(0, |group| group.desired_count)
     }
 
     /// Whether a pod is gone because its group was scaled down.
@@ -267,9 +268,10 @@ impl Simulation {
         self.event_count
     }
 
-    /// The approximate work so far, in microseconds of an ordinary processor. It never affects results.
-    pub fn work(&self) -> u64 {
-        self.work
+    /// The estimated CPU time that the simulation has used so far, in microseconds on a typical processor. It
+    /// never affects results.
+    pub fn total_work(&self) -> u64 {
+        self.total_work
     }
 
     /// A hash that is equal for two runs if the same things happened in both.
@@ -281,10 +283,10 @@ impl Simulation {
     pub fn pod(&self, name: &str) -> Option<&Pod> {
         let pod_at = |index: &u32| self.pods.get(*index as usize);
         let position =
-            self.by_name.partition_point(|index| pod_at(index).is_some_and(|pod| *pod.name < *name));
+            self.pods_by_name.partition_point(|index| pod_at(index).is_some_and(|pod| *pod.name < *name));
         let has_name = |pod: &&Pod| *pod.name == *name;
-        // Fall back to a scan, because `pods` is public and may have changed since `by_name` was sorted.
-        self.by_name
+        // Fall back to a scan, because `pods` is public and may have changed since `pods_by_name` was sorted.
+        self.pods_by_name
             .get(position)
             .and_then(pod_at)
             .filter(has_name)
@@ -301,35 +303,35 @@ impl Simulation {
         }
     }
 
-    /// Makes processes whose copies of a ring differ only in heartbeats share one list of entries, which then
-    /// stays in the CPU cache.
-    fn share_rings(&mut self) {
-        let mut shared = Vec::new();
+    /// Deduplicates the processes' copies of each ring. Copies that differ only in their heartbeats then
+    /// share one list of entries, which stays in the CPU cache.
+    fn dedup_rings(&mut self) {
+        let mut shared_entry_lists = Vec::new();
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
-            process.kv.store.share(&mut shared);
+            process.kv.store.dedup_entries(&mut shared_entry_lists);
         }
     }
 
     /// Frees the ring updates that are neither queued in any process nor in flight.
     fn free_unused_updates(&mut self) {
-        let mut needed = BitSet::default();
-        let backlogs = self.pods.iter().flat_map(|pod| &pod.backlog);
+        let mut needed_updates = BitSet::default();
+        let backlogs = self.pods.iter().flat_map(|pod| &pod.events_while_paused);
         let events = self.world.scheduler.iter().map(|(_, event)| &event.what).chain(backlogs);
         for event in events {
             if let EventKind::Packet(arrival) = event
                 && let Some(batch) = &arrival.packet.batch
             {
-                batch.mark_needed(&mut needed);
+                batch.mark_needed(&mut needed_updates);
             }
         }
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
-            process.kv.mark_queued(&mut needed);
+            process.kv.mark_queued(&mut needed_updates);
         }
-        self.world.updates.retain(&needed);
+        self.world.updates.retain(&needed_updates);
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
-            process.kv.retain_seen(&needed);
+            process.kv.retain_seen(&needed_updates);
         }
-        self.share_rings();
+        self.dedup_rings();
     }
 
     /// Runs exactly one event. Returns the event's pod, [`u32::MAX`] if it concerns no pod, or `None` if
@@ -343,24 +345,24 @@ impl Simulation {
         if self.world.updates.is_full() {
             self.free_unused_updates();
         }
-        if self.event_count.is_multiple_of(prefetch::BATCH_SIZE) {
+        if self.event_count.is_multiple_of(prefetch::EVENTS_PER_BATCH) {
             prefetch::prefetch_batch(&self.pods, &self.world.scheduler);
         }
         let due = self.world.scheduler.pop_until(until)?;
         self.world.now = due.at;
         self.event_count += 1;
-        self.work += self.estimate_work(&due.event);
+        self.total_work += self.estimate_work(&due.event);
         self.world.add_to_fingerprint(due.at.nanos() ^ u64::from(due.event.pod));
         let pod = due.event.pod;
-        self.handle(due.event);
+        self.handle_event(due.event);
         Some(pod)
     }
 
-    /// Runs everything up to and including `until`, but stops after the event that uses up `budget`, which is
-    /// measured like [`Self::work`].
-    pub fn advance(&mut self, until: Instant, budget: u64) -> AdvanceResult {
-        let work_limit = self.work.saturating_add(budget);
-        while self.work < work_limit {
+    /// Runs all events up to and including `until`, but stops after the event that uses up `work_budget`,
+    /// which has the same unit as [`Self::total_work`].
+    pub fn advance(&mut self, until: Instant, work_budget: u64) -> AdvanceResult {
+        let work_limit = self.total_work.saturating_add(work_budget);
+        while self.total_work < work_limit {
             if self.step_until(until).is_none() {
                 self.world.now = self.world.now.max(until);
                 return AdvanceResult::Reached;
@@ -369,16 +371,16 @@ impl Simulation {
         AdvanceResult::OutOfBudget
     }
 
-    /// Runs everything up to and including `until`.
+    /// Runs all events up to and including `until`.
     pub fn run_until(&mut self, until: Instant) {
         while self.advance(until, u64::MAX) == AdvanceResult::OutOfBudget {}
     }
 
     #[inline(always)]
-    fn handle(&mut self, event: Event) {
+    fn handle_event(&mut self, event: Event) {
         let Event { pod: index, epoch, what: event_kind } = event;
-        if index == WORLD {
-            return self.handle_world(event_kind);
+        if index == WORLD_POD_INDEX {
+            return self.handle_world_event(event_kind);
         }
         let Some(pod) = self.pods.get_mut(index as usize) else { return };
         let world = &mut self.world;
@@ -401,17 +403,17 @@ impl Simulation {
                 }
             }
             EventKind::GraceOver => pod.exit(super::ExitReason::Killed, world),
-            event_kind if pod.paused => pod.backlog.push(event_kind),
-            event_kind => deliver(pod, event_kind, world),
+            event_kind if pod.paused => pod.events_while_paused.push(event_kind),
+            event_kind => deliver_to_process(pod, event_kind, world),
         }
     }
 
     #[inline(never)]
-    fn handle_world(&mut self, event_kind: EventKind) {
+    fn handle_world_event(&mut self, event_kind: EventKind) {
         let options = Arc::clone(&self.world.options);
         match event_kind {
             EventKind::Command(index) => {
-                self.commands_done += 1;
+                self.executed_command_count += 1;
                 let command = self.commands[index as usize].command.clone();
                 // The command was checked when it was scheduled, but the cluster may have changed since.
                 if let Err(error) = self.apply_now(&command) {
@@ -424,8 +426,8 @@ impl Simulation {
                 if options.workload.pushes_per_second == 0 {
                     return;
                 }
-                self.schedule_clients();
-                let streams = self.clients.draw_streams(&options, &mut self.client_prng);
+                self.schedule_client_requests();
+                let streams = self.stream_sampler.draw_streams(&options, &mut self.client_prng);
                 self.with_random_process(super::process::Process::accepts_pushes, |process, world| {
                     process.push(&streams, world)
                 });
@@ -435,7 +437,7 @@ impl Simulation {
                 if options.workload.queries_per_second == 0 {
                     return;
                 }
-                self.schedule_clients();
+                self.schedule_client_requests();
                 self.with_random_process(super::process::Process::accepts_queries, |process, world| {
                     process.query(world)
                 });
@@ -455,12 +457,12 @@ impl Simulation {
             !pod.foreign && !pod.paused && pod.process.as_ref().is_some_and(|process| can_serve(process))
         };
         let random = self.client_prng.next_u64();
-        let count = self.pods.iter_mut().filter(is_eligible).count() as u64;
-        if count == 0 {
+        let eligible_count = self.pods.iter_mut().filter(is_eligible).count() as u64;
+        if eligible_count == 0 {
             return;
         }
-        let chosen = ((u128::from(random) * u128::from(count)) >> 64) as usize;
-        if let Some(pod) = self.pods.iter_mut().filter(is_eligible).nth(chosen)
+        let chosen_index = ((u128::from(random) * u128::from(eligible_count)) >> 64) as usize;
+        if let Some(pod) = self.pods.iter_mut().filter(is_eligible).nth(chosen_index)
             && let Some(process) = &mut pod.process
         {
             action(process, &mut self.world);
@@ -473,7 +475,7 @@ impl Simulation {
             return;
         }
         let (group, ordinal) = (self.pods[index as usize].group as usize, self.pods[index as usize].ordinal);
-        if ordinal + 1 < self.groups[group].desired
+        if ordinal + 1 < self.groups[group].desired_count
             && let Some(next) = self.groups[group].pods.get(ordinal + 1)
             && self.pods[*next as usize].epoch == 0
         {
@@ -489,18 +491,18 @@ fn interval_for_rate(rate: u32) -> Duration {
 
 /// Passes an event to the pod's process, and cleans up if the process exits as a result.
 #[inline]
-pub(super) fn deliver(pod: &mut Pod, event_kind: EventKind, world: &mut World) {
+pub(super) fn deliver_to_process(pod: &mut Pod, event_kind: EventKind, world: &mut World) {
     let Some(mut process) = pod.process.take() else { return };
-    process.handle(event_kind, pod, world);
-    let exit = process.exit;
+    process.handle_event(event_kind, pod, world);
+    let exit_reason = process.exit;
     pod.process = Some(process);
-    if let Some(reason) = exit {
+    if let Some(reason) = exit_reason {
         pod.exit(reason, world);
     }
 }
 
 impl super::process::Process {
-    fn handle(&mut self, event_kind: EventKind, pod: &mut Pod, world: &mut World) {
+    fn handle_event(&mut self, event_kind: EventKind, pod: &mut Pod, world: &mut World) {
         match event_kind {
             EventKind::Packet(arrival) => self.on_packet(arrival, pod, world),
             EventKind::Swim(timer) => self.on_memberlist_timer(timer, pod, world),
@@ -529,7 +531,7 @@ impl super::process::Process {
                 self.with_joiner(pod, world, |joiner, ctx| joiner.resume(token, ctx))
             }
             EventKind::Rejoin => {
-                if !self.joiner.is_busy() && self.swim.is_some() {
+                if !self.joiner.is_joining() && self.swim.is_some() {
                     self.with_joiner(pod, world, |joiner, ctx| joiner.rejoin(ctx));
                 }
             }

@@ -1,6 +1,6 @@
 //! `Timeline`: a run that can seek to any time, by keeping checkpoints and replaying the events between them.
 //!
-//! Branches share checkpoints, whose number is limited by a memory budget.
+//! Forks of a timeline share their checkpoints. A memory budget limits the number of checkpoints.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,21 +19,21 @@ pub struct Timeline {
     simulation: Simulation,
     /// Clones of the simulation, oldest first. The first is the start of the run.
     checkpoints: Vec<Arc<Simulation>>,
-    /// The size of one more checkpoint. Measuring it takes longer than a time slice of a large run, so it is
-    /// only updated with each new checkpoint.
+    /// The estimated size of one more checkpoint. For a large run, measuring it takes longer than a typical
+    /// call to `advance`, so it is only updated with each new checkpoint.
     checkpoint_bytes: u64,
     /// A running mean of a checkpoint's extra size for tables that changed since the previous checkpoint.
-    changed_bytes: u64,
+    changed_table_bytes: u64,
 }
 
 /// How many checkpoints of size `bytes` to keep: as many as fit in 256 MB, but at least 2 and at most 256.
-fn max_checkpoints(bytes: u64) -> usize {
+fn max_checkpoints_of_size(bytes: u64) -> usize {
     const MEMORY_BUDGET: u64 = 256 << 20;
 
     (MEMORY_BUDGET / bytes.max(1)).clamp(2, 256) as usize
 }
 
-/// The work of cloning a simulation of size `bytes`, in the units of `Simulation::work`.
+/// The work of cloning a simulation of size `bytes`, in the units of `Simulation::total_work`.
 const fn clone_work(bytes: u64) -> u64 {
     const BYTES_PER_MICRO: u64 = 500;
 
@@ -41,17 +41,18 @@ const fn clone_work(bytes: u64) -> u64 {
 }
 
 /// The minimum work between two checkpoints of size `bytes`.
-fn min_spacing(bytes: u64) -> u64 {
+fn min_checkpoint_spacing(bytes: u64) -> u64 {
     /// The spacing as a multiple of the work of one clone.
     const SPACING_FACTOR: u64 = 25;
-    /// A cluster this large gets only a few checkpoints, and each one stalls the web UI.
-    const LARGE_BYTES: u64 = 4 << 20;
+    /// From this size on, checkpoints are spaced further apart, because only a few fit in memory and saving
+    /// each one stalls the web UI.
+    const LARGE_CHECKPOINT_BYTES: u64 = 4 << 20;
     const LARGE_SPACING_FACTOR: u64 = 40;
 
-    (clone_work(bytes) * if bytes < LARGE_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR }).max(1_000)
+    (clone_work(bytes) * if bytes < LARGE_CHECKPOINT_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR }).max(1_000)
 }
 
-/// How much of the journal a checkpoint keeps. No message is in flight for longer, and the viewer has already
+/// How much of the journal a checkpoint keeps. No message is in flight for longer, and the UI has already
 /// consumed older entries.
 const JOURNAL_RETENTION: Duration = Duration::from_secs(4);
 /// When stepping back, a checkpoint is saved this many events before the target, to make further steps back
@@ -63,7 +64,7 @@ impl Timeline {
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
         let simulation = Simulation::from_scenario(&scenario)?;
         let (bytes, checkpoints) = (simulation.bytes_per_clone(), vec![Arc::new(simulation.clone())]);
-        Ok(Self { scenario, simulation, checkpoints, checkpoint_bytes: bytes, changed_bytes: 0 })
+        Ok(Self { scenario, simulation, checkpoints, checkpoint_bytes: bytes, changed_table_bytes: 0 })
     }
 
     /// The simulation at the current position.
@@ -86,25 +87,25 @@ impl Timeline {
     }
 
     /// The length of the scenario.
-    pub fn until(&self) -> GoDuration {
+    pub fn scenario_duration(&self) -> GoDuration {
         self.scenario.until
     }
 
-    /// Runs up to `until`, using at most a `budget` of [`Simulation::work`], and saves checkpoints along the
-    /// way.
-    pub fn advance(&mut self, until: Instant, budget: u64) -> AdvanceResult {
-        let mut remaining = budget;
+    /// Runs up to `until`, using at most `work_budget` of [`Simulation::total_work`], and saves checkpoints
+    /// along the way.
+    pub fn advance(&mut self, until: Instant, work_budget: u64) -> AdvanceResult {
+        let mut remaining_budget = work_budget;
         loop {
-            let checkpoint_due_at = self.next_checkpoint_work();
-            let before = self.simulation.work();
+            let checkpoint_due_work = self.next_checkpoint_work();
+            let work_before = self.simulation.total_work();
             let result =
-                self.simulation.advance(until, remaining.min(checkpoint_due_at.saturating_sub(before)));
-            remaining -= (self.simulation.work() - before).min(remaining);
-            if self.next_checkpoint_work() <= self.simulation.work() {
+                self.simulation.advance(until, remaining_budget.min(checkpoint_due_work.saturating_sub(work_before)));
+            remaining_budget -= (self.simulation.total_work() - work_before).min(remaining_budget);
+            if self.next_checkpoint_work() <= self.simulation.total_work() {
                 self.save_checkpoint();
-                remaining = remaining.saturating_sub(clone_work(self.checkpoint_bytes));
+                remaining_budget = remaining_budget.saturating_sub(clone_work(self.checkpoint_bytes));
             }
-            if result == AdvanceResult::Reached || remaining == 0 {
+            if result == AdvanceResult::Reached || remaining_budget == 0 {
                 return result;
             }
         }
@@ -112,7 +113,7 @@ impl Timeline {
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
-        if self.next_checkpoint_work() <= self.simulation.work() {
+        if self.next_checkpoint_work() <= self.simulation.total_work() {
             self.save_checkpoint();
         }
         self.simulation.step();
@@ -120,25 +121,25 @@ impl Timeline {
 
     /// Goes back by one event.
     pub fn step_back(&mut self) {
-        let target = self.simulation.event_count().saturating_sub(1);
-        self.rewind_to_step(target);
-        while !self.advance_to_step(target, u64::MAX) {}
+        let target_event_count = self.simulation.event_count().saturating_sub(1);
+        self.rewind_to_step(target_event_count);
+        while !self.advance_to_step(target_event_count, u64::MAX) {}
     }
 
     /// Restores the newest checkpoint with at most `event_count` events, without running anything. Call
     /// [`Self::advance_to_step`] to run the remaining events.
     pub fn rewind_to_step(&mut self, event_count: u64) {
-        self.restore(|checkpoint| checkpoint.event_count() <= event_count);
+        self.restore_checkpoint(|checkpoint| checkpoint.event_count() <= event_count);
     }
 
-    /// Runs until `event_count` events have been processed, using at most a `budget` of [`Simulation::work`].
-    /// Returns whether it finished.
-    pub fn advance_to_step(&mut self, event_count: u64, budget: u64) -> bool {
-        let work_limit = self.simulation.work().saturating_add(budget);
-        while self.simulation.event_count() < event_count && self.simulation.work() < work_limit {
+    /// Runs until `event_count` events have been processed, using at most `work_budget` of
+    /// [`Simulation::total_work`]. Returns whether it finished.
+    pub fn advance_to_step(&mut self, event_count: u64, work_budget: u64) -> bool {
+        let work_limit = self.simulation.total_work().saturating_add(work_budget);
+        while self.simulation.event_count() < event_count && self.simulation.total_work() < work_limit {
             // A user who steps back once often steps back again, so a checkpoint here soon pays off.
             if self.simulation.event_count() + STEP_BACK_MARGIN == event_count {
-                self.save_checkpoint_after(clone_work(self.checkpoint_bytes) / 2);
+                self.save_checkpoint_after_work(clone_work(self.checkpoint_bytes) / 2);
             }
             if self.simulation.step().is_none() {
                 return true;
@@ -156,13 +157,13 @@ impl Timeline {
     /// Moves as close to `to` as checkpoints allow, without passing it or running anything. Call
     /// [`Self::advance`] to run the remaining events.
     pub fn rewind(&mut self, to: Instant) {
-        let break_even = self.simulation.work() + clone_work(self.checkpoint_bytes);
-        let has_shortcut = self
+        let break_even_work = self.simulation.total_work() + clone_work(self.checkpoint_bytes);
+        let has_useful_checkpoint_ahead = self
             .checkpoints
             .iter()
-            .any(|checkpoint| checkpoint.work() > break_even && checkpoint.now() <= to);
-        if to < self.simulation.now() || has_shortcut {
-            self.restore(|checkpoint| checkpoint.now() <= to);
+            .any(|checkpoint| checkpoint.total_work() > break_even_work && checkpoint.now() <= to);
+        if to < self.simulation.now() || has_useful_checkpoint_ahead {
+            self.restore_checkpoint(|checkpoint| checkpoint.now() <= to);
         }
     }
 
@@ -174,23 +175,24 @@ impl Timeline {
     }
 
     /// Schedules a future command, and drops the checkpoints that it invalidates.
-    pub fn schedule(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
-        let extra = std::slice::from_ref(&timed);
-        self.scenario.check_with(extra).map_err(CommandError::Options)?;
-        self.simulation.schedule_command(timed.clone())?;
-        let at = Instant::START + timed.at.0;
+    pub fn schedule(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
+        let extra_commands = std::slice::from_ref(&timed_command);
+        self.scenario.check_cost_with(extra_commands).map_err(CommandError::Options)?;
+        self.simulation.schedule_command(timed_command.clone())?;
+        let at = Instant::START + timed_command.at.0;
         self.checkpoints.retain(|checkpoint| checkpoint.event_count() == 0 || checkpoint.now() < at);
-        self.scenario.steps.push(timed);
+        self.scenario.steps.push(timed_command);
         Ok(())
     }
 
-    /// Returns this run with different commands, without rerunning the common prefix. The result is at the
-    /// current time if all differences lie in the future, and otherwise at the last checkpoint before them.
+    /// Returns this run with different commands, without rerunning the common prefix. The new timeline is at
+    /// the current time if all differences lie in the future, and otherwise at the last checkpoint before the
+    /// first difference.
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
         let scenario = Scenario { steps, ..self.scenario.clone() };
-        // Reject the commands that a scenario file would be rejected for.
+        // Validate the commands exactly as those of a scenario file.
         Simulation::from_scenario(&scenario)?;
-        let differs_at = first_difference(&self.scenario.steps, &scenario.steps);
+        let differs_at = first_difference_time(&self.scenario.steps, &scenario.steps);
         let is_still_valid = |checkpoint: &Simulation| {
             checkpoint.event_count() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
         };
@@ -200,7 +202,7 @@ impl Timeline {
         let mut simulation =
             if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
         simulation.replace_commands(&scenario.steps);
-        simulation.world.copy_viewer_settings(&self.simulation.world);
+        simulation.world.copy_tracing_settings(&self.simulation.world);
         Ok(Self { scenario, simulation, checkpoints, ..*self })
     }
 
@@ -218,12 +220,12 @@ impl Timeline {
     /// than time, because a cluster does as much work in one second of startup as in a minute later on.
     fn next_checkpoint_work(&self) -> u64 {
         let max_count = self.max_checkpoints() as u64;
-        let spacing = (self.simulation.work() / max_count).max(min_spacing(self.checkpoint_bytes));
+        let spacing = (self.simulation.total_work() / max_count).max(min_checkpoint_spacing(self.checkpoint_bytes));
         let index = self.past_checkpoint_count();
-        let before = self.checkpoints[index - 1].work();
+        let previous_work = self.checkpoints[index - 1].total_work();
         match self.checkpoints.get(index) {
-            Some(next) if next.work() <= before + 2 * spacing => next.work() + 1,
-            _ => before + spacing,
+            Some(next) if next.total_work() <= previous_work + 2 * spacing => next.total_work() + 1,
+            _ => previous_work + spacing,
         }
     }
 
@@ -234,14 +236,15 @@ impl Timeline {
             .max(1)
     }
 
-    /// Saves a checkpoint unless there is a recent one, for a user who is about to move back and forth.
-    pub fn save_checkpoint_if_far(&mut self) {
-        self.save_checkpoint_after(min_spacing(self.checkpoint_bytes));
+    /// Saves a checkpoint unless there is a recent one. Call this before the user moves back and forth around
+    /// the current time.
+    pub fn save_checkpoint_unless_recent(&mut self) {
+        self.save_checkpoint_after_work(min_checkpoint_spacing(self.checkpoint_bytes));
     }
 
-    /// Saves a checkpoint if at least `work` has been done since the last one.
-    fn save_checkpoint_after(&mut self, work: u64) {
-        if self.simulation.work() - self.checkpoints[self.past_checkpoint_count() - 1].work() >= work {
+    /// Saves a checkpoint if at least `min_work` has been done since the last one.
+    fn save_checkpoint_after_work(&mut self, min_work: u64) {
+        if self.simulation.total_work() - self.checkpoints[self.past_checkpoint_count() - 1].total_work() >= min_work {
             self.save_checkpoint();
         }
     }
@@ -252,40 +255,40 @@ impl Timeline {
             .pods
             .iter_mut()
             .filter_map(|pod| pod.process.as_deref_mut())
-            .for_each(|process| process.kv.store.shrink());
+            .for_each(|process| process.kv.store.drop_caches());
         checkpoint.world.journal.drop_before(checkpoint.now().saturating_sub(JOURNAL_RETENTION));
         let mut new_index = self.past_checkpoint_count();
         self.checkpoint_bytes = checkpoint.bytes_per_clone();
-        self.changed_bytes =
-            (3 * self.changed_bytes + checkpoint.table_bytes(Some(&self.checkpoints[new_index - 1]))) / 4;
+        self.changed_table_bytes =
+            (3 * self.changed_table_bytes + checkpoint.table_bytes(Some(&self.checkpoints[new_index - 1]))) / 4;
         self.checkpoints.insert(new_index, Arc::new(checkpoint));
         while self.checkpoints.len() > self.max_checkpoints() {
-            let gap = |index: &usize| self.checkpoints[index + 1].work() - self.checkpoints[index - 1].work();
-            let last = self.checkpoints.len() - 1;
-            let most_redundant = (1..last).filter(|index| *index != new_index).min_by_key(gap);
-            let evicted = most_redundant.unwrap_or(last);
-            self.checkpoints.remove(evicted);
-            new_index -= usize::from(evicted < new_index);
+            let gap_if_removed = |index: &usize| self.checkpoints[index + 1].total_work() - self.checkpoints[index - 1].total_work();
+            let last_index = self.checkpoints.len() - 1;
+            let most_redundant = (1..last_index).filter(|index| *index != new_index).min_by_key(gap_if_removed);
+            let evicted_index = most_redundant.unwrap_or(last_index);
+            self.checkpoints.remove(evicted_index);
+            new_index -= usize::from(evicted_index < new_index);
         }
     }
 
     fn max_checkpoints(&self) -> usize {
-        max_checkpoints(self.checkpoint_bytes + self.changed_bytes)
+        max_checkpoints_of_size(self.checkpoint_bytes + self.changed_table_bytes)
     }
 
     /// Restores the newest checkpoint that matches `predicate`, with the current commands.
-    fn restore(&mut self, predicate: impl Fn(&Simulation) -> bool) {
+    fn restore_checkpoint(&mut self, predicate: impl Fn(&Simulation) -> bool) {
         let Some(checkpoint) = self.checkpoints.iter().rev().find(|checkpoint| predicate(checkpoint)) else {
             return;
         };
         let previous = std::mem::replace(&mut self.simulation, Simulation::clone(checkpoint));
         self.simulation.replace_commands(&self.scenario.steps);
-        self.simulation.world.copy_viewer_settings(&previous.world);
+        self.simulation.world.copy_tracing_settings(&previous.world);
     }
 }
 
 /// The time at which two lists of commands first differ, ignoring notes.
-pub fn first_difference(old: &[TimedCommand], new: &[TimedCommand]) -> Option<Instant> {
+pub fn first_difference_time(old: &[TimedCommand], new: &[TimedCommand]) -> Option<Instant> {
     let (mut old_order, mut new_order) = (execution_order(old).into_iter(), execution_order(new).into_iter());
     loop {
         let pair = (old_order.next().map(|index| &old[index]), new_order.next().map(|index| &new[index]));
@@ -303,7 +306,7 @@ pub fn first_difference(old: &[TimedCommand], new: &[TimedCommand]) -> Option<In
 mod tests {
     use super::*;
 
-    fn timeline() -> Timeline {
+    fn new_timeline() -> Timeline {
         Timeline::new(Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap()).unwrap()
     }
 
@@ -318,8 +321,8 @@ mod tests {
 
     #[test]
     fn seeking_back_and_forth_matches_a_straight_run() {
-        let expected = fingerprint_at(&mut timeline(), 60);
-        let mut seeking = timeline();
+        let expected = fingerprint_at(&mut new_timeline(), 60);
+        let mut seeking = new_timeline();
         for secs in [45, 7, 59, 0, 33] {
             seeking.seek(at(secs));
         }
@@ -328,19 +331,19 @@ mod tests {
 
     #[test]
     fn step_back_then_step_restores_the_state() {
-        let mut timeline = timeline();
+        let mut timeline = new_timeline();
         timeline.seek(at(25));
         timeline.step();
-        let (steps, fingerprint) = (timeline.simulation().event_count(), timeline.simulation().fingerprint());
+        let (event_count, fingerprint) = (timeline.simulation().event_count(), timeline.simulation().fingerprint());
         timeline.step_back();
-        assert_eq!(timeline.simulation().event_count(), steps - 1);
+        assert_eq!(timeline.simulation().event_count(), event_count - 1);
         timeline.step();
         assert_eq!(timeline.simulation().fingerprint(), fingerprint);
     }
 
     #[test]
     fn a_live_command_matches_a_scripted_one() {
-        let mut live = timeline();
+        let mut live = new_timeline();
         live.seek(at(20));
         live.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
         let fingerprint = fingerprint_at(&mut live, 50);
@@ -352,7 +355,7 @@ mod tests {
 
     #[test]
     fn fork_diverges_without_affecting_the_original() {
-        let mut original = timeline();
+        let mut original = new_timeline();
         original.seek(at(20));
         let mut fork = original.fork();
         fork.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
@@ -362,15 +365,15 @@ mod tests {
 
     #[test]
     fn command_in_the_past_is_rejected() {
-        let mut timeline = timeline();
+        let mut timeline = new_timeline();
         timeline.seek(at(20));
-        let late = TimedCommand { at: GoDuration::secs(5), command: Command::Heal {}, note: String::new() };
-        assert!(matches!(timeline.schedule(late), Err(CommandError::Past { .. })));
+        let past_command = TimedCommand { at: GoDuration::secs(5), command: Command::Heal {}, note: String::new() };
+        assert!(matches!(timeline.schedule(past_command), Err(CommandError::Past { .. })));
     }
 
     #[test]
     fn checkpoints_are_evenly_spread_and_bounded() {
-        let mut timeline = timeline();
+        let mut timeline = new_timeline();
         timeline.seek(at(3 * 3_600));
         let max_count = timeline.max_checkpoints();
         assert!(
@@ -378,15 +381,15 @@ mod tests {
             "{}",
             timeline.checkpoints.len()
         );
-        let work_marks: Vec<_> = timeline.checkpoints.iter().map(|checkpoint| checkpoint.work()).collect();
+        let work_marks: Vec<_> = timeline.checkpoints.iter().map(|checkpoint| checkpoint.total_work()).collect();
         let max_gap = work_marks.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
-        let even_gap = timeline.simulation().work() / max_count as u64;
+        let even_gap = timeline.simulation().total_work() / max_count as u64;
         assert!(max_gap <= 4 * even_gap, "{max_gap} instead of {even_gap}");
     }
 
     #[test]
     fn stepping_back_saves_a_nearby_checkpoint() {
-        let mut timeline = timeline();
+        let mut timeline = new_timeline();
         timeline.seek(at(600));
         timeline.step_back();
         let target = timeline.simulation().event_count() - 1;
@@ -396,65 +399,65 @@ mod tests {
 
     #[test]
     fn larger_simulations_keep_fewer_checkpoints() {
-        let counts = [20 << 10, 3 << 20, 12 << 20, 80 << 20, 1 << 30].map(max_checkpoints);
+        let counts = [20 << 10, 3 << 20, 12 << 20, 80 << 20, 1 << 30].map(max_checkpoints_of_size);
         assert_eq!((counts[0], counts[4]), (256, 2));
         assert!(counts.is_sorted_by(|a, b| a >= b), "{counts:?}");
     }
 
-    fn kill(secs: u64, pod: &str) -> TimedCommand {
+    fn kill_step(secs: u64, pod: &str) -> TimedCommand {
         let command = Command::Kill { pod: pod.into(), dark: false };
         TimedCommand { at: GoDuration::secs(secs), command, note: String::new() }
     }
 
     #[test]
     fn edited_commands_match_a_fresh_run() {
-        let steps = vec![kill(20, "loki-1"), kill(70, "loki-2")];
-        let mut old = timeline().with_steps(steps.clone()).unwrap();
-        old.seek(at(100));
+        let steps = vec![kill_step(20, "loki-1"), kill_step(70, "loki-2")];
+        let mut original = new_timeline().with_steps(steps.clone()).unwrap();
+        original.seek(at(100));
         let edits = [
             vec![],
             vec![steps[1].clone(), steps[0].clone()],
-            vec![steps[0].clone(), kill(80, "loki-2")],
-            vec![steps[0].clone(), kill(65, "loki-0"), steps[1].clone()],
-            vec![kill(0, "loki-0"), steps[1].clone()],
-            vec![steps[0].clone(), steps[1].clone(), kill(100, "loki-0"), kill(101, "loki-0")],
+            vec![steps[0].clone(), kill_step(80, "loki-2")],
+            vec![steps[0].clone(), kill_step(65, "loki-0"), steps[1].clone()],
+            vec![kill_step(0, "loki-0"), steps[1].clone()],
+            vec![steps[0].clone(), steps[1].clone(), kill_step(100, "loki-0"), kill_step(101, "loki-0")],
         ];
-        for (case, steps) in edits.into_iter().enumerate() {
-            let mut edited = old.with_steps(steps.clone()).unwrap();
-            let mut fresh = timeline().with_steps(steps.clone()).unwrap();
-            assert_eq!(fingerprint_at(&mut edited, 110), fingerprint_at(&mut fresh, 110), "{case}");
+        for (case_index, steps) in edits.into_iter().enumerate() {
+            let mut edited = original.with_steps(steps.clone()).unwrap();
+            let mut fresh = new_timeline().with_steps(steps.clone()).unwrap();
+            assert_eq!(fingerprint_at(&mut edited, 110), fingerprint_at(&mut fresh, 110), "{case_index}");
             edited.seek(at(50));
-            assert_eq!(fingerprint_at(&mut edited, 110), fresh.simulation().fingerprint(), "{case}");
+            assert_eq!(fingerprint_at(&mut edited, 110), fresh.simulation().fingerprint(), "{case_index}");
             assert_eq!(edited.to_scenario().steps, steps);
         }
     }
 
     #[test]
     fn the_common_prefix_is_not_rerun() {
-        let mut old = timeline().with_steps(vec![kill(95, "loki-1")]).unwrap();
-        old.seek(at(100));
-        let ahead = old.with_steps(vec![kill(95, "loki-1"), kill(200, "loki-2")]).unwrap();
-        assert_eq!(ahead.now(), at(100));
-        let behind = old.with_steps(vec![kill(96, "loki-1")]).unwrap();
-        assert!(behind.now() > at(30) && behind.now() < at(95), "{:?}", behind.now());
-        let invalid = old.with_steps(vec![kill(95, "loki-1"), kill(96, "loki-9")]);
+        let mut original = new_timeline().with_steps(vec![kill_step(95, "loki-1")]).unwrap();
+        original.seek(at(100));
+        let future_edit = original.with_steps(vec![kill_step(95, "loki-1"), kill_step(200, "loki-2")]).unwrap();
+        assert_eq!(future_edit.now(), at(100));
+        let past_edit = original.with_steps(vec![kill_step(96, "loki-1")]).unwrap();
+        assert!(past_edit.now() > at(30) && past_edit.now() < at(95), "{:?}", past_edit.now());
+        let invalid = original.with_steps(vec![kill_step(95, "loki-1"), kill_step(96, "loki-9")]);
         assert!(matches!(invalid, Err(SimulationError::Command { index: 1, .. })));
     }
 
     #[test]
-    fn rewind_only_restores_and_the_rest_runs_in_slices() {
-        let mut timeline = timeline();
+    fn rewind_restores_a_checkpoint_and_advance_runs_the_rest_within_budgets() {
+        let mut timeline = new_timeline();
         let fingerprint = fingerprint_at(&mut timeline, 80);
         timeline.seek(at(200));
         timeline.simulation_mut().world.watch_packets = true;
         timeline.rewind(at(80));
         assert!(timeline.now() > at(30) && timeline.now() < at(80), "{:?}", timeline.now());
         assert!(timeline.simulation().world.watch_packets, "who watches goes on watching");
-        let mut slices = 0;
+        let mut slice_count = 0;
         while timeline.advance(at(80), 100) == AdvanceResult::OutOfBudget {
-            slices += 1;
+            slice_count += 1;
         }
-        assert!(slices > 1);
+        assert!(slice_count > 1);
         assert_eq!(timeline.simulation().fingerprint(), fingerprint);
         timeline.rewind(at(190));
         assert!(timeline.now() > at(100), "a checkpoint ahead is nearer than {:?}", timeline.now());
@@ -462,7 +465,7 @@ mod tests {
 
     #[test]
     fn a_scaled_up_pod_can_be_named_after_seeking() {
-        let mut timeline = timeline();
+        let mut timeline = new_timeline();
         timeline.seek(at(20));
         timeline.apply(Command::Scale { group: "loki".into(), count: 4 }).unwrap();
         timeline.seek(at(40));
@@ -482,15 +485,15 @@ mod tests {
         scenario.options.network.latency_max = GoDuration::millis(200);
         let mut timeline = Timeline::new(scenario).unwrap();
         timeline.seek(at(20));
-        let in_flight = timeline.simulation().world.traffic.message_count() - 1;
+        let message_id = timeline.simulation().world.traffic.message_count() - 1;
         let mut fork = timeline.fork();
-        timeline.apply(Command::Drop { message: in_flight }).unwrap();
+        timeline.apply(Command::Drop { message: message_id }).unwrap();
         timeline.seek(at(21));
-        let second_drop = timeline.apply(Command::Drop { message: in_flight });
-        assert_eq!(second_drop, Err(CommandError::NoSuchMessage { message: in_flight }));
-        fork.apply(Command::Delay { message: in_flight, by: GoDuration::secs(1) }).unwrap();
+        let second_drop = timeline.apply(Command::Drop { message: message_id });
+        assert_eq!(second_drop, Err(CommandError::NoSuchMessage { message: message_id }));
+        fork.apply(Command::Delay { message: message_id, by: GoDuration::secs(1) }).unwrap();
         fork.seek(Instant::START + Duration::from_millis(21_100));
-        fork.apply(Command::Drop { message: in_flight }).unwrap();
+        fork.apply(Command::Drop { message: message_id }).unwrap();
         let (fingerprint, other_fingerprint) =
             (fingerprint_at(&mut timeline, 40), fingerprint_at(&mut fork, 40));
         assert_ne!(fingerprint, other_fingerprint);

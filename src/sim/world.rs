@@ -35,11 +35,11 @@ pub struct World {
     pub ledger: Ledger,
     /// Counts all traffic between memberlist nodes.
     pub traffic: Traffic,
-    /// The ring updates that are being gossiped.
+    /// The registry of the ring updates that are being gossiped.
     pub updates: Box<MessageRegistry>,
     /// Whether the journal records every packet and full state exchange. This has no effect on the run.
     pub watch_packets: bool,
-    /// The traced heartbeat, whose messages the journal marks. The viewer sets it, and it is not part of the
+    /// The traced heartbeat, whose messages the journal marks. The UI sets it, and it has no effect on the
     /// run.
     pub followed: Option<TracedHeartbeat>,
     /// The deliveries of the traced heartbeat, in chronological order.
@@ -51,12 +51,12 @@ pub struct World {
     /// The enabled rings, in the order of their keys.
     pub rings: Arc<[RingKind]>,
     pub(super) buffers: PacketBuffers,
-    /// Tokens that two instances claim.
+    /// For each ring, the tokens that more than one instance has claimed.
     pub contested: ContestedTokens,
-    claims: Arc<TokenClaims>,
+    token_claims: Arc<TokenClaims>,
     /// The distinct memberlist configurations, for sharing between nodes.
-    configs: Vec<Arc<Config>>,
-    by_ip: AddressTable,
+    memberlist_configs: Vec<Arc<Config>>,
+    hosts_by_ip: AddressTable,
     /// The pod and epoch that own each node name.
     name_owners: Vec<(u32, u32)>,
     fingerprint: u64,
@@ -94,7 +94,7 @@ pub struct Host {
     pub gossips: bool,
     /// The IP that memberlist is bound to, if that is not the machine's own.
     pub listens: Option<u32>,
-    /// Whether gRPC is served.
+    /// Whether the process's gRPC port accepts connections.
     pub serves: bool,
     /// Whether the machine silently drops all packets.
     pub dark: bool,
@@ -103,8 +103,9 @@ pub struct Host {
 }
 
 impl World {
-    /// Carries the viewer's settings over from `previous` after a jump in time.
-    pub(super) fn copy_viewer_settings(&mut self, previous: &Self) {
+    /// Carries over the UI's settings (`watch_packets` and the traced heartbeat) from `previous` after a jump
+    /// in time.
+    pub(super) fn copy_tracing_settings(&mut self, previous: &Self) {
         self.watch_packets = previous.watch_packets;
         let trace_id = |world: &Self| {
             world
@@ -119,7 +120,7 @@ impl World {
         self.followed.clone_from(&previous.followed);
         self.news.clone_from(&previous.news);
         if let Some(heartbeat) = &mut self.followed {
-            heartbeat.sent = heartbeat.sent.filter(|sent| *sent <= self.now);
+            heartbeat.sent = heartbeat.sent.filter(|sent_at| *sent_at <= self.now);
         }
         self.news.retain(|delivery| delivery.heard <= self.now);
     }
@@ -148,7 +149,7 @@ impl World {
             hosts: Vec::new(),
             ledger: Ledger::default(),
             traffic: Traffic::default(),
-            updates: Box::new(MessageRegistry::shared()),
+            updates: Box::new(MessageRegistry::new_shared()),
             watch_packets: options.journal_packets,
             followed: None,
             news: Vec::new(),
@@ -157,9 +158,9 @@ impl World {
             rings,
             buffers: PacketBuffers::default(),
             contested: ContestedTokens::default(),
-            claims: Arc::default(),
-            configs: Vec::new(),
-            by_ip: AddressTable::default(),
+            token_claims: Arc::default(),
+            memberlist_configs: Vec::new(),
+            hosts_by_ip: AddressTable::default(),
             name_owners: Vec::new(),
             fingerprint: seed,
             options,
@@ -171,8 +172,8 @@ impl World {
         let index = self.hosts.len() as u32;
         let label = self.options.memberlist.cluster_label.as_str();
         // Share the label, so that the comparison for each packet is a pointer check.
-        let same_label = self.hosts.last().filter(|host| *host.label == *label);
-        let label = same_label.map_or_else(|| label.into(), |host| Arc::clone(&host.label));
+        let host_with_same_label = self.hosts.last().filter(|host| *host.label == *label);
+        let label = host_with_same_label.map_or_else(|| label.into(), |host| Arc::clone(&host.label));
         self.hosts.push(Host {
             ip,
             epoch: 0,
@@ -182,18 +183,18 @@ impl World {
             dark: false,
             label,
         });
-        self.by_ip.insert(ip, index);
+        self.hosts_by_ip.insert(ip, index);
         self.network.add_host(zone);
         index
     }
 
     /// Gives a machine a new address. The old one becomes free, unless another machine has taken it.
     pub fn move_host(&mut self, host: u32, ip: u32) {
-        let old = std::mem::replace(&mut self.hosts[host as usize].ip, ip);
-        if self.by_ip.get(old) == Some(host) {
-            self.by_ip.remove(old);
+        let old_ip = std::mem::replace(&mut self.hosts[host as usize].ip, ip);
+        if self.hosts_by_ip.get(old_ip) == Some(host) {
+            self.hosts_by_ip.remove(old_ip);
         }
-        self.by_ip.insert(ip, host);
+        self.hosts_by_ip.insert(ip, host);
     }
 
     /// Marks memberlist as listening on a machine, at `bind_ip` if given and otherwise at the machine's own
@@ -203,9 +204,9 @@ impl World {
         machine.gossips = true;
         machine.listens = bind_ip.filter(|ip| *ip != machine.ip);
         if let Some(ip) = machine.listens
-            && self.by_ip.get(ip).is_none()
+            && self.hosts_by_ip.get(ip).is_none()
         {
-            self.by_ip.insert(ip, host);
+            self.hosts_by_ip.insert(ip, host);
         }
     }
 
@@ -216,14 +217,14 @@ impl World {
         machine.gossips && machine.listens.unwrap_or(machine.ip) == address.ip
     }
 
-    /// Dials memberlist at an address, with a `timeout` in nanoseconds. Returns the machine at that address,
-    /// and the result.
+    /// Dials memberlist at an address. Returns the index of the machine at that address, if there is one, and
+    /// the result.
     #[inline(always)]
     pub(super) fn dial(
         &mut self,
         from: u32,
         to: Address,
-        timeout: u64,
+        timeout_nanos: u64,
     ) -> (Option<u32>, Result<DialTiming, DialFailure>) {
         let Some(host) = self.host_at(to) else {
             // No machine has this address. Loopback refuses the connection, and any other address doesn't
@@ -233,10 +234,10 @@ impl World {
                 Err(if to.ip >> 24 == 127 { DialFailure::Refused(0) } else { DialFailure::NoResponse }),
             );
         };
-        let result = match self.network.dial_nanos(from, host, true, timeout) {
+        let result = match self.network.dial_nanos(from, host, true, timeout_nanos) {
             Some(_) if self.hosts.as_slice()[host as usize].dark => Err(DialFailure::NoResponse),
             Some(timing) if self.listens_at(host, to) => Ok(timing),
-            Some(timing) => Err(DialFailure::Refused(timing.connected)),
+            Some(timing) => Err(DialFailure::Refused(timing.connected_after)),
             None => Err(DialFailure::NoResponse),
         };
         (Some(host), result)
@@ -245,7 +246,7 @@ impl World {
     /// The machine at an address.
     #[inline]
     pub fn host_at(&self, address: Address) -> Option<u32> {
-        self.by_ip.get(address.ip)
+        self.hosts_by_ip.get(address.ip)
     }
 
     /// Whether the rings are stored in a central store that is down.
@@ -255,12 +256,12 @@ impl World {
 
     /// Whether any machine has this address.
     pub fn is_ip_taken(&self, ip: u32) -> bool {
-        self.by_ip.get(ip).is_some()
+        self.hosts_by_ip.get(ip).is_some()
     }
 
     /// Whether a process runs at an address.
     pub fn is_up_at(&self, ip: u32) -> bool {
-        self.by_ip.get(ip).is_some_and(|host| self.hosts[host as usize].epoch > 0)
+        self.hosts_by_ip.get(ip).is_some_and(|host| self.hosts[host as usize].epoch > 0)
     }
 
     /// Schedules an event for a process.
@@ -271,20 +272,20 @@ impl World {
 
     /// Interns a memberlist configuration. Every gossip round reads it, so nodes with equal configurations
     /// share one.
-    pub(super) fn shared_config(&mut self, config: Config) -> Arc<Config> {
-        let existing = self.configs.iter().find(|existing| ***existing == config).cloned();
+    pub(super) fn intern_memberlist_config(&mut self, config: Config) -> Arc<Config> {
+        let existing = self.memberlist_configs.iter().find(|existing| ***existing == config).cloned();
         existing.unwrap_or_else(|| {
             let config = Arc::new(config);
-            self.configs.push(Arc::clone(&config));
+            self.memberlist_configs.push(Arc::clone(&config));
             config
         })
     }
 
     /// Registers a memberlist node name for a pod's process, and returns the interned name.
-    pub(super) fn register_name(&mut self, text: &str, pod: u32, epoch: u32) -> NodeName {
-        let existing = self.names.iter().position(|existing| **existing == *text);
+    pub(super) fn register_node_name(&mut self, name: &str, pod: u32, epoch: u32) -> NodeName {
+        let existing = self.names.iter().position(|existing| **existing == *name);
         let index = existing.unwrap_or_else(|| {
-            self.names.push(text.into());
+            self.names.push(name.into());
             self.name_owners.push((pod, epoch));
             self.names.len() - 1
         });
@@ -293,21 +294,21 @@ impl World {
     }
 
     /// The pod and epoch that own a node name. If several have used the name, the newest wins.
-    pub fn pod_of_name(&self, name: NodeName) -> Option<(u32, u32)> {
+    pub fn owner_of_node_name(&self, name: NodeName) -> Option<(u32, u32)> {
         self.name_owners.get(name.0 as usize).copied()
     }
 
-    /// Like `pod_of_name`, for a node name given as text.
-    pub fn pod_of_member(&self, member: &str) -> Option<(u32, u32)> {
-        let index = self.names.iter().position(|existing| **existing == *member)?;
+    /// Like `owner_of_node_name`, for a node name given as text.
+    pub fn owner_of_member_name(&self, member_name: &str) -> Option<(u32, u32)> {
+        let index = self.names.iter().position(|existing| **existing == *member_name)?;
         self.name_owners.get(index).copied()
     }
 
     /// The index of a zone, which is added if it is new.
-    pub fn intern_zone(&mut self, text: &str) -> u16 {
-        let existing = self.zones.iter().position(|existing| **existing == *text);
+    pub fn intern_zone(&mut self, zone_name: &str) -> u16 {
+        let existing = self.zones.iter().position(|existing| **existing == *zone_name);
         existing.unwrap_or_else(|| {
-            self.zones.push(text.into());
+            self.zones.push(zone_name.into());
             self.zones.len() - 1
         }) as u16
     }
@@ -320,10 +321,10 @@ impl World {
 
     /// Records an instance's new tokens, and marks those that another instance has claimed as contested.
     pub(super) fn claim_tokens(&mut self, key: Key, id: &Arc<str>, tokens: &[u32]) {
-        for token in Arc::make_mut(&mut self.claims).claim(key, id, tokens) {
-            let tokens = Arc::make_mut(&mut self.contested).entry(key).or_default();
-            if let Err(index) = tokens.binary_search(&token) {
-                tokens.insert(index, token);
+        for token in Arc::make_mut(&mut self.token_claims).claim(key, id, tokens) {
+            let contested_tokens = Arc::make_mut(&mut self.contested).entry(key).or_default();
+            if let Err(index) = contested_tokens.binary_search(&token) {
+                contested_tokens.insert(index, token);
             }
         }
     }
@@ -340,7 +341,7 @@ impl World {
 
     /// Writes a sent message to the journal, if `watch_packets` is on.
     #[inline]
-    pub(super) fn record_sent(&mut self, from: u32, make_event: impl FnOnce() -> JournalEvent) {
+    pub(super) fn record_sent_message(&mut self, from: u32, make_event: impl FnOnce() -> JournalEvent) {
         if self.watch_packets {
             self.record(Some(from), make_event());
         }
@@ -354,7 +355,7 @@ impl World {
 
     /// Writes a log line without changing the fingerprint, for events that the fingerprint already covers.
     pub(super) fn log_unfingerprinted(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
-        let clock = self.clock(clock_offset).at(self.now);
+        let clock = self.clock(clock_offset).wall_time_at(self.now);
         self.record(Some(pod), JournalEvent::Log { line: Arc::new(line), clock });
     }
 
@@ -369,18 +370,18 @@ impl World {
     }
 
     /// Whether the traced heartbeat has reached a pod.
-    pub fn has_received_traced(&self, pod: u32) -> bool {
+    pub fn has_traced_heartbeat(&self, pod: u32) -> bool {
         self.news.iter().any(|delivery| delivery.to == pod)
     }
 
     /// Records the delivery if this is the first message that brings the traced heartbeat to the pod.
     #[inline]
-    pub(super) fn trace_receive(&mut self, (from, to): (u32, u32), id: u64, payload: GossipPayload<'_>) {
+    pub(super) fn trace_receive(&mut self, (from, to): (u32, u32), message_id: u64, payload: GossipPayload<'_>) {
         if let Some(heartbeat) = &self.followed
-            && !self.has_received_traced(to)
+            && !self.has_traced_heartbeat(to)
             && payload.contains(heartbeat, &self.updates)
         {
-            self.news.push(HeartbeatDelivery { id, from, to, heard: self.now });
+            self.news.push(HeartbeatDelivery { id: message_id, from, to, heard: self.now });
         }
     }
 }

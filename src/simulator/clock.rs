@@ -12,11 +12,10 @@ impl Speed {
     pub const SLOWEST: Self = Self(-6);
     /// 1,000×.
     pub const FASTEST: Self = Self(9);
-    /// 1/10×.
+    /// 1/10× real time.
     pub const TENTH: Self = Self(-3);
-    /// Real time.
     pub const REAL_TIME: Self = Self(0);
-    /// 10×.
+    /// 10× real time.
     pub const TEN: Self = Self(3);
 
     /// All speeds, slowest first.
@@ -64,6 +63,7 @@ impl Speed {
         f64::from(numerator) / f64::from(denominator)
     }
 
+    /// Virtual time per real time, as (numerator, denominator).
     fn ratio(self) -> (u32, u32) {
         let scale_value = |index: u32| [1, 2, 5][index as usize % 3] * 10_u32.pow(index / 3);
         match self.0 {
@@ -94,7 +94,7 @@ pub struct PlaybackClock {
     recent_nanos: (f64, f64),
 }
 
-/// Longer frames are cut to this length: the tab was hidden, or the machine slept.
+/// Frame times are capped at this value. A longer frame means that the tab was hidden or the machine slept.
 const MAX_FRAME_TIME: Duration = Duration::from_millis(100);
 /// The weight that older frames keep after each new frame of about 16 ms.
 const DECAY: f64 = 0.95;
@@ -119,14 +119,14 @@ impl PlaybackClock {
 
     /// Records how much virtual time a frame simulated.
     pub fn record_frame(&mut self, real_time: Duration, simulated: Duration) {
-        let add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
+        let decay_and_add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
         self.recent_nanos = (
-            add(self.recent_nanos.0, simulated),
-            add(self.recent_nanos.1, Self::clamp_frame_time(real_time)),
+            decay_and_add(self.recent_nanos.0, simulated),
+            decay_and_add(self.recent_nanos.1, Self::clamp_frame_time(real_time)),
         );
     }
 
-    /// Forgets earlier frames.
+    /// Discards the frame timings recorded so far.
     pub fn reset(&mut self) {
         self.recent_nanos = (0.0, 0.0);
     }
@@ -153,9 +153,9 @@ mod tests {
 
     #[test]
     fn speeds_go_from_a_hundredth_to_a_thousand() {
-        let all: Vec<_> = Speed::all().map(|speed| speed.to_string()).collect();
+        let labels: Vec<_> = Speed::all().map(|speed| speed.to_string()).collect();
         assert_eq!(
-            all.join(" "),
+            labels.join(" "),
             "1/100× 1/50× 1/20× 1/10× 1/5× 1/2× 1× 2× 5× 10× 20× 50× 100× 200× 500× 1000×"
         );
         assert_eq!(Speed::FASTEST.faster(), Speed::FASTEST);

@@ -9,7 +9,7 @@ use web_sys::HtmlTextAreaElement;
 use super::doctor::{ClusterPage, ClusterSession};
 use super::drill::DrillPage;
 use super::handover::PendingScenario;
-use super::page::{PageContext, listen};
+use super::page::{PageContext, listen_on_window};
 use super::simulator::SimulatorPage;
 use super::{browser, doctor};
 use crate::cluster::access::address;
@@ -44,15 +44,16 @@ pub(super) fn App() -> impl IntoView {
     provide_context(PendingScenario::default());
     let current_route = RwSignal::new(parse_route(&browser::hash()));
 
-    listen(ev::hashchange, move |_| {
-        let next = parse_route(&browser::hash());
-        if current_route.get_untracked() != next {
-            current_route.set(next);
+    listen_on_window(ev::hashchange, move |_| {
+        let new_route = parse_route(&browser::hash());
+        if current_route.get_untracked() != new_route {
+            current_route.set(new_route);
         }
     });
-    // Dispatched by theme.js.
-    listen(Custom::<web_sys::Event>::new("theme"), move |_| page.is_dark.set(browser::is_dark()));
-    listen(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
+    // theme.js dispatches the `theme` event. start.js dispatches `check` when text is submitted on the home
+    // page.
+    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| page.is_dark.set(browser::is_dark_theme()));
+    listen_on_window(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
 
     let is_home = Memo::new(move |_| current_route.get() == Route::Home);
     let page_view = move || match current_route.get() {
@@ -76,7 +77,8 @@ pub(super) fn App() -> impl IntoView {
     }
 }
 
-/// Passed to the simulator, which doesn't know the files that the other pages read.
+/// A hint for a file that was given to the simulator but belongs on another page. It is passed in as a prop,
+/// because the simulator doesn't know the other pages' file types.
 fn wrong_file_hint(text: &str) -> Option<String> {
     kind::wrong_input_hint(text, Err(UnsupportedInput::Simulation))
 }

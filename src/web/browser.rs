@@ -17,7 +17,7 @@ pub(super) fn element(id: &str) -> Option<Element> {
     window()?.document()?.get_element_by_id(id)
 }
 
-/// Dispatches a `CustomEvent` with this detail.
+/// Dispatches a `CustomEvent` whose `detail` property is `detail`.
 pub(super) fn dispatch_custom_event(target: &EventTarget, name: &str, detail: &JsValue) {
     let options = CustomEventInit::new();
     options.set_detail(detail);
@@ -47,25 +47,25 @@ pub(super) fn scroll_up_to(id: &str) {
 
 /// Scrolls down until the end of an element is visible, if the viewport has space for all of it.
 pub(super) fn scroll_down_to_end(element: &Element) {
-    /// Dialogs end this many pixels above the viewport's edge.
+    /// The space to keep below the element, in pixels. Dialogs end this far above the viewport's edge.
     const BOTTOM_MARGIN: f64 = 24.0;
 
     let rect = element.get_bounding_client_rect();
-    let height = window().and_then(|window| window.inner_height().ok()?.as_f64()).unwrap_or_default();
-    if rect.bottom() > height - BOTTOM_MARGIN && rect.height() < height - BOTTOM_MARGIN {
+    let viewport_height = window().and_then(|window| window.inner_height().ok()?.as_f64()).unwrap_or_default();
+    if rect.bottom() > viewport_height - BOTTOM_MARGIN && rect.height() < viewport_height - BOTTOM_MARGIN {
         element.scroll_into_view_with_bool(false);
     }
 }
 
 /// Copies text to the clipboard. Returns whether that worked.
 pub(super) async fn copy_to_clipboard(text: String) -> bool {
-    let write = || {
+    let start_write = || {
         let clipboard = js_sys::Reflect::get(&window()?.navigator(), &"clipboard".into()).ok()?;
-        let write = js_sys::Reflect::get(&clipboard, &"writeText".into()).ok()?;
-        let promise = write.dyn_into::<js_sys::Function>().ok()?.call1(&clipboard, &text.into()).ok()?;
+        let write_text = js_sys::Reflect::get(&clipboard, &"writeText".into()).ok()?;
+        let promise = write_text.dyn_into::<js_sys::Function>().ok()?.call1(&clipboard, &text.into()).ok()?;
         promise.dyn_into::<js_sys::Promise>().ok()
     };
-    match write() {
+    match start_write() {
         Some(promise) => wasm_bindgen_futures::JsFuture::from(promise).await.is_ok(),
         None => false,
     }
@@ -74,9 +74,9 @@ pub(super) async fn copy_to_clipboard(text: String) -> bool {
 /// The page's URL without its query and hash.
 pub(super) fn base_url() -> String {
     let location = window().map(|window| window.location());
-    let part = |part: Option<Result<String, JsValue>>| part.and_then(Result::ok).unwrap_or_default();
-    let origin = part(location.as_ref().map(|location| location.origin()));
-    origin + &part(location.as_ref().map(|location| location.pathname()))
+    let or_empty = |part: Option<Result<String, JsValue>>| part.and_then(Result::ok).unwrap_or_default();
+    let origin = or_empty(location.as_ref().map(|location| location.origin()));
+    origin + &or_empty(location.as_ref().map(|location| location.pathname()))
 }
 
 /// The URL of the page's directory, with a trailing slash.
@@ -160,7 +160,8 @@ pub(super) fn standalone_url() -> String {
     format!("{path}#{route}{separator}{params}")
 }
 
-pub(super) fn is_hidden() -> bool {
+/// Whether the browser tab is hidden.
+pub(super) fn is_tab_hidden() -> bool {
     let document = window().and_then(|window| window.document());
     document.is_some_and(|document| document.visibility_state() == web_sys::VisibilityState::Hidden)
 }
@@ -174,8 +175,7 @@ pub(super) fn prefers_reduced_motion() -> bool {
     matches_media("(prefers-reduced-motion: reduce)")
 }
 
-/// Whether the dark theme is on.
-pub(super) fn is_dark() -> bool {
+pub(super) fn is_dark_theme() -> bool {
     let root = window().and_then(|window| window.document()?.document_element());
     root.is_some_and(|root| root.get_attribute("data-theme").as_deref() == Some("dark"))
 }
@@ -191,41 +191,41 @@ pub(super) fn pixel_ratio() -> f64 {
 }
 
 /// Saves text as a file.
-pub(super) fn download(name: &str, text: &str, mime_type: &str) {
+pub(super) fn download(file_name: &str, text: &str, mime_type: &str) {
     let options = BlobPropertyBag::new();
     options.set_type(mime_type);
     let parts = js_sys::Array::of1(&text.into());
     if let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) {
-        download_blob(name, &blob);
+        download_blob(file_name, &blob);
     }
 }
 
-/// A detached canvas with `ratio` pixels per CSS pixel.
-pub(super) fn new_canvas(width: f64, height: f64, ratio: f64) -> Option<HtmlCanvasElement> {
+/// A canvas that isn't attached to the document, with `pixel_ratio` pixels per CSS pixel.
+pub(super) fn new_canvas(width: f64, height: f64, pixel_ratio: f64) -> Option<HtmlCanvasElement> {
     let canvas: HtmlCanvasElement = window()?.document()?.create_element("canvas").ok()?.dyn_into().ok()?;
-    canvas.set_width((width * ratio) as u32);
-    canvas.set_height((height * ratio) as u32);
+    canvas.set_width((width * pixel_ratio) as u32);
+    canvas.set_height((height * pixel_ratio) as u32);
     Some(canvas)
 }
 
 /// Saves a canvas as PNG.
-pub(super) fn save_canvas(canvas: &HtmlCanvasElement, name: String, on_saved: impl FnOnce(&str) + 'static) {
+pub(super) fn save_canvas(canvas: &HtmlCanvasElement, file_name: String, on_saved: impl FnOnce(&str) + 'static) {
     let save = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
-            download_blob(&name, &blob);
-            on_saved(&name);
+            download_blob(&file_name, &blob);
+            on_saved(&file_name);
         }
     });
     let _ = canvas.to_blob(save.unchecked_ref());
 }
 
 /// Saves bytes as a file.
-pub(super) fn download_blob(name: &str, blob: &Blob) {
+pub(super) fn download_blob(file_name: &str, blob: &Blob) {
     let save = || {
         let url = Url::create_object_url_with_blob(blob).ok()?;
         let link = window()?.document()?.create_element("a").ok()?.dyn_into::<HtmlElement>().ok()?;
         link.set_attribute("href", &url).ok()?;
-        link.set_attribute("download", name).ok()?;
+        link.set_attribute("download", file_name).ok()?;
         link.click();
         Url::revoke_object_url(&url).ok()
     };

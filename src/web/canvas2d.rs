@@ -37,10 +37,10 @@ pub(super) fn draw(
     }
     context.set_global_alpha(1.0);
     context.set_text_baseline("middle");
-    let mut font = (0.0, false, false);
+    let mut current_font = (0.0, false, false);
     for (label, text) in scene.labels() {
-        if font != (label.size, label.strong, label.mono) {
-            font = (label.size, label.strong, label.mono);
+        if current_font != (label.size, label.strong, label.mono) {
+            current_font = (label.size, label.strong, label.mono);
             let weight = if label.strong { 600 } else { 400 };
             let family = if label.mono { MONO_FONT_FAMILY } else { FONT_FAMILY };
             context.set_font(&format!("{weight} {}px {family}", label.size));

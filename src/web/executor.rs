@@ -36,12 +36,13 @@ thread_local! {
 pub(super) fn install() {
     let _ = Executor::init_custom_executor(ScopedExecutor);
     let Some(window) = browser::window() else { return };
-    let listener = Closure::<dyn Fn(Event)>::new(defer).into_js_value();
+    let listener = Closure::<dyn Fn(Event)>::new(defer_if_in_task).into_js_value();
     for name in DEFERRED_EVENTS {
         let _ = window.add_event_listener_with_callback_and_bool(name, listener.unchecked_ref(), true);
     }
 }
 
+/// An executor that ends each task when its reactive owner is disposed.
 struct ScopedExecutor;
 
 impl CustomExecutor for ScopedExecutor {
@@ -83,7 +84,8 @@ impl DeferredEvent {
     }
 }
 
-fn defer(event: Event) {
+/// Intercepts an event that fires while a task is running, and queues it for dispatch after the task.
+fn defer_if_in_task(event: Event) {
     DEFERRED.with_borrow_mut(|deferred| {
         let Some(deferred) = deferred else { return };
         event.stop_propagation();

@@ -29,7 +29,7 @@ use web_sys::HtmlElement;
 /// instead.
 pub fn start() {
     if browser::window().is_none() {
-        return worker::serve();
+        return worker::handle_messages();
     }
     let mount_point =
         browser::element("application").and_then(|mount_point| mount_point.dyn_into::<HtmlElement>().ok());

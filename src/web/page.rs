@@ -10,7 +10,7 @@ use super::browser;
 pub(super) struct PageContext {
     /// Whether the application is embedded in another page.
     pub(super) is_embedded: bool,
-    /// Announcements for screen readers.
+    /// The latest status message, which screen readers announce.
     pub(super) announcement: RwSignal<String>,
     /// Whether the dark theme is on.
     pub(super) is_dark: RwSignal<bool>,
@@ -21,19 +21,20 @@ impl PageContext {
         Self {
             is_embedded: browser::is_embedded(),
             announcement: RwSignal::default(),
-            is_dark: RwSignal::new(browser::is_dark()),
+            is_dark: RwSignal::new(browser::is_dark_theme()),
         }
     }
 
-    /// Copies text and announces the result. `fallback_hint` says what to do if the browser refuses.
-    pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
+    /// Copies text to the clipboard, and announces the result. `fallback_hint` tells the user what to do if
+    /// the browser blocks copying.
+    pub(super) fn copy_to_clipboard(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
             let message = if browser::copy_to_clipboard(text).await {
                 "Copied".to_owned()
             } else {
                 format!("The browser blocked copying. {fallback_hint}")
             };
-            // Screen readers would not announce the same text twice.
+            // Clear the message first, because screen readers don't announce unchanged text.
             self.announcement.set(String::new());
             request_animation_frame(move || self.announcement.set(message));
         });
@@ -41,7 +42,7 @@ impl PageContext {
 }
 
 /// Listens to a window event for the lifetime of the reactive owner.
-pub(super) fn listen<E>(event: E, handler: impl Fn(E::EventType) + 'static)
+pub(super) fn listen_on_window<E>(event: E, handler: impl Fn(E::EventType) + 'static)
 where
     E: EventDescriptor + 'static,
     E::EventType: JsCast,
@@ -50,7 +51,6 @@ where
     on_cleanup(move || listener.remove());
 }
 
-/// Whether the drag contains files.
-pub(super) fn carries_files(event: &DragEvent) -> bool {
+pub(super) fn drag_has_files(event: &DragEvent) -> bool {
     event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
 }

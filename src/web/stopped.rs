@@ -11,11 +11,12 @@ use crate::simulator::Branch;
 use crate::simulator::share::Permalink;
 
 thread_local! {
-    /// A dropped handle leaves `None` in its slot, so that the other indices stay valid.
-    static SLOTS: RefCell<Vec<Option<Slot>>> = const { RefCell::new(Vec::new()) };
+    /// The slot of every registered `RecoveryPoint`. Dropping one leaves `None` in its place, so that the
+    /// other indices stay valid.
+    static SLOTS: RefCell<Vec<Option<RecoverySlot>>> = const { RefCell::new(Vec::new()) };
 }
 
-struct Slot {
+struct RecoverySlot {
     target: EventTarget,
     /// The version of the run, and a permalink to the last frame that was drawn.
     last_drawn: Option<(u64, Permalink)>,
@@ -29,22 +30,22 @@ impl RecoveryPoint {
     /// Allocates an empty slot for the element `target`.
     pub(super) fn register(target: EventTarget) -> Self {
         SLOTS.with_borrow_mut(|slots| {
-            slots.push(Some(Slot { target, last_drawn: None }));
+            slots.push(Some(RecoverySlot { target, last_drawn: None }));
             Self(slots.len() - 1)
         })
     }
 
-    /// Stores a permalink to the current time of `run`. Call this only after that frame has been drawn, or a
-    /// run restored from the link might hit the same panic. `version` changes whenever anything but the time
-    /// has changed.
-    pub(super) fn update(&self, version: u64, run: &Branch) {
+    /// Stores a permalink to the current time of `branch`. Call this only after that frame has been drawn, or
+    /// a run restored from the link might hit the same panic. `version` must change whenever anything but the
+    /// time has changed.
+    pub(super) fn update(&self, version: u64, branch: &Branch) {
         SLOTS.with_borrow_mut(|slots| {
             let Some(Some(slot)) = slots.get_mut(self.0) else { return };
             match &mut slot.last_drawn {
-                Some((stored_version, permalink)) if *stored_version == version => permalink.at = run.now(),
+                Some((stored_version, permalink)) if *stored_version == version => permalink.at = branch.now(),
                 last_drawn => {
                     *last_drawn =
-                        Some((version, Permalink { at: run.now(), ..Permalink::new(run.scenario()) }))
+                        Some((version, Permalink { at: branch.now(), ..Permalink::new(branch.scenario()) }))
                 }
             }
         });
@@ -62,24 +63,24 @@ impl Drop for RecoveryPoint {
 pub fn install_panic_hook(event_name: &'static str) {
     std::panic::set_hook(Box::new(move |panic| {
         console_error_panic_hook::hook(panic);
-        emit_links(event_name);
+        dispatch_recovery_links(event_name);
     }));
     // An exception from a browser API isn't a panic, but also aborts the WASM module mid-call. The host
     // page's JavaScript detects the exception, and requests the links with the event `<event_name>?`.
     if let Some(window) = browser::window() {
-        let on_request = Closure::<dyn Fn()>::new(move || emit_links(event_name));
+        let on_request = Closure::<dyn Fn()>::new(move || dispatch_recovery_links(event_name));
         let _ = window
             .add_event_listener_with_callback(&format!("{event_name}?"), on_request.as_ref().unchecked_ref());
         on_request.forget();
     }
 }
 
-fn emit_links(event_name: &str) {
+fn dispatch_recovery_links(event_name: &str) {
     let links = js_sys::Map::new();
     SLOTS.with(|slots| {
         // If the WASM module aborted while the slots were mutably borrowed, they can't be read.
         for slot in slots.try_borrow().iter().flat_map(|slots| slots.iter()).flatten() {
-            if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_link()) {
+            if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_query_string()) {
                 links.set(&slot.target, &link.into());
             }
         }

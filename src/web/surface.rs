@@ -9,7 +9,7 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette;
 use crate::draw::scene::Scene;
 
-/// Marks a canvas on which nothing has been drawn.
+/// The attribute that marks a canvas on which nothing has been drawn yet.
 const BLANK_ATTRIBUTE: &str = "data-blank";
 
 pub(super) struct Surface {
@@ -19,8 +19,8 @@ pub(super) struct Surface {
     colours: Vec<String>,
     size: Size,
     scene: Scene,
-    /// The pixels of the scene's image.
-    buffer: Vec<u8>,
+    /// A reusable buffer for the pixels of the scene's bitmap image.
+    pixel_buffer: Vec<u8>,
     /// Records the duration of each frame in milliseconds, if the URL has `bench=1`.
     frame_times: Option<js_sys::Array>,
 }
@@ -39,7 +39,7 @@ impl Surface {
             colours: Vec::new(),
             size: Size::default(),
             scene: Scene::default(),
-            buffer: Vec::new(),
+            pixel_buffer: Vec::new(),
             frame_times: browser::frame_time_recorder("__ringside_frames"),
         };
         surface.load_theme_colours();
@@ -50,7 +50,7 @@ impl Surface {
         self.set_colours(theme_colours());
     }
 
-    /// `colours` has one CSS colour per `Role`.
+    /// Sets the palette. `colours` has one CSS colour per `Role`.
     pub(super) fn set_colours(&mut self, colours: Vec<String>) {
         self.colours = colours;
     }
@@ -58,31 +58,31 @@ impl Surface {
     /// Resizes the canvas to match its element. Returns `None` if the element is hidden or too small to draw
     /// on.
     pub(super) fn fit_to_element(&mut self) -> Option<Size> {
-        let area = self.canvas.get_bounding_client_rect();
-        let size = Size { width: area.width(), height: area.height() };
-        let ratio = browser::pixel_ratio();
+        let rect = self.canvas.get_bounding_client_rect();
+        let size = Size { width: rect.width(), height: rect.height() };
+        let pixel_ratio = browser::pixel_ratio();
         if size.width < 8.0 || size.height < 8.0 {
             return None;
         }
-        if size != self.size || ratio != self.scene.pixel_ratio {
-            (self.size, self.scene.pixel_ratio) = (size, ratio);
-            self.canvas.set_width((size.width * ratio).round() as u32);
-            self.canvas.set_height((size.height * ratio).round() as u32);
+        if size != self.size || pixel_ratio != self.scene.pixel_ratio {
+            (self.size, self.scene.pixel_ratio) = (size, pixel_ratio);
+            self.canvas.set_width((size.width * pixel_ratio).round() as u32);
+            self.canvas.set_height((size.height * pixel_ratio).round() as u32);
         }
         Some(size)
     }
 
     /// Calls `build_scene` to populate the scene, then draws the scene on the canvas.
     pub(super) fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
-        let start = self.frame_times.as_ref().map(|_| browser::performance_now());
+        let started_at = self.frame_times.as_ref().map(|_| browser::performance_now());
         build_scene(&mut self.scene);
         let Size { width, height } = self.size;
-        canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.buffer, width, height);
+        canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.pixel_buffer, width, height);
         if std::mem::take(&mut self.is_blank) {
             let _ = self.canvas.remove_attribute(BLANK_ATTRIBUTE);
         }
-        if let (Some(frame_times), Some(start)) = (&self.frame_times, start) {
-            frame_times.push(&JsValue::from_f64(browser::performance_now() - start));
+        if let (Some(frame_times), Some(started_at)) = (&self.frame_times, started_at) {
+            frame_times.push(&JsValue::from_f64(browser::performance_now() - started_at));
         }
     }
 }
@@ -100,7 +100,8 @@ pub(super) fn capture_pointer(event: &PointerEvent) {
     }
 }
 
-/// Calls `on_resize` with the initial size and on every resize, until the reactive owner is cleaned up.
+/// Calls `on_resize` once at first and then whenever the canvas is resized, until the reactive owner is
+/// cleaned up.
 pub(super) fn watch_size(canvas: &HtmlCanvasElement, on_resize: impl FnMut() + 'static) {
     let on_resize = Closure::<dyn FnMut()>::new(on_resize);
     if let Ok(observer) = ResizeObserver::new(on_resize.as_ref().unchecked_ref()) {
@@ -117,5 +118,5 @@ pub(super) fn watch_size(canvas: &HtmlCanvasElement, on_resize: impl FnMut() + '
 
 /// The CSS colour of every `Role` in the current theme.
 pub(super) fn theme_colours() -> Vec<String> {
-    palette::theme_colours(browser::is_dark())
+    palette::theme_colours(browser::is_dark_theme())
 }

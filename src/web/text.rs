@@ -4,8 +4,9 @@ use leptos::prelude::*;
 
 use crate::base::markdown::{TextSpan, parse_spans};
 
-/// Renders text between backticks as code, and keeps short hyphenated names such as `ingester-0` on one line.
-pub(super) fn prose_nowrap(text: &str) -> impl IntoView + use<> {
+/// Renders prose: text between backticks becomes `<code>`, and short hyphenated names such as `ingester-0`
+/// don't wrap.
+pub(super) fn render_prose(text: &str) -> impl IntoView + use<> {
     // Longer names must be allowed to wrap, because they may be wider than a phone's screen.
     const MAX_NOWRAP_BYTES: usize = 24;
     let render_word = |word: &str| {

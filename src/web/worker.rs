@@ -9,7 +9,7 @@ use super::doctor::logs::worker;
 use crate::whatif;
 
 /// Handles messages from the main thread. Does nothing outside a worker.
-pub(super) fn serve() {
+pub(super) fn handle_messages() {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else { return };
     let reply_scope = scope.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {

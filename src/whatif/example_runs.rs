@@ -17,59 +17,60 @@ const MAX_LINK_LEN: usize = 2048;
 /// The cluster that a permalink simulates. Its pods are called `loki-0`, `loki-1` and so on.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LinkedCluster {
-    pub ingesters: usize,
+    pub ingester_count: usize,
     pub replication_factor: usize,
-    /// The number of zones. Ingesters are assigned to them round-robin.
-    pub zones: usize,
+    /// Ingesters are assigned to the zones round-robin.
+    pub zone_count: usize,
     pub is_zone_aware: bool,
     pub streams_per_push: usize,
 }
 
 impl LinkedCluster {
-    /// A link to a simulation that kills each of `lost`, two seconds apart. An item is a pod's name or
+    /// A link to a simulation that kills each item of `lost`, two seconds apart. An item is a pod's name or
     /// `zone:NAME`.
     pub(super) fn loss_link(self, title: &str, lost: &[String]) -> Option<String> {
-        let kill = |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
-        let zones: Vec<_> = (0..self.zones).map(|zone| format!("zone-{zone}")).collect();
+        let kill_step = |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
+        let zones: Vec<_> = (0..self.zone_count).map(|zone| format!("zone-{zone}")).collect();
         let options = json!({
-            "groups": [{ "name": "loki", "count": self.ingesters, "zones": zones }],
+            "groups": [{ "name": "loki", "count": self.ingester_count, "zones": zones }],
             "replication_factor": self.replication_factor,
             "zone_awareness_enabled": self.is_zone_aware,
             // The workload needs at least as many streams as one push has.
             "workload": { "streams": self.streams_per_push.max(100), "streams_per_push": self.streams_per_push },
             "lifecycler": { "num_tokens": 16 },
         });
-        let steps: Vec<_> = lost.iter().enumerate().map(kill).collect();
+        let steps: Vec<_> = lost.iter().enumerate().map(kill_step).collect();
         steps_link(title, options, &steps, 2 * lost.len() as u64 + 5)
     }
 }
 
 /// A link to a simulation with the given options and steps. Each step is an action with its offset in seconds
-/// from `FIRST_STEP_AT`. The link opens `after_secs` seconds after `FIRST_STEP_AT`.
+/// from `FIRST_STEP_AT`. The link opens the simulator `open_after_secs` seconds after `FIRST_STEP_AT`.
 pub(super) fn steps_link(
     title: &str,
     mut options: Value,
     steps: &[(u64, Value)],
-    after_secs: u64,
+    open_after_secs: u64,
 ) -> Option<String> {
     let start_secs = FIRST_STEP_AT.as_secs();
     let start_workload = json!({ "workload": { "pushes_per_second": 5, "queries_per_second": 2 } });
-    let step = |(at, action): (u64, &Value)| json!({ "at": format!("{at}s"), "do": action });
+    let step_json = |(at, action): (u64, &Value)| json!({ "at": format!("{at}s"), "do": action });
     let shifted_steps = steps.iter().map(|(at, action)| (start_secs + at, action));
-    // Killed pods stay down.
+    // A backoff of 0 disables automatic restarts, so that killed pods stay down.
     options["deployment"] = json!({ "restart_backoff": "0s" });
     let scenario = json!({
         "name": "what-if",
         "title": title,
-        "until": format!("{}s", start_secs + after_secs + 60),
+        "until": format!("{}s", start_secs + open_after_secs + 60),
         "options": options,
-        "steps": std::iter::once((40, &start_workload)).chain(shifted_steps).map(step).collect::<Vec<_>>(),
+        "steps": std::iter::once((40, &start_workload)).chain(shifted_steps).map(step_json).collect::<Vec<_>>(),
     });
-    scenario_link(Scenario::from_value(&scenario).ok()?, start_secs + after_secs)
+    scenario_link(Scenario::from_value(&scenario).ok()?, start_secs + open_after_secs)
 }
 
 /// A link to the first run in which a request failed, just after the failure. If none failed, the link opens
-/// the first run at `fallback_secs`.
+/// the first run at `fallback_secs`. The third measurement of each run must be the time of its first failure
+/// in seconds after `FIRST_STEP_AT`, or negative if there was none.
 pub(super) fn first_failure_link(
     query: &WhatIfQuery,
     scenario: Scenario,
@@ -77,13 +78,13 @@ pub(super) fn first_failure_link(
     fallback_secs: u64,
 ) -> Option<String> {
     let failed_run = runs.iter().enumerate().find(|(_, run)| run[2] >= 0.0);
-    let (run, at) = failed_run
-        .map_or((0, fallback_secs), |(run, sample)| (run, FIRST_STEP_AT.as_secs() + sample[2] as u64 + 2));
-    scenario_link(Scenario { seed: query.seed.wrapping_add(run as u64), ..scenario }, at)
+    let (run_index, at_secs) = failed_run
+        .map_or((0, fallback_secs), |(run_index, sample)| (run_index, FIRST_STEP_AT.as_secs() + sample[2] as u64 + 2));
+    scenario_link(Scenario { seed: query.seed.wrapping_add(run_index as u64), ..scenario }, at_secs)
 }
 
 /// The query string of a link that opens `scenario` at `seconds` after its start.
 fn scenario_link(scenario: Scenario, seconds: u64) -> Option<String> {
     let at = Instant::START + Duration::from_secs(seconds);
-    Permalink { at, ..Permalink::new(scenario) }.to_link().ok().filter(|link| link.len() <= MAX_LINK_LEN)
+    Permalink { at, ..Permalink::new(scenario) }.to_query_string().ok().filter(|link| link.len() <= MAX_LINK_LEN)
 }

@@ -53,7 +53,7 @@ pub struct Question {
     pub name: &'static str,
     /// The text after "What if": `I lose ingesters?`
     pub title: &'static str,
-    /// The question's input parameters.
+    /// The question's parameters.
     pub knobs: &'static [Parameter],
     /// The default number of runs for each point; 0 if the answer is computed exactly.
     pub runs: u32,
@@ -67,7 +67,7 @@ const DEFAULT_REPLICATION_FACTOR: usize = 3;
 /// The raw results for one data point: one list of measurements per run.
 pub type Samples = Vec<Vec<f64>>;
 
-/// The simulation behind one point of the axis.
+/// The simulation that computes one data point of the answer.
 #[derive(Debug)]
 pub struct WhatIfJob {
     kind: JobKind,
@@ -91,7 +91,7 @@ pub struct WhatIfAnswer {
     pub detail: String,
     /// One line on how the numbers were obtained.
     pub method: String,
-    /// The name of the parameter that varies from point to point.
+    /// The name of the parameter that varies along the chart's horizontal axis.
     pub axis: &'static str,
     /// The display label of the axis, with its unit.
     pub axis_words: &'static str,
@@ -99,9 +99,9 @@ pub struct WhatIfAnswer {
     pub points: Vec<DataPoint>,
     /// The second axis, if two settings vary. `points` is then in row-major order.
     pub grid: Option<SecondAxis>,
-    /// The index of the point that the headline describes.
+    /// The index of the highlighted point, which the headline describes.
     pub marked: usize,
-    /// The name and the display label of each metric in the chart.
+    /// The charted metrics, each as its name and its display label.
     pub charted: &'static [(&'static str, &'static str)],
     /// The unit of the charted metrics.
     pub unit: ChartUnit,
@@ -122,16 +122,16 @@ impl WhatIfAnswer {
     /// Each point with the label of its row, if there is a second axis.
     fn points_with_rows(&self) -> impl Iterator<Item = (&DataPoint, Option<&str>)> {
         let rows = self.grid.as_ref().map_or(&[][..], |grid| &grid.rows);
-        let columns = self.points.len() / rows.len().max(1);
-        let indexed = move |(index, point)| (point, rows.get(index / columns.max(1)).map(String::as_str));
-        self.points.iter().enumerate().map(indexed)
+        let column_count = self.points.len() / rows.len().max(1);
+        let with_row = move |(index, point)| (point, rows.get(index / column_count.max(1)).map(String::as_str));
+        self.points.iter().enumerate().map(with_row)
     }
 }
 
 /// The results for one value on the axis.
 #[derive(Debug, Clone, PartialEq)]
 pub struct DataPoint {
-    /// The value on the axis.
+    /// The parameter value of this point, as shown on the axis.
     pub at: String,
     /// The name and the estimate of each metric.
     pub metrics: Vec<(&'static str, Estimate)>,
@@ -139,8 +139,8 @@ pub struct DataPoint {
 
 impl DataPoint {
     fn estimate(&self, metric: &str) -> Estimate {
-        let found = self.metrics.iter().find(|(name, _)| *name == metric);
-        found.map_or(Estimate::exact(0.0), |(_, estimate)| *estimate)
+        let entry = self.metrics.iter().find(|(name, _)| *name == metric);
+        entry.map_or(Estimate::exact(0.0), |(_, estimate)| *estimate)
     }
 
     fn value(&self, metric: &str) -> f64 {
@@ -148,14 +148,14 @@ impl DataPoint {
     }
 }
 
-/// Builds one point for each value on the axis, from the runs for that value.
+/// Builds one data point for each axis value. `compute_metrics` derives a point's metrics from its runs.
 fn build_points<'v>(
-    values: impl IntoIterator<Item = &'v str>,
+    axis_values: impl IntoIterator<Item = &'v str>,
     samples: &[Samples],
-    metrics: impl Fn(&Samples) -> Vec<(&'static str, Estimate)>,
+    compute_metrics: impl Fn(&Samples) -> Vec<(&'static str, Estimate)>,
 ) -> Vec<DataPoint> {
-    let point = |(label, runs): (&str, &Samples)| DataPoint { at: label.into(), metrics: metrics(runs) };
-    values.into_iter().zip(samples).map(point).collect()
+    let to_point = |(label, runs): (&str, &Samples)| DataPoint { at: label.into(), metrics: compute_metrics(runs) };
+    axis_values.into_iter().zip(samples).map(to_point).collect()
 }
 
 /// An error in a what-if query, or in the simulations that answer it.
@@ -185,9 +185,10 @@ pub enum WhatifError {
     /// The `/ring` response can't be parsed.
     #[error("the ring: {0}")]
     Page(#[from] PageError),
-    /// The named question doesn't support a real ring as its input.
+    /// The named question can't use a real ring as its input.
     #[error("{0} can't start from the ring of a page; lose-ingesters can")]
     NoStart(&'static str),
+    /// No instance of the real ring has tokens, so it isn't the ingester ring.
     #[error(
         "no instance of this ring has tokens, so this is not the ingesters' ring: use the page /ring of an \
          ingester"
@@ -217,8 +218,8 @@ fn question_names() -> String {
     crate::base::text::format_list(&QUESTIONS.map(|question| question.name))
 }
 
-fn describe_parameters(question: &str) -> String {
-    let question = QUESTIONS.iter().find(|candidate| candidate.name == question);
+fn describe_parameters(question_name: &str) -> String {
+    let question = QUESTIONS.iter().find(|candidate| candidate.name == question_name);
     let names = question.into_iter().flat_map(|question| question.knobs).map(|parameter| parameter.name);
     format!("are {}", crate::base::text::format_list(&names.into_iter().collect::<Vec<_>>()))
 }
@@ -241,10 +242,10 @@ impl WhatIfQuery {
         let value = self.question.knobs[index].parse(value)?;
         if let Some(page) = &self.ring {
             // A real ring fixes the number of ingesters. Its zones can only be kept or turned off.
-            let (zones, current) = (page.zones().len().to_string(), &self.values[index]);
+            let (zone_count, current) = (page.zones().len().to_string(), &self.values[index]);
             let allowed = match name {
                 "ingesters" if value != *current => Some(current.clone()),
-                "zones" if !["0", &*zones].contains(&&*value) => Some(format!("0 or {zones}")),
+                "zones" if !["0", &*zone_count].contains(&&*value) => Some(format!("0 or {zone_count}")),
                 _ => None,
             };
             if let Some(allowed) = allowed {
@@ -266,9 +267,9 @@ impl WhatIfQuery {
         if instances.values().all(|instance| instance.tokens.is_empty()) {
             return Err(WhatifError::NoTokens);
         }
-        let zones = page.zones().len();
+        let zone_count = page.zones().len();
         self.ring = None;
-        for (name, value) in [("ingesters", instances.len()), ("zones", zones), ("lost", 1)] {
+        for (name, value) in [("ingesters", instances.len()), ("zones", zone_count), ("lost", 1)] {
             self.set(name, &value.to_string())?;
         }
         self.ring = Some(Arc::new(page));
@@ -280,12 +281,14 @@ impl WhatIfQuery {
         self.question.knobs.iter().zip(self.values.iter().map(String::as_str))
     }
 
-    fn text(&self, name: &str) -> &str {
+    /// The value of the parameter called `name`; empty if the question doesn't have it.
+    fn text_value(&self, name: &str) -> &str {
         self.settings().find(|(parameter, _)| parameter.name == name).map_or("", |(_, value)| value)
     }
 
-    fn number(&self, name: &str) -> usize {
-        self.text(name).parse().unwrap_or_default()
+    /// The value of the parameter called `name` as a number; 0 if it is missing or isn't a number.
+    fn number_value(&self, name: &str) -> usize {
+        self.text_value(name).parse().unwrap_or_default()
     }
 
     /// Returns the values for an axis, and the index of the chosen value among them. The values are the
@@ -295,7 +298,7 @@ impl WhatIfQuery {
             .settings()
             .find(|(parameter, _)| parameter.name == name)
             .map_or(&[][..], |(parameter, _)| parameter.offered);
-        let chosen = self.number(name);
+        let chosen = self.number_value(name);
         let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
         let axis: BTreeSet<usize> = numbers.into_iter().collect();
         (axis.iter().map(ToString::to_string).collect(), axis.range(..chosen).count())

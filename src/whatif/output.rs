@@ -48,19 +48,19 @@ impl WhatIfQuery {
     /// the query that produced it.
     pub fn from_json(text: &str) -> Result<Self, WhatifError> {
         let mut json: Value = serde_json::from_str(text)?;
-        let experiment = json.get_mut("experiment").map(Value::take).unwrap_or(json);
-        serde_json::from_value::<QueryJson>(experiment)?.into_query()
+        let query_json = json.get_mut("experiment").map(Value::take).unwrap_or(json);
+        serde_json::from_value::<QueryJson>(query_json)?.into_query()
     }
 
     /// Parses the URL of a question: `…/whatif/lose-ingesters.html?zones=3`. An unknown or invalid parameter
     /// is an error.
     pub fn from_link(link: &str) -> Result<Self, WhatifError> {
         let link = link.split('#').next().unwrap_or_default();
-        let (path, settings) = link.split_once('?').unwrap_or((link, ""));
+        let (path, query_string) = link.split_once('?').unwrap_or((link, ""));
         let name = path.rsplit('/').next().unwrap_or_default();
         let mut parsed_query = Self::new(name.strip_suffix(".html").unwrap_or(name))?;
         // `embed` and `theme` only control how the web UI looks in an iframe.
-        let settings = query::decode(settings).filter(|(name, _)| !matches!(*name, "embed" | "theme"));
+        let settings = query::decode(query_string).filter(|(name, _)| !matches!(*name, "embed" | "theme"));
         for (name, value) in settings {
             // A value that can't be decoded becomes U+FFFD, which isn't a valid value of any parameter.
             parsed_query.set(name, &value.unwrap_or_else(|| "\u{fffd}".to_owned()))?;
@@ -96,11 +96,11 @@ impl WhatIfAnswer {
             let mut coordinates = Map::from_iter(settings.iter().cloned());
             coordinates.insert(self.axis.to_owned(), number_or_string(&point.at));
             coordinates.extend(row.map(|row| (format!("{}_too", self.axis), number_or_string(row))));
-            let metric = |(name, estimate): &(&str, Estimate)| {
+            let metric_json = |(name, estimate): &(&str, Estimate)| {
                 let Estimate { value, low, high, runs } = estimate;
                 ((*name).to_owned(), json!({ "value": value, "low": low, "high": high, "runs": runs }))
             };
-            json!({ "at": coordinates, "metrics": Map::from_iter(point.metrics.iter().map(metric)) })
+            json!({ "at": coordinates, "metrics": Map::from_iter(point.metrics.iter().map(metric_json)) })
         };
         json!({
             "experiment": query.to_json(),
@@ -111,31 +111,31 @@ impl WhatIfAnswer {
         })
     }
 
-    /// Writes one line for each data point and metric. Numbers are rounded to nine decimals, because later
-    /// digits can change in a JSON round trip.
+    /// Formats the answer as CSV, with one line for each data point and metric. Numbers are rounded to nine
+    /// decimals, because later digits can change in a JSON round trip.
     pub fn to_csv(&self) -> String {
         let second_axis_header =
             if self.grid.is_some() { format!("{}_too,", self.axis) } else { String::new() };
-        let mut out = format!("{},{second_axis_header}metric,value,low,high,runs\n", self.axis);
+        let mut csv = format!("{},{second_axis_header}metric,value,low,high,runs\n", self.axis);
         for (point, row) in self.points_with_rows() {
             let coordinates =
                 std::iter::once(point.at.as_str()).chain(row).map(escape_csv).collect::<Vec<_>>().join(",");
             for (name, Estimate { value, low, high, runs }) in &point.metrics {
                 // Writing to a String cannot fail.
-                let _ = writeln!(out, "{coordinates},{name},{value:.9},{low:.9},{high:.9},{runs}");
+                let _ = writeln!(csv, "{coordinates},{name},{value:.9},{low:.9},{high:.9},{runs}");
             }
         }
-        out
+        csv
     }
 }
 
 /// The fields of a `/ring` response that questions use, in that endpoint's JSON format.
 fn ring_to_json(page: &RingPage) -> Value {
-    let shard = |(id, instance): (&Arc<str>, &InstanceDesc)| {
+    let instance_json = |(id, instance): (&Arc<str>, &InstanceDesc)| {
         let (state, tokens) = (page.shown_state(id), &instance.tokens[..]);
         json!({ "id": **id, "state": state, "zone": *instance.zone, "tokens": tokens })
     };
-    json!({ "shards": page.desc.ingesters.iter().map(shard).collect::<Vec<_>>() })
+    json!({ "shards": page.desc.ingesters.iter().map(instance_json).collect::<Vec<_>>() })
 }
 
 fn number_or_string(value: &str) -> Value {

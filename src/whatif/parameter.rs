@@ -11,7 +11,7 @@ pub struct Parameter {
     pub label: &'static str,
     /// The allowed values.
     pub choice: AllowedValues,
-    /// The values that the web UI suggests. If empty, the web UI offers all allowed values.
+    /// The values that the web UI suggests. If this is empty, the web UI suggests all allowed values.
     pub offered: &'static [&'static str],
     pub default: &'static str,
 }
@@ -41,7 +41,7 @@ pub struct SuggestedValue {
     pub values: &'static str,
 }
 
-/// The whole cluster's ingestion rate in MB/s, for questions about load.
+/// The parameter for the whole cluster's ingestion rate in MB/s, used by the questions about load.
 pub(super) const INGEST_RATE_MB: Parameter =
     Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10")
         .with_suggestions(&["1", "10", "100", "1000"]);
@@ -64,7 +64,7 @@ impl Parameter {
     /// Validates and normalizes a value that the user typed.
     pub(super) fn parse(&self, text: &str) -> Result<String, WhatifError> {
         let text = text.trim();
-        let allowed = match self.choice {
+        let allowed_description = match self.choice {
             AllowedValues::Number(min, max) => {
                 let number = text.parse::<usize>().ok().filter(|number| (min..=max).contains(number));
                 if let Some(number) = number {
@@ -78,6 +78,6 @@ impl Parameter {
             AllowedValues::Text { .. } => format!("at most {MAX_LINK_BYTES} characters"),
         };
         let value = text.chars().take(40).collect();
-        Err(WhatifError::Value { name: self.name.to_owned(), value, allowed })
+        Err(WhatifError::Value { name: self.name.to_owned(), value, allowed: allowed_description })
     }
 }

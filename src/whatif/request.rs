@@ -32,12 +32,17 @@ struct WorkerRequest {
     /// The what-if query.
     #[serde(flatten)]
     experiment: QueryJson,
+    /// The width available for the chart, in pixels.
     width: Option<f64>,
+    /// The index of the job to run, if the request asks for samples.
     job: Option<usize>,
+    /// The index of the first run to execute.
     #[serde(default)]
     from: u32,
+    /// The index after the last run to execute.
     #[serde(default)]
     to: u32,
+    /// The results of all jobs, if the request asks for the answer.
     samples: Option<Vec<Samples>>,
     /// A second request, whose chart is rendered on the same scale for comparison.
     beside: Option<Box<WorkerRequest>>,
@@ -47,11 +52,11 @@ struct WorkerRequest {
 /// file, and is forwarded to `plan::respond`.
 pub fn respond(request: &str) -> String {
     #[derive(Deserialize)]
-    struct PlanMarker {
+    struct PlanRequestProbe {
         #[serde(rename = "plan")]
         _plan: serde::de::IgnoredAny,
     }
-    if serde_json::from_str::<PlanMarker>(request).is_ok() {
+    if serde_json::from_str::<PlanRequestProbe>(request).is_ok() {
         return plan::respond(request);
     }
     let response = match serde_json::from_str(request) {
@@ -64,9 +69,9 @@ pub fn respond(request: &str) -> String {
 fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
     let query = request.experiment.into_query()?;
     let jobs = query.jobs()?;
-    if let Some(job) = request.job {
+    if let Some(job_index) = request.job {
         let runs = request.from..request.to.min(query.runs);
-        let samples = jobs.get(job).map_or_else(|| Ok(Vec::new()), |job| job.run(query.seed, runs))?;
+        let samples = jobs.get(job_index).map_or_else(|| Ok(Vec::new()), |job| job.run(query.seed, runs))?;
         return Ok(json!({ "samples": samples }));
     }
     let Some(answer) = try_build_answer(&query, &jobs, request.samples) else {
@@ -74,8 +79,8 @@ fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
     };
     let width = request.width.unwrap_or(WIDE_CHART.width);
     let mut response = answer.to_web_json(&query, width);
-    if let Some(WorkerRequest { experiment, samples, .. }) = request.beside.map(|beside| *beside) {
-        let query = experiment.into_query()?;
+    if let Some(WorkerRequest { experiment: query_json, samples, .. }) = request.beside.map(|beside| *beside) {
+        let query = query_json.into_query()?;
         if let Some(other) = try_build_answer(&query, &query.jobs()?, samples) {
             let compared = [&other, &answer];
             (response["svg"], response["beside"]) = (
@@ -111,7 +116,7 @@ pub struct AnswerRow<'a> {
 impl WhatIfAnswer {
     /// Renders the chart as SVG in the web UI's colours. `width` is the available width in pixels, which
     /// selects the narrow or the wide chart.
-    pub fn svg(&self, width: f64) -> String {
+    pub fn to_svg(&self, width: f64) -> String {
         self.render_compared(&[self], width)
     }
 
@@ -128,17 +133,18 @@ impl WhatIfAnswer {
 
     /// One row for each point, in the order of `points`.
     pub fn table_rows(&self) -> Vec<AnswerRow<'_>> {
-        let bars = BarChart(self);
+        let bar_chart = BarChart(self);
         let rows = self.points_with_rows().map(|(point, row)| AnswerRow {
             label: row.map_or_else(|| point.at.clone(), |row| format!("{}, {row}", point.at)),
-            tooltip: bars.tooltip(point),
+            tooltip: bar_chart.tooltip(point),
             metrics: &point.metrics,
         });
         rows.collect()
     }
 
-    /// `link` without its instant: the simulation plays from the start, so the user sees the failure happen.
-    pub fn watch_link(&self) -> Option<String> {
+    /// The answer's simulator link without its time, so that the simulation plays from the start and the user
+    /// sees the failure happen.
+    pub fn link_from_start(&self) -> Option<String> {
         self.link.as_deref().map(Permalink::without_instant)
     }
 
@@ -154,11 +160,11 @@ impl WhatIfAnswer {
             "headline": self.headline,
             "detail": self.detail,
             "method": self.method,
-            "svg": self.svg(width),
+            "svg": self.to_svg(width),
             "axis": self.axis_words,
             "rows": self.table_rows().iter().map(row).collect::<Vec<_>>(),
             "marked": self.marked,
-            "link": self.watch_link(),
+            "link": self.link_from_start(),
             "share": self.share_snippets(query),
             "csv": self.to_csv(),
             "json": self.to_json(query),
@@ -182,8 +188,8 @@ mod tests {
             extra_fields.as_object().unwrap().iter().for_each(|(key, value)| request[key] = value.clone());
             send(request)
         };
-        let job_list = send_with(json!({}));
-        assert_eq!(job_list["runs"], 6);
+        let job_info = send_with(json!({}));
+        assert_eq!(job_info["runs"], 6);
         let job_samples = |job: u64, boundaries: &[u64]| {
             let samples = boundaries.windows(2).flat_map(|bounds| {
                 send_with(json!({ "job": job, "from": bounds[0], "to": bounds[1] }))["samples"]
@@ -194,7 +200,7 @@ mod tests {
             samples.into_iter().collect::<Vec<_>>()
         };
         let all_samples = |boundaries: &[u64]| {
-            (0..job_list["jobs"].as_u64().unwrap())
+            (0..job_info["jobs"].as_u64().unwrap())
                 .map(|index| job_samples(index, boundaries))
                 .collect::<Vec<_>>()
         };
@@ -207,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn compared_charts_have_one_scale_and_one_colour_for_a_metric() {
+    fn compared_charts_share_their_scale() {
         let request_with =
             |minutes: &str| json!({ "name": "replication-factor", "settings": { "down_minutes": minutes } });
         let alone = send(request_with("10"));

@@ -10,9 +10,10 @@ use crate::draw::svg::escape_xml;
 /// A placeholder for the site's URL in the snippets. Only the web UI knows the real URL.
 pub const SITE_PLACEHOLDER: &str = "https://ringside.invalid/";
 
-/// The ways to share an answer, as text to paste.
+/// A link to an answer, and snippets that embed the answer in another page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AnswerSnippets {
+    /// The URL of the answer's page.
     pub link: String,
     /// An `<iframe>`.
     pub frame: String,
@@ -25,16 +26,16 @@ pub struct AnswerSnippets {
 impl WhatIfAnswer {
     pub fn share_snippets(&self, whatif_query: &WhatIfQuery) -> AnswerSnippets {
         let name = whatif_query.question.name;
-        let non_empty = whatif_query
+        let settings_to_share = whatif_query
             .settings()
             .filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
-        let settings = query::encode(non_empty.map(|(parameter, value)| (parameter.name, value)));
-        let link = format!("{SITE_PLACEHOLDER}whatif/{name}.html?{settings}");
+        let query_string = query::encode(settings_to_share.map(|(parameter, value)| (parameter.name, value)));
+        let link = format!("{SITE_PLACEHOLDER}whatif/{name}.html?{query_string}");
         // Both values are in pixels. `height` is the iframe's height on a desktop. On a phone, the iframe's
         // height is `phone_height_base` minus the viewport's width, because narrower text needs more lines.
         let (height, phone_height_base) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
-        let (title, escaped_link, escaped_settings) =
-            (escape_xml(&self.headline), escape_xml(&link), escape_xml(&settings));
+        let (title, escaped_link, escaped_query) =
+            (escape_xml(&self.headline), escape_xml(&link), escape_xml(&query_string));
         AnswerSnippets {
             frame: format!(
                 "<iframe src=\"{escaped_link}&amp;embed=1&amp;theme=light\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
@@ -42,7 +43,7 @@ impl WhatIfAnswer {
             ),
             element: format!(
                 "<script type=\"module\" src=\"{SITE_PLACEHOLDER}answer.js\"></script>\n\
-                 <ringside-answer question=\"{name}\" settings=\"{escaped_settings}\"><a href=\"{escaped_link}\">{title}</a></ringside-answer>"
+                 <ringside-answer question=\"{name}\" settings=\"{escaped_query}\"><a href=\"{escaped_link}\">{title}</a></ringside-answer>"
             ),
             picture: format!("[![{}]({name}.svg)]({link})", escape(&self.headline)),
             link,

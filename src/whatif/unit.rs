@@ -11,7 +11,7 @@ pub(super) const MINUTES_PER_MONTH: f64 = 43_200.0;
 /// The unit of a chart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChartUnit {
-    /// From 0 to 1, shown in percent.
+    /// A fraction from 0 to 1, shown as a percentage.
     Share,
     Seconds,
     /// Minutes per month.
@@ -80,7 +80,7 @@ pub(super) fn describe_share(share: f64, singular: &str, plural: &str) -> String
 }
 
 /// Formats a measured or computed number of seconds for use in a sentence.
-pub(super) fn format_long_duration(seconds: f64) -> String {
+pub(super) fn format_duration_prose(seconds: f64) -> String {
     DurationStyle::Decimal.format(Duration::try_from_secs_f64(seconds).unwrap_or_default())
 }
 
@@ -107,7 +107,7 @@ mod tests {
         for (unit, value, text) in cases {
             assert_eq!(unit.format(value).replace('\u{202f}', " "), text);
         }
-        let durations = [1.0, 58.4, 166.0, 3600.0, 130_380.0, 864_000.0].map(format_long_duration);
+        let durations = [1.0, 58.4, 166.0, 3600.0, 130_380.0, 864_000.0].map(format_duration_prose);
         assert_eq!(durations, ["1 second", "58 seconds", "2.8 minutes", "60 minutes", "36 hours", "10 days"]);
     }
 }

@@ -14,17 +14,17 @@ use ringside::sim::experiment::catalog;
 use ringside::simulator::share::Permalink;
 use serde_json::Value;
 
-const PAGES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/pages");
+const PAGES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/pages");
 
-fn cli(arguments: &[&str]) -> Output {
+fn run_cli(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_ringside")).args(arguments).output().unwrap()
 }
 
-fn check(arguments: &[&str]) -> Output {
-    cli(&[&["check"], arguments].concat())
+fn run_check(arguments: &[&str]) -> Output {
+    run_cli(&[&["check"], arguments].concat())
 }
 
-fn stdout(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
@@ -49,9 +49,9 @@ impl Drop for TempFolder {
 }
 
 #[test]
-fn a_dead_ingester_is_named_and_the_exit_status_says_that_something_is_wrong() {
-    let page = format!("{PAGES}/06_killed_after_heartbeat_timeout/loki-1.ring.json.http");
-    let output = check(&[&page, "--json"]);
+fn dead_ingester_is_named_and_exits_1() {
+    let page_path = format!("{PAGES_DIR}/06_killed_after_heartbeat_timeout/loki-1.ring.json.http");
+    let output = run_check(&[&page_path, "--json"]);
     assert_eq!(output.status.code(), Some(1));
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(report["verdict"], "no-spare");
@@ -62,22 +62,22 @@ fn a_dead_ingester_is_named_and_the_exit_status_says_that_something_is_wrong() {
 #[test]
 fn first_step_uses_the_pods_namespace_and_harmless_log_exits_0() {
     let pods = "NAMESPACE NAME READY STATUS RESTARTS AGE\nlogs loki-0 0/1 OOMKilled 3 5d\nlogs loki-1 1/1 Running 0 5d\n";
-    let refuting = "level=warn ts=2026-11-22T10:15:37Z msg=\"Refuting a suspect message (from: loki-1)\"\n\
+    let harmless_log = "level=warn ts=2026-11-22T10:15:37Z msg=\"Refuting a suspect message (from: loki-1)\"\n\
                     level=info ts=2026-11-22T10:25:37Z msg=\"uploading tables\"\n";
     let folder =
-        TempFolder::with_files("first", &[("pods.txt", pods.as_bytes()), ("loki.log", refuting.as_bytes())]);
+        TempFolder::with_files("first", &[("pods.txt", pods.as_bytes()), ("loki.log", harmless_log.as_bytes())]);
     let check_file = |file: &str| {
-        let output = check(&[folder.0.join(file).to_str().unwrap()]);
-        (stdout(&output), output.status.code())
+        let output = run_check(&[folder.0.join(file).to_str().unwrap()]);
+        (stdout_text(&output), output.status.code())
     };
-    let (text, code) = check_file("pods.txt");
+    let (text, exit_code) = check_file("pods.txt");
     assert!(text.contains("kubectl -n logs logs loki-0 --previous"), "{text}");
-    assert_eq!((code, check_file("loki.log").1), (Some(1), Some(0)));
+    assert_eq!((exit_code, check_file("loki.log").1), (Some(1), Some(0)));
 }
 
 #[test]
-fn a_folder_may_hold_anything() {
-    let page = fs::read(format!("{PAGES}/06_healthy/loki-1.ring.json.http")).unwrap();
+fn unusable_files_in_a_folder_are_skipped() {
+    let page = fs::read(format!("{PAGES_DIR}/06_healthy/loki-1.ring.json.http")).unwrap();
     let folder = TempFolder::with_files(
         "anything",
         &[
@@ -86,14 +86,15 @@ fn a_folder_may_hold_anything() {
             ("core", &[0xff, 0xfe, 0, 1]),
         ],
     );
-    let output = check(&[folder.0.to_str().unwrap()]);
-    let text = stdout(&output);
+    let output = run_check(&[folder.0.to_str().unwrap()]);
+    let text = stdout_text(&output);
     assert!(text.contains("All 3 ingesters") && text.contains("notes.yaml"), "{text}");
-    // A file that is named explicitly isn't skipped: Loki wouldn't start with it.
-    let notes = folder.0.join("notes.yaml");
-    let output = check(&[notes.to_str().unwrap()]);
+    // A file that is passed as an argument isn't skipped. It is reported as a config that Loki wouldn't start
+    // with.
+    let notes_path = folder.0.join("notes.yaml");
+    let output = run_check(&[notes_path.to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(stdout(&output).contains("notes.yaml: line "), "{}", stdout(&output));
+    assert!(stdout_text(&output).contains("notes.yaml: line "), "{}", stdout_text(&output));
 }
 
 #[test]
@@ -105,59 +106,59 @@ fn a_file_that_cannot_be_used_does_not_stop_the_others() {
         "beside",
         &[("a.log", log), ("b.yaml", config), ("c.yaml", b"memberlist: 1\nfoo: {{\n")],
     );
-    let path = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
-    let output = check(&[&path("c.yaml"), &path("a.log"), &path("b.yaml")]);
-    let text = stdout(&output);
+    let path_of = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
+    let output = run_check(&[&path_of("c.yaml"), &path_of("a.log"), &path_of("b.yaml")]);
+    let text = stdout_text(&output);
     assert_eq!((output.status.code(), text.matches("First:").count()), (Some(1), 1), "{text}");
     assert!(text.contains("refuses its configuration") && text.contains("b.yaml at line 5"), "{text}");
-    let output = check(&[&path("nothing.yaml"), &path("a.log")]);
+    let output = run_check(&[&path_of("nothing.yaml"), &path_of("a.log")]);
     assert_eq!(output.status.code(), Some(2), "a file that is not there is a slip");
 }
 
 #[test]
 fn contradictions_are_reported_as_in_the_web_ui() {
-    let config = |label: &str| format!("memberlist:\n  join_members: [a]\n  cluster_label: {label}\n");
+    let config_with_label = |label: &str| format!("memberlist:\n  join_members: [a]\n  cluster_label: {label}\n");
     let (page, values) = (
         healthy_pages().remove(0),
         "deploymentMode: SingleBinary\nsingleBinary:\n  replicas: 5\n".to_owned(),
     );
-    let (label_x, label_y) = (config("x"), config("y"));
+    let (config_x, config_y) = (config_with_label("x"), config_with_label("y"));
     let files =
-        [("a.yaml", &label_x), ("b.yaml", &label_y), ("loki-1.http", &page), ("values.yaml", &values)];
+        [("a.yaml", &config_x), ("b.yaml", &config_y), ("loki-1.http", &page), ("values.yaml", &values)];
     let folder = TempFolder::with_files("contradict", &files.map(|(name, text)| (name, text.as_bytes())));
-    let path = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
+    let path_of = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
 
-    let output = check(&[&path("a.yaml"), &path("b.yaml"), "--json"]);
+    let output = run_check(&[&path_of("a.yaml"), &path_of("b.yaml"), "--json"]);
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!((output.status.code(), &report["verdict"]), (Some(1), &Value::from("act")), "{report}");
     assert_eq!(report["findings"][0]["key"], "FILES-LABEL", "{report}");
     assert_eq!(report["compared"][0]["rule"], "FILES-LABEL", "{report}");
 
-    let both = [path("loki-1.http"), path("values.yaml")];
-    let arguments = both.each_ref().map(String::as_str);
+    let paths = [path_of("loki-1.http"), path_of("values.yaml")];
+    let arguments = paths.each_ref().map(String::as_str);
     let report: Value =
-        serde_json::from_slice(&check(&[&arguments[..], &["--json"]].concat()).stdout).unwrap();
+        serde_json::from_slice(&run_check(&[&arguments[..], &["--json"]].concat()).stdout).unwrap();
     assert_eq!(report["compared"][0]["rule"], "RING-COUNT", "{report}");
-    let text = stdout(&check(&arguments));
+    let text = stdout_text(&run_check(&arguments));
     assert!(text.contains(report["compared"][0]["what"].as_str().unwrap()), "{text}");
 }
 
 /// The ring pages of three processes in a healthy cluster, each as `curl -i` prints it.
 fn healthy_pages() -> Vec<String> {
-    let saved = fs::read_to_string(format!("{PAGES}/06_healthy/loki-1.ring.json.http")).unwrap();
-    let response = saved[saved.find("HTTP/1.1 200").unwrap()..].trim_end().to_owned();
+    let capture = fs::read_to_string(format!("{PAGES_DIR}/06_healthy/loki-1.ring.json.http")).unwrap();
+    let response = capture[capture.find("HTTP/1.1 200").unwrap()..].trim_end().to_owned();
     vec![response; 3]
 }
 
 #[test]
 fn an_error_saved_instead_of_a_page_is_a_process_that_is_not_responding() {
-    let refused = b"HTTP/1.1 502 Bad Gateway\r\nDate: x\r\n\r\nno healthy upstream";
+    let error_response = b"HTTP/1.1 502 Bad Gateway\r\nDate: x\r\n\r\nno healthy upstream";
     let folder = TempFolder::with_files(
         "silent",
-        &[("loki-1.http", healthy_pages()[0].as_bytes()), ("loki-2.http", refused), ("loki-3.http", refused)],
+        &[("loki-1.http", healthy_pages()[0].as_bytes()), ("loki-2.http", error_response), ("loki-3.http", error_response)],
     );
-    let output = check(&[folder.0.to_str().unwrap()]);
-    let text = stdout(&output);
+    let output = run_check(&[folder.0.to_str().unwrap()]);
+    let text = stdout_text(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
     assert!(text.lines().nth(1).unwrap().contains("loki-2 and loki-3"), "{text}");
 }
@@ -165,7 +166,7 @@ fn an_error_saved_instead_of_a_page_is_a_process_that_is_not_responding() {
 #[test]
 fn concatenated_pages_count_as_several_processes() {
     let folder = TempFolder::with_files("pasted", &[("all.txt", healthy_pages().join("").as_bytes())]);
-    let text = stdout(&check(&[folder.0.join("all.txt").to_str().unwrap()]));
+    let text = stdout_text(&run_check(&[folder.0.join("all.txt").to_str().unwrap()]));
     assert!(text.contains("all, all (2) and all (3)"), "{text}");
 }
 
@@ -179,18 +180,18 @@ fn an_archive_is_read_like_a_folder() {
         archive.append_data(&mut header, name, text.as_bytes()).unwrap();
     }
     let folder = TempFolder::with_files("archive", &[("ticket.tar", &archive.into_inner().unwrap())]);
-    let text = stdout(&check(&[folder.0.join("ticket.tar").to_str().unwrap()]));
+    let text = stdout_text(&run_check(&[folder.0.join("ticket.tar").to_str().unwrap()]));
     assert!(text.contains("1 log and the ring page of loki-1"), "{text}");
-    let text = stdout(&cli(&["decode", folder.0.join("ticket.tar").to_str().unwrap()]));
+    let text = stdout_text(&run_cli(&["decode", folder.0.join("ticket.tar").to_str().unwrap()]));
     assert!(text.contains("1 line: 1 recognised") && text.contains("CHECK"), "{text}");
 }
 
 /// Encodes a text as UTF-16, as PowerShell writes it.
-fn utf16(text: &str) -> Vec<u8> {
+fn encode_utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().flat_map(u16::to_le_bytes).collect()
 }
 
-fn gzipped(text: &str) -> Vec<u8> {
+fn gzip(text: &str) -> Vec<u8> {
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     encoder.write_all(text.as_bytes()).unwrap();
     encoder.finish().unwrap()
@@ -200,23 +201,23 @@ fn gzipped(text: &str) -> Vec<u8> {
 fn page_gives_the_same_output_in_any_encoding() {
     let page = healthy_pages()[0].split_once("\n\n").unwrap().1.to_owned();
     let (quotes, with_nbsp) = (["“", "”"], page.replace("\":", "\":\u{a0}"));
-    let curly = with_nbsp
+    let with_curly_quotes = with_nbsp
         .split('"')
         .enumerate()
         .map(|(index, part)| format!("{}{part}", if index > 0 { quotes[(index + 1) % 2] } else { "" }));
     let encodings: [(&str, Vec<u8>); 6] = [
         ("as it is", page.clone().into()),
-        ("PowerShell", utf16(&format!("\u{feff}{page}\r\n"))),
-        ("PowerShell, appended", utf16(&page)),
+        ("PowerShell", encode_utf16(&format!("\u{feff}{page}\r\n"))),
+        ("PowerShell, appended", encode_utf16(&page)),
         ("Notepad", format!("\u{feff}{page}\r\n").into()),
-        ("compressed", gzipped(&page)),
-        ("a chat", curly.collect::<String>().into()),
+        ("compressed", gzip(&page)),
+        ("a chat", with_curly_quotes.collect::<String>().into()),
     ];
     let mut outputs = Vec::new();
     for (label, bytes) in &encodings {
         let folder = TempFolder::with_files("ways", &[("loki-1.json", bytes)]);
         let path = folder.0.join("loki-1.json").to_str().unwrap().to_owned();
-        outputs.push([stdout(&check(&[&path])), stdout(&cli(&["ring", &path]))]);
+        outputs.push([stdout_text(&run_check(&[&path])), stdout_text(&run_cli(&["ring", &path]))]);
         assert!(
             outputs[0][0].contains("ACTIVE") && outputs.last() == outputs.first(),
             "{label}: {outputs:#?}"
@@ -229,19 +230,19 @@ fn unreadable_input_is_never_reported_as_a_clean_log() {
     let page = healthy_pages()[0].split_once("\n\n").unwrap().1.to_owned();
     let browser_table = "Ring Status\nCurrent time: 2026-12-02 00:00:10.8 +0000 UTC\n\nInstance ID\tState\tAddress\tLast Heartbeat\tTokens\n\
                  loki-1\tACTIVE\t10.0.0.1:9095\t2s ago (00:00:08)\t128\n";
-    let query = r#"{"status":"success","data":{"resultType":"vector","result":[]}}"#;
+    let prometheus_response = r#"{"status":"success","data":{"resultType":"vector","result":[]}}"#;
     for (name, bytes, expected) in [
         ("shown.txt", browser_table.as_bytes(), "click \"Show Tokens\""),
         ("cut.json", &page.as_bytes()[..900], "the JSON is cut off at line 1"),
         ("empty.log", b"", "there is no text in it"),
         ("shot.png", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "this is a PNG picture"),
-        ("query.json", query.as_bytes(), "the answer to a Prometheus query"),
+        ("query.json", prometheus_response.as_bytes(), "the answer to a Prometheus query"),
     ] {
         let folder = TempFolder::with_files("unread", &[(name, bytes)]);
         let path = folder.0.join(name).to_str().unwrap().to_owned();
         for (command, expected) in [("check", expected), ("decode", expected), ("decode --json", "")] {
             let arguments: Vec<_> = command.split(' ').chain([&*path]).collect();
-            let output = cli(&arguments);
+            let output = run_cli(&arguments);
             let error = String::from_utf8(output.stderr.clone()).unwrap();
             // A log can be empty in a quiet hour, so scripts that decode it must not fail.
             let status = if name == "empty.log" && command != "check" { 0 } else { 2 };
@@ -252,31 +253,31 @@ fn unreadable_input_is_never_reported_as_a_clean_log() {
 }
 
 #[test]
-fn files_from_the_web_ui_open_or_name_the_right_command() {
+fn exported_files_are_accepted_or_the_right_command_is_suggested() {
     let scenario = Scenario { seed: 9, ..catalog::find("healthy-3").unwrap() };
-    let shared = Permalink::new(scenario).to_file();
+    let permalink_file = Permalink::new(scenario).to_file();
     let mut history = SourceHistory::default();
     let page = ring::parse(&healthy_pages()[0]).unwrap();
     history.record(page.now.unwrap(), &page, Duration::from_secs(30));
-    let recording = recording::to_json(&[("loki-1", "http://loki-1:3100/ring", &history)]);
-    let whatif = stdout(&cli(&["whatif", "lose-ingesters", "--json"]));
-    let files = [("run.json", &*shared), ("recording.json", &recording), ("whatif.json", &whatif)];
+    let recording_json = recording::to_json(&[("loki-1", "http://loki-1:3100/ring", &history)]);
+    let whatif_json = stdout_text(&run_cli(&["whatif", "lose-ingesters", "--json"]));
+    let files = [("run.json", &*permalink_file), ("recording.json", &recording_json), ("whatif.json", &whatif_json)];
     let folder = TempFolder::with_files("saved", &files.map(|(name, text)| (name, text.as_bytes())));
-    let path = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
-    let [run, recording, whatif] = files.map(|(name, _)| path(name));
+    let path_of = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
+    let [run_path, recording_path, whatif_path] = files.map(|(name, _)| path_of(name));
 
-    assert!(stdout(&cli(&["run", &run, "--until", "20s"])).contains("(seed 9)"));
-    assert!(stdout(&check(&[&recording])).contains("ACTIVE"));
-    assert!(stdout(&cli(&["ring", &recording])).contains("loki-3"));
-    assert_eq!(cli(&["whatif", &whatif]).status.code(), Some(0));
+    assert!(stdout_text(&run_cli(&["run", &run_path, "--until", "20s"])).contains("(seed 9)"));
+    assert!(stdout_text(&run_check(&[&recording_path])).contains("ACTIVE"));
+    assert!(stdout_text(&run_cli(&["ring", &recording_path])).contains("loki-3"));
+    assert_eq!(run_cli(&["whatif", &whatif_path]).status.code(), Some(0));
     for (command, file, hint) in [
-        ("check", &run, "`ringside run`"),
-        ("ring", &run, "`ringside run`"),
-        ("config", &whatif, "`ringside whatif`"),
-        ("run", &recording, "`ringside check`"),
-        ("whatif", &run, "`ringside run`"),
+        ("check", &run_path, "`ringside run`"),
+        ("ring", &run_path, "`ringside run`"),
+        ("config", &whatif_path, "`ringside whatif`"),
+        ("run", &recording_path, "`ringside check`"),
+        ("whatif", &run_path, "`ringside run`"),
     ] {
-        let output = cli(&[command, file]);
+        let output = run_cli(&[command, file]);
         let error = String::from_utf8(output.stderr).unwrap();
         assert!(output.status.code() == Some(2) && error.contains(hint), "{command} {file}: {error}");
     }
@@ -297,12 +298,12 @@ fn live_check_queries_readiness_and_lists_missing_pages() {
                 _ => continue,
             };
             let status = if body.starts_with('{') { "200 OK" } else { "503 Service Unavailable" };
-            let head =
+            let response_head =
                 format!("HTTP/1.1 {status}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n", body.len());
-            stream.write_all((head + &body).as_bytes()).unwrap();
+            stream.write_all((response_head + &body).as_bytes()).unwrap();
         }
     });
-    let text = stdout(&check(&[&address]));
+    let text = stdout_text(&run_check(&[&address]));
     assert!(text.contains(&address["http://".len()..]) && text.contains("/ready"), "{text}");
     assert!(text.contains("/memberlist (") && text.contains("/metrics ("), "{text}");
 }

@@ -7,15 +7,15 @@ use serde_json::Value;
 
 use crate::command;
 
-fn fixture(name: &str) -> String {
+fn fixture_path(name: &str) -> String {
     format!("{}/tests/fixtures/doctor/config/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
-fn cli(arguments: &[&str], input: &str) -> Output {
+fn run_config(arguments: &[&str], input: &str) -> Output {
     command::run(Path::new("."), &[&["config"], arguments].concat(), input)
 }
 
-fn stdout(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
@@ -23,9 +23,9 @@ const MISSPELLED_CONFIG: &str = "memberlist:\n  push_pull_interval: 30s\n  clust
 
 #[test]
 fn a_finding_to_act_on_exits_1_with_the_diff_that_fixes_it() {
-    let output = cli(&["-"], MISSPELLED_CONFIG);
+    let output = run_config(&["-"], MISSPELLED_CONFIG);
     assert_eq!(output.status.code(), Some(1));
-    let text = stdout(&output);
+    let text = stdout_text(&output);
     assert!(text.starts_with(
         "standard input: 1 to act on, 0 to look at, 0 good to know.\n\n[act] standard input:2 There is no memberlist.push_pull_interval; "
     ));
@@ -34,7 +34,7 @@ fn a_finding_to_act_on_exits_1_with_the_diff_that_fixes_it() {
     assert!(text.contains(diff), "{text}");
     assert!(text.contains("memberlist.cluster_label  ") && text.contains("line 3"), "{text}");
     assert!(!text.contains("memberlist.gossip_nodes"), "{text}");
-    assert!(stdout(&cli(&["-", "--all"], MISSPELLED_CONFIG)).contains("memberlist.gossip_nodes"));
+    assert!(stdout_text(&run_config(&["-", "--all"], MISSPELLED_CONFIG)).contains("memberlist.gossip_nodes"));
 }
 
 #[test]
@@ -43,15 +43,15 @@ fn a_configuration_with_nothing_to_act_on_exits_0() {
         ("shipped/local.yaml", "local.yaml: nothing to do; 1 good to know."),
         ("captures/11-abort-join.yaml", "11-abort-join.yaml: 0 to act on, 2 to look at, "),
     ] {
-        let output = cli(&[&fixture(file)], "");
+        let output = run_config(&[&fixture_path(file)], "");
         assert_eq!(output.status.code(), Some(0), "{file}");
-        assert!(stdout(&output).contains(expected), "{}", stdout(&output));
+        assert!(stdout_text(&output).contains(expected), "{}", stdout_text(&output));
     }
 }
 
 #[test]
 fn json_is_one_object_with_findings_and_values() {
-    let output = cli(&["-", &fixture("captures/10-not-an-ip.yaml"), "--json"], MISSPELLED_CONFIG);
+    let output = run_config(&["-", &fixture_path("captures/10-not-an-ip.yaml"), "--json"], MISSPELLED_CONFIG);
     assert_eq!(output.status.code(), Some(1));
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     let findings = report["findings"].as_array().unwrap();
@@ -66,9 +66,9 @@ fn json_is_one_object_with_findings_and_values() {
     let store = values.iter().find(|value| value["key"] == "ingester.lifecycler.ring.kvstore.store").unwrap();
     assert_eq!((&store["value"], &store["origin"]), (&"memberlist".into(), &"derived".into()));
     assert_eq!((&store["from"], &store["line"]), (&"memberlist.join_members".into(), &5.into()));
-    let factor = values.iter().find(|value| value["key"] == "common.replication_factor").unwrap();
+    let replication_factor = values.iter().find(|value| value["key"] == "common.replication_factor").unwrap();
     assert_eq!(
-        (&factor["value"], &factor["origin"], &factor["line"]),
+        (&replication_factor["value"], &replication_factor["origin"], &replication_factor["line"]),
         (&3.into(), &"default".into(), &Value::Null)
     );
     assert!(report["findings"].as_array().unwrap().iter().any(|finding| finding["rule"] == "BIND-FORM"));
@@ -82,7 +82,7 @@ fn bad_input_exits_2_with_one_line() {
         (["-"], "a:\n\tb: 1\n", "standard input: line 2: YAML doesn’t allow tabs"),
         (["no-such-file.yaml"], "", "no-such-file.yaml: "),
     ] {
-        let output = cli(&arguments, input);
+        let output = run_config(&arguments, input);
         assert_eq!(output.status.code(), Some(2), "{input:?}");
         assert!(output.stdout.is_empty());
         let error = String::from_utf8(output.stderr).unwrap();
@@ -93,6 +93,6 @@ fn bad_input_exits_2_with_one_line() {
 
 #[test]
 fn escape_sequences_in_a_config_do_not_reach_the_terminal() {
-    let output = cli(&["-"], "memberlist:\n  \"a\\e[31mb\": 1\n");
-    assert!(!stdout(&output).contains('\u{1b}'), "{}", stdout(&output));
+    let output = run_config(&["-"], "memberlist:\n  \"a\\e[31mb\": 1\n");
+    assert!(!stdout_text(&output).contains('\u{1b}'), "{}", stdout_text(&output));
 }

@@ -14,27 +14,28 @@ use std::process::{Command, Output};
 use ringside::sim::experiment::catalog;
 use serde_json::Value;
 
-const HEALTHY: &str = "02_healthy/loki-1.ring.json.http";
-const ONE_KILLED: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
-const SINGLE: &str = "05_single_rf3/loki-1.ring.json.http";
+const HEALTHY_PAGE: &str = "02_healthy/loki-1.ring.json.http";
+const ONE_KILLED_PAGE: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
+const SINGLE_INGESTER_PAGE: &str = "05_single_rf3/loki-1.ring.json.http";
 
 fn page_path(name: &str) -> String {
     format!("{}/tests/fixtures/pages/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
-fn cli(arguments: &[&str]) -> Output {
+fn run_cli(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_ringside")).args(arguments).output().unwrap()
 }
 
-fn cli_with_input(arguments: &[&str], input: &str) -> Output {
+fn run_cli_with_input(arguments: &[&str], input: &str) -> Output {
     command::run(Path::new("."), arguments, input)
 }
 
-fn json(output: &Output) -> Value {
+fn stdout_json(output: &Output) -> Value {
     serde_json::from_slice(&output.stdout).unwrap()
 }
 
-fn one_line_error(output: &Output) -> String {
+/// Asserts that the command exited with status 2 and printed only one line, to stderr. Returns that line.
+fn expect_one_line_error(output: &Output) -> String {
     assert_eq!(output.status.code(), Some(2));
     assert!(output.stdout.is_empty());
     let text = String::from_utf8(output.stderr.clone()).unwrap();
@@ -46,7 +47,7 @@ fn one_line_error(output: &Output) -> String {
 fn owner_prints_key_canonical_labels_and_walk_order() {
     let labels = r#"{namespace="prod", app="api"}"#;
     let output =
-        cli(&["owner", &page_path(HEALTHY), "--tenant", "t", "--labels", labels, "--rf", "3", "--json"]);
+        run_cli(&["owner", &page_path(HEALTHY_PAGE), "--tenant", "t", "--labels", labels, "--rf", "3", "--json"]);
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(
         String::from_utf8(output.stdout).unwrap(),
@@ -57,18 +58,18 @@ fn owner_prints_key_canonical_labels_and_walk_order() {
 
 #[test]
 fn a_stream_without_quorum_exits_1_with_lokis_error() {
-    let output = cli(&["owner", &page_path(SINGLE), "--tenant", "t", "--labels", r#"{app="api"}"#, "--json"]);
+    let output = run_cli(&["owner", &page_path(SINGLE_INGESTER_PAGE), "--tenant", "t", "--labels", r#"{app="api"}"#, "--json"]);
     assert_eq!(output.status.code(), Some(1));
-    let report = json(&output);
+    let report = stdout_json(&output);
     assert_eq!(report["error"], "at least 2 live replicas required, could only find 1");
     assert!(report["key"].is_u64() && report.get("instances").is_none());
 }
 
 #[test]
 fn the_operation_decides_which_instances_take_part() {
-    let owner = |op| {
+    let run_owner = |op| {
         let page = page_path("08_leaving_in_final_sleep/loki-1.ring.json.http");
-        json(&cli(&[
+        stdout_json(&run_cli(&[
             "owner",
             &page,
             "--tenant",
@@ -82,21 +83,22 @@ fn the_operation_decides_which_instances_take_part() {
             "--json",
         ]))
     };
-    assert!(owner("read").get("error").is_none());
+    assert!(run_owner("read").get("error").is_none());
     for op in ["write", "write-no-extend", "read"] {
-        assert!(owner(op)["key"].is_u64(), "{op}");
+        assert!(run_owner(op)["key"].is_u64(), "{op}");
     }
 }
 
-/// Partitions 0 and 1, and the ring of their owners. The owner of partition 1 is dead.
-const WITH_KAFKA: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["ingester-0"]},{"id":1,"state":2,"owner_ids":["ingester-1"]}]}
+/// A partition ring with partitions 0 and 1, followed by the ring of their owners. The owner of partition 1
+/// is dead.
+const KAFKA_RING_PAGES: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["ingester-0"]},{"id":1,"state":2,"owner_ids":["ingester-1"]}]}
 {"shards":[{"id":"ingester-0","state":"ACTIVE","timestamp":997,"tokens":[5,9],"read_only":true},
 {"id":"ingester-1","state":"UNHEALTHY","timestamp":900,"tokens":[7,11]}],"now":1000}"#;
 
 #[test]
 fn a_ring_with_partitions_shows_their_readers() {
-    let output = cli_with_input(&["ring", "-", "--json"], WITH_KAFKA);
-    let report = json(&output);
+    let output = run_cli_with_input(&["ring", "-", "--json"], KAFKA_RING_PAGES);
+    let report = stdout_json(&output);
     assert_eq!((report["verdict"].as_str(), output.status.code()), (Some("act"), Some(1)));
     let partition_ring = &report["partitions"][0];
     assert_eq!(
@@ -107,49 +109,49 @@ fn a_ring_with_partitions_shows_their_readers() {
     assert_eq!(partition_ring["partitions"][0]["owned"], 1_u64 << 31);
     assert_eq!(report["pages"][0]["instances"][0]["read_only"], true);
 
-    let text = String::from_utf8(cli_with_input(&["ring", "-"], WITH_KAFKA).stdout).unwrap();
+    let text = String::from_utf8(run_cli_with_input(&["ring", "-"], KAFKA_RING_PAGES).stdout).unwrap();
     for line in ["PARTITION  STATE", "ingester-1 (last heartbeat 1m40s ago, limit 1m0s)", "READ-ONLY"] {
         assert!(text.contains(line), "{line}: {text}");
     }
-    let svg = String::from_utf8(cli_with_input(&["ring", "-", "--svg"], WITH_KAFKA).stdout).unwrap();
+    let svg = String::from_utf8(run_cli_with_input(&["ring", "-", "--svg"], KAFKA_RING_PAGES).stdout).unwrap();
     assert!(svg.starts_with("<svg") && svg.contains("no healthy ingester reads partition 1"));
 }
 
 #[test]
 fn a_stream_is_traced_to_its_partition_and_its_readers() {
-    let owner = |labels: &str| {
+    let run_owner = |labels: &str| {
         let output =
-            cli_with_input(&["owner", "-", "--tenant", "t", "--labels", labels, "--json"], WITH_KAFKA);
-        (json(&output), output.status.code())
+            run_cli_with_input(&["owner", "-", "--tenant", "t", "--labels", labels, "--json"], KAFKA_RING_PAGES);
+        (stdout_json(&output), output.status.code())
     };
-    let (served, status) = owner(r#"{namespace="prod", app="api"}"#);
-    assert_eq!((&served["key"], &served["partition"], status), (&820_850_960.into(), &0.into(), Some(0)));
-    assert_eq!(served["readers"][0]["id"], "ingester-0");
-    let unserved = (0..9)
-        .map(|number| owner(&format!("{{a=\"{number}\"}}")))
+    let (readable_report, status) = run_owner(r#"{namespace="prod", app="api"}"#);
+    assert_eq!((&readable_report["key"], &readable_report["partition"], status), (&820_850_960.into(), &0.into(), Some(0)));
+    assert_eq!(readable_report["readers"][0]["id"], "ingester-0");
+    let unreadable_match = (0..9)
+        .map(|number| run_owner(&format!("{{a=\"{number}\"}}")))
         .find(|(report, _)| report["partition"] == 1);
-    let (unserved, status) = unserved.unwrap();
-    assert_eq!((&unserved["readers"][0]["ok"], status), (&false.into(), Some(1)));
+    let (unreadable_report, status) = unreadable_match.unwrap();
+    assert_eq!((&unreadable_report["readers"][0]["ok"], status), (&false.into(), Some(1)));
 }
 
 #[test]
 fn the_service_name_is_discovered_only_when_asked_for() {
-    let owner = |extra_args: &[&str]| {
-        let page = page_path(HEALTHY);
+    let run_owner = |extra_args: &[&str]| {
+        let page = page_path(HEALTHY_PAGE);
         let base_args = ["owner", &page, "--tenant", "t", "--labels", r#"{app="nginx"}"#, "--json"];
-        json(&cli(&[&base_args, extra_args].concat()))
+        stdout_json(&run_cli(&[&base_args, extra_args].concat()))
     };
-    assert_eq!(owner(&[])["labels"], r#"{app="nginx"}"#);
-    assert_eq!(owner(&["--discover-service-name"])["labels"], r#"{app="nginx", service_name="nginx"}"#);
+    assert_eq!(run_owner(&[])["labels"], r#"{app="nginx"}"#);
+    assert_eq!(run_owner(&["--discover-service-name"])["labels"], r#"{app="nginx", service_name="nginx"}"#);
 }
 
 #[test]
 fn three_pages_prove_health_but_one_page_does_not() {
     let pages =
         ["loki-1", "loki-2", "loki-3"].map(|pod| page_path(&format!("02_healthy/{pod}.ring.json.http")));
-    let healthy = cli(&["ring", &pages[0], &pages[1], &pages[2], "--json"]);
-    assert_eq!((json(&healthy)["verdict"].as_str(), healthy.status.code()), (Some("healthy"), Some(0)));
-    let report = json(&healthy);
+    let healthy_output = run_cli(&["ring", &pages[0], &pages[1], &pages[2], "--json"]);
+    assert_eq!((stdout_json(&healthy_output)["verdict"].as_str(), healthy_output.status.code()), (Some("healthy"), Some(0)));
+    let report = stdout_json(&healthy_output);
     let sources: Vec<_> = report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()).collect();
     assert_eq!(sources, ["loki-1", "loki-2", "loki-3"]);
     let instances = report["pages"][0]["instances"].as_array().unwrap();
@@ -160,33 +162,33 @@ fn three_pages_prove_health_but_one_page_does_not() {
     assert_eq!(instances[0]["state"], "ACTIVE");
     assert_eq!(instances[0]["tokens"], 128);
 
-    let alone = cli(&["ring", &pages[0], "--json"]);
-    assert_eq!((json(&alone)["verdict"].as_str(), alone.status.code()), (Some("cant-tell"), Some(1)));
-    let killed = cli(&["ring", &page_path(ONE_KILLED), "--json"]);
-    assert_eq!((json(&killed)["verdict"].as_str(), killed.status.code()), (Some("no-spare"), Some(1)));
-    assert_eq!(json(&killed)["pages"][0]["instances"][2]["state"], "UNHEALTHY");
+    let single_page_output = run_cli(&["ring", &pages[0], "--json"]);
+    assert_eq!((stdout_json(&single_page_output)["verdict"].as_str(), single_page_output.status.code()), (Some("cant-tell"), Some(1)));
+    let killed_output = run_cli(&["ring", &page_path(ONE_KILLED_PAGE), "--json"]);
+    assert_eq!((stdout_json(&killed_output)["verdict"].as_str(), killed_output.status.code()), (Some("no-spare"), Some(1)));
+    assert_eq!(stdout_json(&killed_output)["pages"][0]["instances"][2]["state"], "UNHEALTHY");
 }
 
 #[test]
-fn the_readers_clock_and_timeout_decide_on_heartbeats() {
-    let states = |extra_args: &[&str]| {
-        let page = page_path(HEALTHY);
-        let report = json(&cli(&[&["ring", &page, "--json"], extra_args].concat()));
+fn now_and_heartbeat_timeout_options_decide_which_instances_are_healthy() {
+    let states_and_verdict = |extra_args: &[&str]| {
+        let page = page_path(HEALTHY_PAGE);
+        let report = stdout_json(&run_cli(&[&["ring", &page, "--json"], extra_args].concat()));
         let instances = report["pages"][0]["instances"].as_array().unwrap().clone();
         let states = instances.iter().map(|instance| instance["state"].as_str().unwrap().to_owned());
         (states.collect::<Vec<_>>().join(" "), report["verdict"].as_str().unwrap().to_owned())
     };
-    let (alive, dead) = ("ACTIVE ACTIVE ACTIVE", "UNHEALTHY UNHEALTHY UNHEALTHY");
-    assert_eq!(states(&[]), (alive.into(), "cant-tell".into()));
-    assert_eq!(states(&["--now", "2026-11-22T10:13:00Z"]).0, dead);
-    assert_eq!(states(&["--now", "2026-11-22T10:13:00Z", "--heartbeat-timeout", "5m"]).0, alive);
-    assert_eq!(states(&["--heartbeat-timeout", "1s"]).0, dead);
+    let (all_active, all_unhealthy) = ("ACTIVE ACTIVE ACTIVE", "UNHEALTHY UNHEALTHY UNHEALTHY");
+    assert_eq!(states_and_verdict(&[]), (all_active.into(), "cant-tell".into()));
+    assert_eq!(states_and_verdict(&["--now", "2026-11-22T10:13:00Z"]).0, all_unhealthy);
+    assert_eq!(states_and_verdict(&["--now", "2026-11-22T10:13:00Z", "--heartbeat-timeout", "5m"]).0, all_active);
+    assert_eq!(states_and_verdict(&["--heartbeat-timeout", "1s"]).0, all_unhealthy);
 }
 
 #[test]
 fn a_dash_reads_standard_input_and_the_verdict_comes_before_the_table() {
-    let text = std::fs::read_to_string(page_path(HEALTHY)).unwrap();
-    let output = cli_with_input(&["ring", "-"], &text);
+    let text = std::fs::read_to_string(page_path(HEALTHY_PAGE)).unwrap();
+    let output = run_cli_with_input(&["ring", "-"], &text);
     let printed = String::from_utf8(output.stdout).unwrap();
     assert!(printed.starts_with("CHECK\n"), "{printed}");
     let header = printed.lines().find(|line| line.starts_with("INSTANCE")).unwrap();
@@ -198,28 +200,28 @@ fn a_dash_reads_standard_input_and_the_verdict_comes_before_the_table() {
 
 #[test]
 fn bad_input_exits_2_with_one_line_that_says_what_to_do() {
-    let error = one_line_error(&cli_with_input(&["ring", "-"], "<!DOCTYPE html>"));
+    let error = expect_one_line_error(&run_cli_with_input(&["ring", "-"], "<!DOCTYPE html>"));
     assert!(error.contains("standard input: this is an HTML page without a ring"), "{error}");
     assert!(error.contains("curl -s -H 'Accept: application/json'"), "{error}");
 
-    let error = one_line_error(&cli_with_input(&["ring", "-"], "{\"shards\":[{"));
+    let error = expect_one_line_error(&run_cli_with_input(&["ring", "-"], "{\"shards\":[{"));
     assert!(error.contains("cut off at line 1, column 12"), "{error}");
 
-    let error = one_line_error(&cli(&["owner", &page_path(HEALTHY), "--tenant", "t", "--labels", "{a"]));
+    let error = expect_one_line_error(&run_cli(&["owner", &page_path(HEALTHY_PAGE), "--tenant", "t", "--labels", "{a"]));
     assert_eq!(error, "ringside: --labels: 1:3: parse error: unexpected end of input inside braces");
 
-    let error = one_line_error(&cli(&["ring", "/no/such/file"]));
+    let error = expect_one_line_error(&run_cli(&["ring", "/no/such/file"]));
     assert!(error.contains("/no/such/file: No such file"), "{error}");
-    let error = one_line_error(&cli_with_input(&["ring", "-"], "\u{1}\u{0}"));
+    let error = expect_one_line_error(&run_cli_with_input(&["ring", "-"], "\u{1}\u{0}"));
     assert!(error.contains("binary data, not text"), "{error}");
 }
 
 #[test]
-fn impossible_options_exit_2() {
+fn invalid_option_values_exit_2() {
     for options in
         [&["--rf", "0"][..], &["--rf", "many"], &["--heartbeat-timeout", "1"], &["--now", "yesterday"]]
     {
-        let output = cli(&[&["ring", &page_path(HEALTHY)], options].concat());
+        let output = run_cli(&[&["ring", &page_path(HEALTHY_PAGE)], options].concat());
         assert_eq!(output.status.code(), Some(2), "{options:?}");
         assert!(String::from_utf8(output.stderr).unwrap().contains(options[1]));
     }
@@ -227,16 +229,16 @@ fn impossible_options_exit_2() {
 
 #[test]
 fn control_characters_in_names_are_escaped() {
-    let hostile = r#"{"shards":[{"id":"\u001b[31mred\u202e","state":"ACTIVE","tokens":[1]}]}"#;
-    let output = cli_with_input(&["ring", "-", "--rf", "1"], hostile);
+    let hostile_ring = r#"{"shards":[{"id":"\u001b[31mred\u202e","state":"ACTIVE","tokens":[1]}]}"#;
+    let output = run_cli_with_input(&["ring", "-", "--rf", "1"], hostile_ring);
     let printed = String::from_utf8(output.stdout).unwrap();
     assert!(!printed.contains('\u{1b}') && !printed.contains('\u{202e}'), "{printed:?}");
     assert!(printed.contains(r"\u001b[31mred\u202e"), "{printed}");
 }
 
-/// A colour code, a right-to-left override, the one-byte form of an escape sequence, and a forged line of
-/// output.
-const HOSTILE: &str = "\u{1b}[31m\u{202e}\u{9b}2J\nringside: fine";
+/// Text that would control a terminal: a colour code, a right-to-left override, a single-character CSI
+/// escape, and a forged line of output.
+const HOSTILE_TEXT: &str = "\u{1b}[31m\u{202e}\u{9b}2J\nringside: fine";
 
 fn assert_no_control_chars(output: &Output, arguments: &[&str]) {
     for text in [&output.stdout, &output.stderr] {
@@ -250,10 +252,10 @@ fn assert_no_control_chars(output: &Output, arguments: &[&str]) {
 fn hostile_file_name_cannot_control_the_terminal() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("hostile");
     std::fs::create_dir_all(&folder).unwrap();
-    let missing = folder.join(HOSTILE).display().to_string();
-    let present = folder.join(format!("{HOSTILE}.json")).display().to_string();
-    std::fs::write(&present, "{").unwrap();
-    for path in [&missing, &present] {
+    let missing_path = folder.join(HOSTILE_TEXT).display().to_string();
+    let existing_path = folder.join(format!("{HOSTILE_TEXT}.json")).display().to_string();
+    std::fs::write(&existing_path, "{").unwrap();
+    for path in [&missing_path, &existing_path] {
         for arguments in [
             &["config", path][..],
             &["convergence", "--against", path],
@@ -263,59 +265,59 @@ fn hostile_file_name_cannot_control_the_terminal() {
             &["run", path],
             &["scenarios", path],
         ] {
-            let output = cli(arguments);
+            let output = run_cli(arguments);
             assert_no_control_chars(&output, arguments);
-            one_line_error(&output);
+            expect_one_line_error(&output);
         }
         for extra_args in [&[][..], &["--json"], &["--markdown"]] {
-            assert_no_control_chars(&cli(&[&["decode", path], extra_args].concat()), extra_args);
+            assert_no_control_chars(&run_cli(&[&["decode", path], extra_args].concat()), extra_args);
         }
     }
     // Errors from the argument parser itself.
-    assert_no_control_chars(&cli(&[HOSTILE]), &["a subcommand"]);
-    assert_no_control_chars(&cli(&["ring", &missing, "--rf", HOSTILE]), &["--rf"]);
+    assert_no_control_chars(&run_cli(&[HOSTILE_TEXT]), &["a subcommand"]);
+    assert_no_control_chars(&run_cli(&["ring", &missing_path, "--rf", HOSTILE_TEXT]), &["--rf"]);
 }
 
 #[test]
 fn hostile_file_content_cannot_control_the_terminal() {
-    let json = serde_json::to_string(HOSTILE).unwrap();
-    let file = |name: &str, text: String| write_temp_file(name, &text);
-    let kind = file("kind.yaml", format!("apiVersion: v1\nkind: {json}\n"));
-    let keys = file("keys.yaml", format!("{json}: 1\n"));
-    let unknown = file("unknown.yaml", format!("memberlist:\n  {json}: 1\n  join_members: [{json}]\n"));
-    let ring = file(
+    let hostile_json = serde_json::to_string(HOSTILE_TEXT).unwrap();
+    let write_file = |name: &str, text: String| write_temp_file(name, &text);
+    let kind_file = write_file("kind.yaml", format!("apiVersion: v1\nkind: {hostile_json}\n"));
+    let top_level_key_file = write_file("keys.yaml", format!("{hostile_json}: 1\n"));
+    let unknown_key_file = write_file("unknown.yaml", format!("memberlist:\n  {hostile_json}: 1\n  join_members: [{hostile_json}]\n"));
+    let ring_file = write_file(
         "ring.json",
-        format!(r#"{{"shards":[{{"id":{json},"zone":{json},"state":"ACTIVE","tokens":[1]}}]}}"#),
+        format!(r#"{{"shards":[{{"id":{hostile_json},"zone":{hostile_json},"state":"ACTIVE","tokens":[1]}}]}}"#),
     );
-    let state = file("state.json", format!(r#"{{"shards":[{{"id":"a","state":{json}}}]}}"#));
-    let scenario = file("scenario.json", format!(r#"{{"name":"x","until":"1m","options":{{{json}:1}}}}"#));
-    let cases = file("cases.json", format!(r#"{{"cases":[{{{json}:1}}],{json}:2}}"#));
-    let log =
-        file("a.log", format!("level=error ts=2026-11-22T10:00:00Z caller=x.go:1 msg={json}\n{HOSTILE}\n"));
+    let state_file = write_file("state.json", format!(r#"{{"shards":[{{"id":"a","state":{hostile_json}}}]}}"#));
+    let scenario_file = write_file("scenario.json", format!(r#"{{"name":"x","until":"1m","options":{{{hostile_json}:1}}}}"#));
+    let cases_file = write_file("cases.json", format!(r#"{{"cases":[{{{hostile_json}:1}}],{hostile_json}:2}}"#));
+    let log_file =
+        write_file("a.log", format!("level=error ts=2026-11-22T10:00:00Z caller=x.go:1 msg={hostile_json}\n{HOSTILE_TEXT}\n"));
     for arguments in [
-        &["config", &kind][..],
-        &["config", &keys],
-        &["config", &unknown],
-        &["config", &unknown, "--json"],
-        &["ring", &ring, "--rf", "1"],
-        &["ring", &ring, "--json"],
-        &["ring", &state],
-        &["owner", &ring, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}"],
-        &["owner", &ring, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}", "--json"],
-        &["run", &scenario],
-        &["page", &scenario, "/ring", "--node", "loki-0"],
-        &["scenarios", &scenario],
-        &["convergence", "--against", &cases],
-        &["decode", &log],
-        &["decode", &log, "--json"],
-        &["decode", &log, "--markdown"],
+        &["config", &kind_file][..],
+        &["config", &top_level_key_file],
+        &["config", &unknown_key_file],
+        &["config", &unknown_key_file, "--json"],
+        &["ring", &ring_file, "--rf", "1"],
+        &["ring", &ring_file, "--json"],
+        &["ring", &state_file],
+        &["owner", &ring_file, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}"],
+        &["owner", &ring_file, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}", "--json"],
+        &["run", &scenario_file],
+        &["page", &scenario_file, "/ring", "--node", "loki-0"],
+        &["scenarios", &scenario_file],
+        &["convergence", "--against", &cases_file],
+        &["decode", &log_file],
+        &["decode", &log_file, "--json"],
+        &["decode", &log_file, "--markdown"],
     ] {
-        assert_no_control_chars(&cli(arguments), arguments);
+        assert_no_control_chars(&run_cli(arguments), arguments);
     }
 }
 
 #[test]
-fn a_password_in_an_address_is_not_repeated() {
+fn errors_omit_the_password_in_an_address() {
     let address = "http://bob:s3cret@127.0.0.1:1/ring";
     for arguments in [
         &["ring", address][..],
@@ -324,7 +326,7 @@ fn a_password_in_an_address_is_not_repeated() {
         &["relay", "--to", "http://127.0.0.1:1", "--allow-origin", "https://bob:s3/cret@host"],
         &["relay", address],
     ] {
-        let output = cli(arguments);
+        let output = run_cli(arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}");
         let error = String::from_utf8(output.stderr).unwrap();
         assert!(!error.contains("s3"), "{error}");
@@ -339,25 +341,25 @@ fn write_temp_file(name: &str, text: &str) -> String {
 
 #[test]
 fn convergence_is_compared_metric_by_metric_and_a_difference_exits_1() {
-    let case = |first_suspect: &str| {
+    let samples_json = |first_suspect_samples: &str| {
         format!(
             r#"{{"cases":[{{"nodes":3,"message_to_half_ms":{{"samples":[20,60,100,140,180]}},
             "message_to_all_ms":{{"samples":[20,60,105,140,190]}},
-            "kill_to_first_suspect_s":{{"samples":{first_suspect}}},
+            "kill_to_first_suspect_s":{{"samples":{first_suspect_samples}}},
             "kill_to_first_dead_s":{{"samples":[25.5,27,28.1,30,33]}},
             "kill_to_dead_everywhere_s":{{"samples":[25.6,27.1,28.2,30.1,33.1]}}}}]}}"#
         )
     };
-    let run = |path: &str| cli(&["convergence", "--against", path, "--trials", "30"]);
-    let same = run(&write_temp_file("same.json", &case("[5.5,7,8.1,10,13]")));
-    assert_eq!(same.status.code(), Some(0));
-    let text = String::from_utf8(same.stdout).unwrap();
+    let run = |path: &str| run_cli(&["convergence", "--against", path, "--trials", "30"]);
+    let matching_output = run(&write_temp_file("same.json", &samples_json("[5.5,7,8.1,10,13]")));
+    assert_eq!(matching_output.status.code(), Some(0));
+    let text = String::from_utf8(matching_output.stdout).unwrap();
     assert_eq!(text.matches("  ok\n").count(), 5, "{text}");
     assert!(text.ends_with("all 5 distributions agree (30 trials each)\n"), "{text}");
 
-    let other = run(&write_temp_file("other.json", &case("[1,1,2,2,3]")));
-    assert_eq!(other.status.code(), Some(1));
-    let text = String::from_utf8(other.stdout).unwrap();
+    let differing_output = run(&write_temp_file("other.json", &samples_json("[1,1,2,2,3]")));
+    assert_eq!(differing_output.status.code(), Some(1));
+    let text = String::from_utf8(differing_output.stdout).unwrap();
     assert!(
         text.contains("MISS") && text.ends_with("1 of 5 distributions differ (30 trials each)\n"),
         "{text}"
@@ -365,8 +367,8 @@ fn convergence_is_compared_metric_by_metric_and_a_difference_exits_1() {
 }
 
 #[test]
-fn samples_that_make_no_sense_exit_2_with_one_line() {
-    let run = |path: &str| one_line_error(&cli(&["convergence", "--against", path]));
+fn invalid_convergence_samples_exit_2_with_one_line() {
+    let run = |path: &str| expect_one_line_error(&run_cli(&["convergence", "--against", path]));
     assert!(run("/no/such/file").contains("/no/such/file: No such file"));
     assert!(
         run(&write_temp_file("bad.json", "\u{1}{"))
@@ -377,15 +379,15 @@ fn samples_that_make_no_sense_exit_2_with_one_line() {
     );
 }
 
-fn stdout(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
 #[test]
 fn first_pod_logs_the_fast_join_error_and_becomes_active() {
-    let output = cli(&["run", "fast-join-first-pod", "--format", "logfmt"]);
+    let output = run_cli(&["run", "fast-join-first-pod", "--format", "logfmt"]);
     assert_eq!(output.status.code(), Some(0));
-    let log = stdout(&output);
+    let log = stdout_text(&output);
     let offsets = [
         "msg=\"memberlist fast-join starting\" nodes_found=1 to_join=4",
         "level=error ts=2026-01-01T00:00:00.02Z caller=memberlist_client.go:646 msg=\"failed to fast-join the memberlist \
@@ -402,14 +404,14 @@ fn first_pod_logs_the_fast_join_error_and_becomes_active() {
 #[test]
 fn json_run_ends_with_a_summary_and_is_deterministic() {
     let run = |seed: &str| {
-        stdout(&cli(&["run", "sigkill-one-of-three", "--until", "1m", "--seed", seed, "--format", "jsonl"]))
+        stdout_text(&run_cli(&["run", "sigkill-one-of-three", "--until", "1m", "--seed", seed, "--format", "jsonl"]))
     };
-    let (first, again) = (run("3"), run("3"));
-    assert_eq!(first, again);
-    assert_ne!(first, run("4"));
-    let events: Vec<_> = first.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect();
+    let (first_run, second_run) = (run("3"), run("3"));
+    assert_eq!(first_run, second_run);
+    assert_ne!(first_run, run("4"));
+    let events: Vec<_> = first_run.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect();
     let (summary, events) = events.split_last().unwrap();
-    assert!(events.iter().all(|event| event["t"].is_f64() && event["kind"].is_string()), "{first}");
+    assert!(events.iter().all(|event| event["t"].is_f64() && event["kind"].is_string()), "{first_run}");
     assert!(events.iter().any(|event| event["kind"] == "instance" && event["state"] == "ACTIVE"));
     assert_eq!(summary["kind"], "summary");
     assert_eq!(summary["fingerprint"].as_str().unwrap().len(), 16);
@@ -417,69 +419,69 @@ fn json_run_ends_with_a_summary_and_is_deterministic() {
 
 #[test]
 fn setting_changes_the_result_of_a_run() {
-    let failed = |settings: &[&str]| {
+    let failed_push_count = |settings: &[&str]| {
         let output =
-            cli(&[&["run", "fast-join-first-pod", "--until", "40s", "--format", "jsonl"], settings].concat());
-        let summary: Value = serde_json::from_str(stdout(&output).lines().last().unwrap()).unwrap();
+            run_cli(&[&["run", "fast-join-first-pod", "--until", "40s", "--format", "jsonl"], settings].concat());
+        let summary: Value = serde_json::from_str(stdout_text(&output).lines().last().unwrap()).unwrap();
         summary["tally"]["pushes_failed"].as_u64().unwrap()
     };
-    assert_eq!(failed(&[]), 1);
-    assert_eq!(failed(&["--set", "replication_factor=1"]), 0);
+    assert_eq!(failed_push_count(&[]), 1);
+    assert_eq!(failed_push_count(&["--set", "replication_factor=1"]), 0);
 }
 
 #[test]
 fn invalid_run_exits_2_with_one_line_that_names_the_field() {
-    let error = |arguments: &[&str]| one_line_error(&cli(arguments));
-    assert!(error(&["run", "no-such"]).contains("fast-join-first-pod"));
-    let bad = |setting: &str| error(&["run", "fast-join-first-pod", "--set", setting]);
+    let error_for = |arguments: &[&str]| expect_one_line_error(&run_cli(arguments));
+    assert!(error_for(&["run", "no-such"]).contains("fast-join-first-pod"));
+    let error_for_setting = |setting: &str| error_for(&["run", "fast-join-first-pod", "--set", setting]);
     assert!(
-        bad("replication_factor=0")
+        error_for_setting("replication_factor=0")
             .contains("options.replication_factor: 0 is not allowed; expected 1 to 100")
     );
-    assert!(bad("gosip=1").contains("gosip: no such setting"));
+    assert!(error_for_setting("gosip=1").contains("gosip: no such setting"));
     assert!(
-        bad("store=redis").contains("options.store: unknown variant `redis`, expected one of `memberlist`")
+        error_for_setting("store=redis").contains("options.store: unknown variant `redis`, expected one of `memberlist`")
     );
     let file = write_temp_file(
         "unknown.json",
         r#"{"name": "x", "until": "1m", "options": {"dns": {"serviec": "a"}}}"#,
     );
-    assert!(error(&["run", &file]).contains("options.dns.serviec: unknown field"));
+    assert!(error_for(&["run", &file]).contains("options.dns.serviec: unknown field"));
     let file = write_temp_file(
         "nobody.json",
         r#"{"name": "x", "until": "1m", "steps": [{"at": "1s", "do": {"kill": {"pod": "x"}}}]}"#,
     );
     assert!(
-        error(&["run", &file]).contains("steps[0]: there is no pod \"x\"; pods are loki-0, loki-1, loki-2")
+        error_for(&["run", &file]).contains("steps[0]: there is no pod \"x\"; pods are loki-0, loki-1, loki-2")
     );
 }
 
 #[test]
-fn every_scenario_of_the_list_can_be_printed_and_run_from_its_file() {
-    let list = stdout(&cli(&["scenarios"]));
+fn scenarios_are_listed_and_a_printed_one_runs_from_its_file() {
+    let list = stdout_text(&run_cli(&["scenarios"]));
     assert_eq!(list.lines().count(), catalog::names().count(), "{list}");
-    let json = stdout(&cli(&["scenarios", "sigkill-one-of-three"]));
+    let json = stdout_text(&run_cli(&["scenarios", "sigkill-one-of-three"]));
     let file = write_temp_file("own.json", &json);
-    let until = ["--until", "30s"];
-    let run = |name: &str| stdout(&cli(&[&["run", name], &until[..]].concat()));
+    let until_args = ["--until", "30s"];
+    let run = |name: &str| stdout_text(&run_cli(&[&["run", name], &until_args[..]].concat()));
     assert_eq!(run(&file), run("sigkill-one-of-three"));
 }
 
 #[test]
 fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
-    let output = cli(&["swarm", "--seeds", "3", "--from", "5"]);
+    let output = run_cli(&["swarm", "--seeds", "3", "--from", "5"]);
     assert_eq!(output.status.code(), Some(0));
-    assert!(stdout(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", stdout(&output));
-    let printed: Value = serde_json::from_str(&stdout(&cli(&["swarm", "--print", "--from", "5"]))).unwrap();
+    assert!(stdout_text(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", stdout_text(&output));
+    let printed: Value = serde_json::from_str(&stdout_text(&run_cli(&["swarm", "--print", "--from", "5"]))).unwrap();
     assert_eq!(printed["name"], "swarm-5");
 }
 
 #[test]
-fn a_page_of_a_run_is_what_loki_would_send() {
-    let ring = cli(&["page", "sigkill-one-of-three", "/ring", "--node", "loki-1", "--at", "30s"]);
-    assert_eq!(ring.status.code(), Some(0));
+fn page_command_prints_the_ring_response_of_a_simulated_pod() {
+    let output = run_cli(&["page", "sigkill-one-of-three", "/ring", "--node", "loki-1", "--at", "30s"]);
+    assert_eq!(output.status.code(), Some(0));
     let states: Vec<_> =
-        json(&ring)["shards"].as_array().unwrap().iter().map(|shard| shard["state"].clone()).collect();
+        stdout_json(&output)["shards"].as_array().unwrap().iter().map(|shard| shard["state"].clone()).collect();
     assert_eq!(states, ["ACTIVE", "ACTIVE", "ACTIVE"]);
 }
 
@@ -488,28 +490,28 @@ fn log_path(name: &str) -> String {
 }
 
 #[test]
-fn a_log_that_needs_nothing_exits_0_and_one_that_needs_action_exits_1() {
-    let usual = cli(&["decode", &log_path("01_single_rf1/log-loki-1.run1.txt.gz")]);
-    assert_eq!(usual.status.code(), Some(0));
-    assert!(String::from_utf8(usual.stdout).unwrap().starts_with("LOOK: "));
-    let routine = cli_with_input(
+fn decode_exits_1_only_if_the_log_needs_action() {
+    let harmless_output = run_cli(&["decode", &log_path("01_single_rf1/log-loki-1.run1.txt.gz")]);
+    assert_eq!(harmless_output.status.code(), Some(0));
+    assert!(String::from_utf8(harmless_output.stdout).unwrap().starts_with("LOOK: "));
+    let routine_output = run_cli_with_input(
         &["decode", "--json"],
         "level=info msg=\"uploading tables\"\nlevel=info msg=\"Loki started\"\n",
     );
     assert!(
-        String::from_utf8(routine.stdout).unwrap().contains("{\"summary\":{\"verdict\":\"nothing-found\"")
+        String::from_utf8(routine_output.stdout).unwrap().contains("{\"summary\":{\"verdict\":\"nothing-found\"")
     );
-    let act =
-        cli(&["decode", "--markdown", &log_path("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);
-    assert_eq!(act.status.code(), Some(1));
-    assert!(String::from_utf8(act.stdout).unwrap().starts_with("## Act: loki-1 "));
-    assert_eq!(cli_with_input(&["decode"], "nothing known\n").status.code(), Some(0));
-    assert!(one_line_error(&cli(&["decode", "/no/such/log"])).contains("/no/such/log: "));
+    let act_output =
+        run_cli(&["decode", "--markdown", &log_path("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);
+    assert_eq!(act_output.status.code(), Some(1));
+    assert!(String::from_utf8(act_output.stdout).unwrap().starts_with("## Act: loki-1 "));
+    assert_eq!(run_cli_with_input(&["decode"], "nothing known\n").status.code(), Some(0));
+    assert!(expect_one_line_error(&run_cli(&["decode", "/no/such/log"])).contains("/no/such/log: "));
 }
 
 #[test]
 fn the_manual_shows_what_decode_prints() {
-    let output = cli(&["decode", "--json", "public/samples/doctor/fast-join.log"]);
+    let output = run_cli(&["decode", "--json", "public/samples/doctor/fast-join.log"]);
     let printed = String::from_utf8(output.stdout).unwrap();
     let manual = include_str!("../../docs/command-line.md");
     let documented: Vec<_> = manual
@@ -528,7 +530,7 @@ fn each_line_of_a_log_is_printed_with_its_verdict_and_the_summary_last() {
                  level=info ts=2026-11-22T10:00:01Z msg=\"uploading tables\"\n\
                  level=info ts=2026-11-22T10:00:09Z msg=\"joining memberlist cluster succeeded\" reached_nodes=3\n\
                  level=error ts=2026-11-22T10:00:10Z msg=\"something \u{1b}[31melse\"\n";
-    let output = cli_with_input(&["decode", "--json", "-"], input);
+    let output = run_cli_with_input(&["decode", "--json", "-"], input);
     assert_eq!(output.status.code(), Some(0));
     let text = String::from_utf8(output.stdout).unwrap();
     let lines: Vec<_> = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect();

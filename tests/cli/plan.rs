@@ -27,7 +27,7 @@ fn empty_folder(name: &str) -> PathBuf {
     folder
 }
 
-fn plan(folder: &Path, arguments: &[&str], input: &str) -> Output {
+fn run_plan(folder: &Path, arguments: &[&str], input: &str) -> Output {
     command::run(folder, &[&["plan"], arguments].concat(), input)
 }
 
@@ -36,7 +36,7 @@ fn the_exit_status_says_whether_to_merge() {
     let folder = empty_folder("status");
     fs::write(folder.join("old.yaml"), VALUES).unwrap();
     let templated = "  useTestSchema: true\n  commonConfig: {replication_factor: \"${FACTOR}\"}";
-    for (new, status, expected) in [
+    for (new_values, status, expected) in [
         (format!("# Why\n{VALUES}"), 0, "Safe to merge: nothing changes in the cluster."),
         (
             VALUES.replace("write:\n  replicas: 3", "write:\n  replicas: 2"),
@@ -45,23 +45,23 @@ fn the_exit_status_says_whether_to_merge() {
         ),
         (VALUES.replace("  useTestSchema: true", templated), 3, "Can’t tell: a template decides"),
     ] {
-        let output = plan(&folder, &["old.yaml", "-"], &new);
+        let output = run_plan(&folder, &["old.yaml", "-"], &new_values);
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         assert_eq!(output.status.code(), Some(status), "{text}");
         assert!(text.starts_with(expected), "{text}");
     }
-    let output = plan(&folder, &["old.yaml", "-"], "write: [1\n");
+    let output = run_plan(&folder, &["old.yaml", "-"], "write: [1\n");
     let error = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!((output.status.code(), error.lines().count()), (Some(2), 1), "{error}");
     assert!(error.starts_with("ringside: standard input: "), "{error}");
 }
 
 #[test]
-fn a_diff_from_standard_input_and_json_fit_into_scripts() {
+fn plan_reads_a_diff_from_standard_input_and_prints_json() {
     let folder = empty_folder("diff");
     fs::write(folder.join("values.yaml"), VALUES).unwrap();
     let diff = "--- a/values.yaml\n+++ b/values.yaml\n@@ -6 +6 @@\n-  replicas: 3\n+  replicas: 2\n";
-    let output = plan(&folder, &["values.yaml", "-", "--json"], diff);
+    let output = run_plan(&folder, &["values.yaml", "-", "--json"], diff);
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!((output.status.code(), &json["verdict"]), (Some(1), &"worse".into()));
     assert_eq!(json["files"][1]["changes"][0]["key"], "write.replicas");
@@ -90,27 +90,28 @@ fn create_repository(name: &str) -> PathBuf {
 
 /// Runs a script as a CI runner would, with `ringside` on the path.
 fn run_ci_script(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Output {
-    let bin = Path::new(env!("CARGO_BIN_EXE_ringside")).parent().unwrap();
-    let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap());
+    let bin_dir = Path::new(env!("CARGO_BIN_EXE_ringside")).parent().unwrap();
+    let path = format!("{}:{}", bin_dir.display(), std::env::var("PATH").unwrap());
     let mut bash = Command::new("bash");
     bash.current_dir(folder).args(["-e", "-c", script]).env("PATH", path).env("VALUES", "loki/values.yaml");
     bash.envs(variables.iter().copied()).output().unwrap()
 }
 
-/// Extracts the manual's lines between `after` and `until`, without indentation and `item_prefix`.
-fn extract_recipe(after: &str, until: &str, item_prefix: &str) -> String {
-    let (_, rest) = MANUAL.split_once(after).unwrap();
+/// Extracts the manual's lines between `start_marker` and `end_marker`, and strips the indentation and
+/// `item_prefix` from each.
+fn extract_recipe(start_marker: &str, end_marker: &str, item_prefix: &str) -> String {
+    let (_, rest) = MANUAL.split_once(start_marker).unwrap();
     let lines =
-        rest.split(until).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item_prefix));
+        rest.split(end_marker).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item_prefix));
     lines.into_iter().collect::<Vec<_>>().join("\n")
 }
 
 #[test]
 fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
     let folder = create_repository("github");
-    let steps = extract_recipe("- name: Plan\n        run: |\n", "```", "");
+    let script = extract_recipe("- name: Plan\n        run: |\n", "```", "");
     let output =
-        run_ci_script(&folder, &steps, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
+        run_ci_script(&folder, &script, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     let summary = fs::read_to_string(folder.join("summary.md")).unwrap();
     assert!(summary.starts_with("### Don’t merge yet"), "{summary}");
@@ -119,8 +120,8 @@ fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
 #[test]
 fn the_recipe_for_gitlab_fails_the_job_and_keeps_the_plan() {
     let folder = create_repository("gitlab");
-    let steps = extract_recipe("  script:\n", "  allow_failure:", "- ");
-    let output = run_ci_script(&folder, &steps, &[("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")]);
+    let script = extract_recipe("  script:\n", "  allow_failure:", "- ");
+    let output = run_ci_script(&folder, &script, &[("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")]);
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     assert!(
         fs::read_to_string(folder.join("plan.md")).unwrap().contains("| Ingesters you may lose for pushes |")

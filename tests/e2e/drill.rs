@@ -9,13 +9,13 @@ fn user_investigates_acts_and_sees_the_result() {
     let page = Page::open(&site.address, Screen::PHONE);
     page.navigate("#/drill?v=1&level=1&seed=3,2");
     page.wait_for_text("#drill-title", "fail");
-    // WebDriver would only scroll the chip to the edge of the window, where the question covers it.
+    // WebDriver would only scroll the button to the edge of the window, where the drill's question covers it.
     page.eval("document.querySelector('.drill-seen .chip').scrollIntoView({ block: 'center' })", &[]);
     page.click(".drill-seen .chip");
     page.wait_for_text("#drill-ring", "UNHEALTHY");
     page.click("[data-call=Act]");
     page.click(".drill-deeds label:nth-of-type(2)");
-    page.choose(".drill-deeds select", "3");
+    page.select_option(".drill-deeds select", "3");
     page.click(".drill-deeds .primary");
     page.wait_for_text("#drill-title", "Your step saved");
     page.wait_for_text(".drill-told", "No other first step would have been better");

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::webdriver::{Browser, DriverError, Session};
 
 const RETRY_DELAY: Duration = Duration::from_millis(25);
-/// Amounts to at least 40 s, because compilers may be running next to the browser.
+/// With `RETRY_DELAY`, this allows at least 40 s, because parallel builds may slow the browser down.
 const MAX_ATTEMPTS: u32 = 1_600;
 /// The JSON key under which WebDriver passes an element.
 const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -69,13 +69,13 @@ impl Page {
     /// Opens an address that this browser has never visited.
     #[track_caller]
     pub(crate) fn open(address: &str, screen: Screen) -> Self {
-        let page = Self { session: Session::chromium(address), address: address.to_owned() };
+        let page = Self { session: Session::acquire_chromium(address), address: address.to_owned() };
         page.set_screen(screen);
         page.navigate("");
         page
     }
 
-    /// Opens an address in Firefox, on a laptop screen. [`Self::devtools`] and [`Self::console`] aren't
+    /// Opens an address in Firefox, on a laptop screen. [`Self::devtools`] and [`Self::take_console_messages`] aren't
     /// available there.
     #[track_caller]
     pub(crate) fn open_in_firefox(address: &str) -> Self {
@@ -106,8 +106,8 @@ impl Page {
         self.with_element(selector, |element| self.session.post(&format!("{element}/click"), json!({})));
     }
 
-    /// Opens the card of My cluster that contains an element, and closes all other cards, which would cover
-    /// it.
+    /// Opens the card (a pop-over in the My cluster view) that contains an element, and closes all other
+    /// cards, which could cover the element.
     #[track_caller]
     pub(crate) fn open_card_of(&self, selector: &str) {
         let script = "const it = document.querySelector(arguments[0]);
@@ -136,7 +136,7 @@ impl Page {
 
     /// Selects the option of a `<select>` that has this value.
     #[track_caller]
-    pub(crate) fn choose(&self, selector: &str, value: &str) {
+    pub(crate) fn select_option(&self, selector: &str, value: &str) {
         let chosen = self.eval(
             "const list = document.querySelector(arguments[0]);
              list.value = arguments[1]; list.dispatchEvent(new Event('change', { bubbles: true }));
@@ -188,7 +188,8 @@ impl Page {
         retry(|| if condition(self) { Ok(()) } else { Err(format!("never came: {description}")) });
     }
 
-    /// Runs a function body in the page and returns its result. The script gets `arguments` under that name.
+    /// Runs a JavaScript function body in the page and returns its result. The script reads the given values
+    /// from its `arguments` array.
     #[track_caller]
     pub(crate) fn eval(&self, script: &str, arguments: &[Value]) -> Value {
         expect_ok(self.session.post("/execute/sync", json!({ "script": script, "args": arguments })))
@@ -203,12 +204,12 @@ impl Page {
     /// Chooses a file with this name and content in a file input.
     #[track_caller]
     pub(crate) fn upload(&self, selector: &str, name: &str, content: &str) {
-        self.upload_all(selector, &[(name, content)]);
+        self.upload_files(selector, &[(name, content)]);
     }
 
     /// Chooses several files at once, each given as a name and its content.
     #[track_caller]
-    pub(crate) fn upload_all(&self, selector: &str, files: &[(&str, &str)]) {
+    pub(crate) fn upload_files(&self, selector: &str, files: &[(&str, &str)]) {
         let folder = artefact_dir("uploads");
         let paths: Vec<_> = files
             .iter()
@@ -223,72 +224,73 @@ impl Page {
     /// Drops a file with this name and content on an element.
     #[track_caller]
     pub(crate) fn drop_file(&self, selector: &str, name: &str, content: &str) {
-        self.drop_all(selector, &[(name, content)]);
+        self.drop_files(selector, &[(name, content)]);
     }
 
     /// Drops several files at once, each given as a name and its content.
     #[track_caller]
-    pub(crate) fn drop_all(&self, selector: &str, files: &[(&str, &str)]) {
+    pub(crate) fn drop_files(&self, selector: &str, files: &[(&str, &str)]) {
         let script = "const [target, files] = arguments;
             const dataTransfer = new DataTransfer();
             for (const [name, content] of files) dataTransfer.items.add(new File([content], name));
             for (const type of ['dragenter', 'dragover', 'drop'])
                 target.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));";
-        let target = json!({ ELEMENT_KEY: self.find(selector) });
+        let target = json!({ ELEMENT_KEY: self.wait_for_element(selector) });
         self.eval(script, &[target, json!(files)]);
     }
 
-    /// The console messages since the last call: `SEVERE …`, `WARNING …`, `INFO …`. They include failed
-    /// requests.
+    /// The console messages since the last call, including those about failed requests. Each starts with its
+    /// level: `SEVERE`, `WARNING` or `INFO`.
     #[track_caller]
-    pub(crate) fn console(&self) -> Vec<String> {
+    pub(crate) fn take_console_messages(&self) -> Vec<String> {
         let log = expect_ok(self.session.post("/se/log", json!({ "type": "browser" })));
-        let line = |entry: &Value| {
-            let part = |name: &str| entry[name].as_str().unwrap_or_default().to_owned();
-            format!("{} {}", part("level"), part("message"))
+        let format_entry = |entry: &Value| {
+            let field = |name: &str| entry[name].as_str().unwrap_or_default().to_owned();
+            format!("{} {}", field("level"), field("message"))
         };
-        log.as_array().into_iter().flatten().map(line).collect()
+        log.as_array().into_iter().flatten().map(format_entry).collect()
     }
 
     /// Fails if anything above the INFO level was logged.
     #[track_caller]
     pub(crate) fn assert_console_is_clean(&self) {
-        let lines = self.console();
+        let lines = self.take_console_messages();
         let problems: Vec<_> = lines.iter().filter(|line| !line.starts_with("INFO")).collect();
         assert!(problems.is_empty(), "the console has {problems:#?}");
     }
 
     /// Saves a screenshot of the window as PNG.
     #[track_caller]
-    pub(crate) fn screenshot(&self, path: &Path) {
+    pub(crate) fn save_screenshot(&self, path: &Path) {
         let encoded = expect_ok(self.session.get("/screenshot"));
         let png = BASE64_STANDARD.decode(encoded.as_str().unwrap_or_default()).expect("a picture is base64");
         fs::write(path, png).expect("the picture can be written");
     }
 
+    /// Waits for an element that matches `selector`, and returns its WebDriver ID.
     #[track_caller]
-    fn find(&self, selector: &str) -> String {
-        retry(|| self.element(selector).map_err(|error| error.0))
+    fn wait_for_element(&self, selector: &str) -> String {
+        retry(|| self.find_element(selector).map_err(|error| error.0))
     }
 
-    /// The first matching element. `HOST >> SELECTOR` searches the shadow root of `HOST`.
-    fn element(&self, selector: &str) -> Result<String, DriverError> {
-        let find = |from: &str, selector: &str| {
+    /// The WebDriver ID of the first matching element. `HOST >> SELECTOR` searches the shadow root of `HOST`.
+    fn find_element(&self, selector: &str) -> Result<String, DriverError> {
+        let find = |root_path: &str, selector: &str| {
             let query = json!({ "using": "css selector", "value": selector });
-            let found = self.session.post(&format!("{from}/element"), query)?;
+            let found = self.session.post(&format!("{root_path}/element"), query)?;
             Ok(found[ELEMENT_KEY].as_str().unwrap_or_default().to_owned())
         };
-        let Some((host, inside)) = selector.split_once(" >> ") else { return find("", selector) };
-        let shadow = self.session.get(&format!("/element/{}/shadow", find("", host)?))?;
-        find(&format!("/shadow/{}", shadow[SHADOW_ROOT_KEY].as_str().unwrap_or_default()), inside)
+        let Some((host_selector, inner_selector)) = selector.split_once(" >> ") else { return find("", selector) };
+        let shadow = self.session.get(&format!("/element/{}/shadow", find("", host_selector)?))?;
+        find(&format!("/shadow/{}", shadow[SHADOW_ROOT_KEY].as_str().unwrap_or_default()), inner_selector)
     }
 
     /// Runs an action on an element, and retries if the element was replaced, is covered or doesn't exist
     /// yet.
     #[track_caller]
     fn with_element(&self, selector: &str, action: impl Fn(&str) -> Result<Value, DriverError>) -> Value {
-        // Most of My cluster is collapsed, so expand the element's ancestors. A summary's own section stays
-        // closed, because clicking the summary opens it.
+        // Most of the My cluster view is collapsed, so expand the element's ancestors. A summary's own
+        // section stays closed, because clicking the summary opens it.
         let expand_script = json!({
             "script": "let at = document.querySelector(arguments[0]);
                 if (at?.tagName === 'SUMMARY') at = at.parentElement;
@@ -297,7 +299,7 @@ impl Page {
         });
         retry(|| {
             let _ = self.session.post("/execute/sync", expand_script.clone());
-            let element = self.element(selector);
+            let element = self.find_element(selector);
             let result = element.and_then(|element| action(&format!("/element/{element}")));
             result.map_err(|error| format!("{selector:?}: {}", error.0))
         })
@@ -311,8 +313,8 @@ impl Drop for Page {
             let name = thread::current().name().unwrap_or("test").replace("::", "-");
             // A second panic would hide the first.
             let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-                self.screenshot(&folder.join(format!("{name}.png")));
-                fs::write(folder.join(format!("{name}.log")), self.console().join("\n"))
+                self.save_screenshot(&folder.join(format!("{name}.png")));
+                fs::write(folder.join(format!("{name}.log")), self.take_console_messages().join("\n"))
             }));
         } else {
             Session::release(&self.session);

@@ -1,7 +1,7 @@
 //! Tests the helpers in `page` against a small purpose-built HTML page.
 
 use crate::page::{Page, Screen};
-use crate::server::{Reply, serve_replies};
+use crate::server::{CannedResponse, serve_responses};
 
 const HTML: &str = r#"<!doctype html><title>Vocabulary</title><link rel="icon" href="data:,">
 <meta name="viewport" content="width=device-width">
@@ -19,8 +19,8 @@ const HTML: &str = r#"<!doctype html><title>Vocabulary</title><link rel="icon" h
 </script>"#;
 
 #[test]
-fn clicks_letters_and_chords_arrive() {
-    let page = open(Screen::DESKTOP);
+fn clicks_typing_and_key_chords_reach_the_page() {
+    let page = open_test_page(Screen::DESKTOP);
     page.click("#zone");
     page.wait_for_text("output", "clicked");
     page.type_into("#field", "tenant-7");
@@ -31,8 +31,8 @@ fn clicks_letters_and_chords_arrive() {
 }
 
 #[test]
-fn a_file_arrives_chosen_or_dropped() {
-    let page = open(Screen::DESKTOP);
+fn uploaded_and_dropped_files_reach_the_page() {
+    let page = open_test_page(Screen::DESKTOP);
     page.upload("#file", "ring.json", "{}");
     page.wait_for_text("output", "ring.json: {}");
     page.drop_file("#zone", "loki.log", "level=error");
@@ -40,8 +40,8 @@ fn a_file_arrives_chosen_or_dropped() {
 }
 
 #[test]
-fn a_screen_has_its_size_and_its_scheme() {
-    let page = open(Screen::PHONE.dark());
+fn screen_size_and_color_scheme_are_emulated() {
+    let page = open_test_page(Screen::PHONE.dark());
     let screen_script =
         "return [innerWidth, innerHeight, matchMedia('(prefers-color-scheme: dark)').matches]";
     assert_eq!(page.eval(screen_script, &[]), serde_json::json!([390, 844, true]));
@@ -51,27 +51,27 @@ fn a_screen_has_its_size_and_its_scheme() {
 
 #[test]
 fn console_reports_errors_and_cors_violations() {
-    let page = open(Screen::DESKTOP);
+    let page = open_test_page(Screen::DESKTOP);
     page.assert_console_is_clean();
-    let reply = |path, cors| Reply { path, content_type: "application/json", body: "{}".to_owned(), cors };
-    let other_host = serve_replies(vec![reply("/open", true), reply("/closed", false)]);
+    let reply = |path, cors| CannedResponse { path, content_type: "application/json", body: "{}".to_owned(), allows_any_origin: cors };
+    let other_host = serve_responses(vec![reply("/open", true), reply("/closed", false)]);
     let fetch_script =
         "fetch(arguments[0]).then(() => document.title = 'read', () => document.title = 'forbidden')";
     for (path, title, line_count) in [("/open", "read", 0), ("/closed", "forbidden", 2)] {
         page.eval(fetch_script, &[format!("{other_host}{path}").into()]);
         page.wait_until(title, |page| page.eval("return document.title", &[]) == title);
-        assert_eq!(page.console().len(), line_count, "{path}");
+        assert_eq!(page.take_console_messages().len(), line_count, "{path}");
     }
     page.eval("console.error('wrong')", &[]);
-    assert!(page.console()[0].contains("wrong"));
+    assert!(page.take_console_messages()[0].contains("wrong"));
 }
 
-fn open(screen: Screen) -> Page {
-    let address = serve_replies(vec![Reply {
+fn open_test_page(screen: Screen) -> Page {
+    let address = serve_responses(vec![CannedResponse {
         path: "/",
         content_type: "text/html",
         body: HTML.to_owned(),
-        cors: false,
+        allows_any_origin: false,
     }]);
     Page::open(&format!("{address}/"), screen)
 }

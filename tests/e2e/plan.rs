@@ -1,4 +1,4 @@
-//! Tests Before you merge, which compares two values files and gives a verdict.
+//! Tests the "Before you merge" page, which compares two Helm values files and gives a verdict.
 
 use ringside::plan::respond;
 use serde_json::{Value, json};
@@ -8,7 +8,7 @@ use crate::server::Site;
 
 const VALUES: &str = include_str!("../../content/values.yaml");
 
-fn open(site: &Site) -> Page {
+fn open_plan_page(site: &Site) -> Page {
     Page::open(&format!("{}whatif/plan.html", site.address), Screen::DESKTOP)
 }
 
@@ -19,13 +19,13 @@ fn paste(page: &Page, text: &str) {
     page.eval(script, &[json!(text)]);
 }
 
-fn paste_into(page: &Page, field: &str, text: &str) {
-    page.eval("document.querySelector(arguments[0]).focus()", &[json!(field)]);
+fn paste_into(page: &Page, selector: &str, text: &str) {
+    page.eval("document.querySelector(arguments[0]).focus()", &[json!(selector)]);
     paste(page, text);
 }
 
-fn field_value(page: &Page, field: &str) -> Value {
-    page.eval("return document.querySelector(arguments[0]).value", &[json!(field)])
+fn field_value(page: &Page, selector: &str) -> Value {
+    page.eval("return document.querySelector(arguments[0]).value", &[json!(selector)])
 }
 
 /// The headline that the library gives for a change.
@@ -36,7 +36,7 @@ fn expected_headline(old: &str, new: &str) -> String {
 }
 
 /// Waits until the computation has finished, and returns the headline.
-fn final_headline(page: &Page) -> String {
+fn wait_for_final_headline(page: &Page) -> String {
     let is_done_script =
         "return !document.querySelector('main.old') && !document.querySelector('#progress').textContent";
     page.wait_until("the whole answer", |page| page.eval(is_done_script, &[]) == true);
@@ -49,13 +49,13 @@ fn check_two_pasted_files(page: &Page) {
     assert_eq!(field_value(page, "#new"), "", "nothing is compared with the example");
     paste_into(page, "#new", &scaled_down);
     page.wait_for_text("#changes", "ingester.replicas: 3 (was 6)");
-    assert_eq!(final_headline(page), expected_headline(VALUES, &scaled_down));
+    assert_eq!(wait_for_final_headline(page), expected_headline(VALUES, &scaled_down));
 }
 
 #[test]
 fn two_pasted_files_get_the_answer_of_the_library() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_plan_page(&site);
     check_two_pasted_files(&page);
     page.click("#changes .line");
     let selection_script =
@@ -73,38 +73,38 @@ fn two_pasted_files_get_the_same_answer_in_firefox() {
 #[test]
 fn assumption_can_be_edited_and_a_copied_link_restores_everything() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_plan_page(&site);
     // A headless browser's clipboard can't be read, so intercept what is written to it.
-    let mock_clipboard = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.copied = text; } } })";
-    page.eval(mock_clipboard, &[]);
-    let before = page.text("#headline");
+    let mock_clipboard_script = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.copied = text; } } })";
+    page.eval(mock_clipboard_script, &[]);
+    let initial_headline = page.text("#headline");
     page.fill("#assume-wal_replay", "300");
     page.press("Enter");
-    let headline = final_headline(&page);
-    assert_ne!(headline, before, "a longer replay makes a longer outage");
+    let headline = wait_for_final_headline(&page);
+    assert_ne!(headline, initial_headline, "a longer replay makes a longer outage");
     page.click("#copy-markdown");
     page.wait_for_text("#progress", "Copied");
     let markdown = page.eval("return window.copied", &[]);
     let markdown = markdown.as_str().unwrap();
-    let link = format!("{}whatif/plan.html#", site.address);
-    assert!(markdown.contains(&headline) && markdown.contains(&link), "{markdown}");
+    let link_prefix = format!("{}whatif/plan.html#", site.address);
+    assert!(markdown.contains(&headline) && markdown.contains(&link_prefix), "{markdown}");
     page.click("#copy-link");
     page.wait_until("the link", |page| {
-        page.eval("return window.copied", &[]).as_str().unwrap().starts_with(&link)
+        page.eval("return window.copied", &[]).as_str().unwrap().starts_with(&link_prefix)
     });
     let link = page.eval("return window.copied", &[]);
-    let colleague = Page::open(link.as_str().unwrap(), Screen::PHONE);
-    assert_eq!(final_headline(&colleague), headline);
-    assert_eq!(field_value(&colleague, "#assume-wal_replay"), "300");
-    assert!(field_value(&colleague, "#new").as_str().unwrap().contains("3.7.6"));
-    colleague.assert_console_is_clean();
+    let linked_page = Page::open(link.as_str().unwrap(), Screen::PHONE);
+    assert_eq!(wait_for_final_headline(&linked_page), headline);
+    assert_eq!(field_value(&linked_page, "#assume-wal_replay"), "300");
+    assert!(field_value(&linked_page, "#new").as_str().unwrap().contains("3.7.6"));
+    linked_page.assert_console_is_clean();
 }
 
 #[test]
 fn invalid_file_shows_the_line_of_its_error() {
     let site = Site::start();
-    let page = open(&site);
-    page.drop_all(".file", &[("now.yaml", VALUES), ("after.yaml", "ingester:\n  replicas: [3\nloki: {}")]);
+    let page = open_plan_page(&site);
+    page.drop_files(".file", &[("now.yaml", VALUES), ("after.yaml", "ingester:\n  replicas: [3\nloki: {}")]);
     page.wait_for_text(".file:has(#new) .error", "Line ");
     assert_eq!(page.eval("return document.querySelector('#new').ariaInvalid", &[]), "true");
     page.upload("#new-file", "after.yaml", VALUES);
@@ -116,7 +116,7 @@ fn invalid_file_shows_the_line_of_its_error() {
 #[test]
 fn plan_works_without_a_mouse() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_plan_page(&site);
     let tab_to = |id: &str| {
         for _ in 0..40 {
             page.press("Tab");

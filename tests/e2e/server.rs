@@ -19,7 +19,7 @@ use super::policy::CSP;
 /// The built site, served by `ringside serve`. The server is killed on drop.
 pub(crate) struct Site {
     process: Child,
-    /// Ends with a slash.
+    /// The site's base URL, with a trailing slash.
     pub(crate) address: String,
 }
 
@@ -61,30 +61,30 @@ impl Drop for Site {
 }
 
 /// A canned response of a mock host.
-pub(crate) struct Reply {
+pub(crate) struct CannedResponse {
     pub(crate) path: &'static str,
     pub(crate) content_type: &'static str,
     pub(crate) body: String,
     /// Whether to allow requests from any origin.
-    pub(crate) cors: bool,
+    pub(crate) allows_any_origin: bool,
 }
 
-/// Serves each reply at its path on a free port until the tests end. The returned address has no trailing
+/// Serves each response at its path on a free port until the tests end. The returned address has no trailing
 /// slash.
-pub(crate) fn serve_replies(replies: Vec<Reply>) -> String {
-    let router = replies.into_iter().fold(Router::new(), |router, reply| {
+pub(crate) fn serve_responses(responses: Vec<CannedResponse>) -> String {
+    let router = responses.into_iter().fold(Router::new(), |router, response| {
         let mut headers =
-            HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(reply.content_type))]);
-        if reply.cors {
+            HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(response.content_type))]);
+        if response.allows_any_origin {
             headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
         }
-        router.route(reply.path, routing::get(|| async { (headers, reply.body) }))
+        router.route(response.path, routing::get(|| async { (headers, response.body) }))
     });
     listen(router)
 }
 
 /// Serves the built site below `path`, like a plain static host, with the same content security policy.
-pub(crate) fn static_host(path: &str) -> String {
+pub(crate) fn serve_as_static_host(path: &str) -> String {
     let add_policy = middleware::map_response(async |mut response: Response| {
         response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP));
         response
@@ -93,7 +93,7 @@ pub(crate) fn static_host(path: &str) -> String {
     format!("{}{path}/", listen(router))
 }
 
-/// Serves the figure of the first release, and allows requests from any origin.
+/// Serves the figure's files as Ringside's first release shipped them, and allows requests from any origin.
 pub(crate) fn serve_first_release() -> String {
     let allow_any_origin = middleware::map_response(async |mut response: Response| {
         response.headers_mut().insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));

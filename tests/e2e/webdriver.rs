@@ -10,8 +10,8 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use ureq::Agent;
 
-/// Turns off first-run pages and the browser's own traffic. The sandbox and /dev/shm aren't used, because
-/// they don't work as root or in containers.
+/// These flags turn off first-run pages and the browser's own traffic. They also turn off the sandbox and
+/// /dev/shm, which don't work as root or in containers.
 const CHROMIUM_ARGS: [&str; 9] = [
     "--headless=new",
     "--no-sandbox",
@@ -32,7 +32,8 @@ pub(crate) struct Session {
     _driver: Driver,
 }
 
-/// Chromium sessions whose tests have passed, kept for reuse. Starting one takes longer than most tests.
+/// Chromium sessions whose tests have passed. They are reused, because starting a session takes longer than
+/// most tests.
 static IDLE_SESSIONS: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
 
 /// The driver's error code and message.
@@ -82,8 +83,9 @@ impl Session {
         session
     }
 
-    /// A Chromium session with a new tab, and with no cached or stored data for `address`.
-    pub(crate) fn chromium(address: &str) -> Arc<Self> {
+    /// Takes a Chromium session from the pool or starts one. The session has a new tab, and no cached or
+    /// stored data for `address`.
+    pub(crate) fn acquire_chromium(address: &str) -> Arc<Self> {
         let idle = IDLE_SESSIONS.lock().ok().and_then(|mut idle| idle.pop());
         let reused = idle.filter(|session| session.reset(address).is_ok());
         reused.unwrap_or_else(|| Self::start(Browser::Chromium).into())
@@ -106,7 +108,8 @@ impl Session {
         Ok(())
     }
 
-    /// Returns the browser to the pool. It first leaves the page, which may be busy.
+    /// Navigates away from the current page, which may still be busy, and returns a Chromium session to the
+    /// pool.
     pub(crate) fn release(session: &Arc<Self>) {
         let has_left_page = session.post("/url", json!({ "url": "about:blank" })).is_ok();
         if let (Browser::Chromium, true, Ok(mut idle)) =
@@ -157,11 +160,12 @@ fn parse_response(
 /// the test process ends in any other way.
 struct Driver {
     port: u16,
-    _input: ChildStdin,
+    /// The driver's standard input. Dropping it ends the driver; see `GUARD_SCRIPT`.
+    _stdin: ChildStdin,
 }
 
-/// Browsers outlive their driver, so this wrapper kills the whole process group when its input closes or the
-/// driver exits.
+/// A shell script that runs the driver, and kills the whole process group when its standard input closes or
+/// the driver exits. Otherwise, browsers would outlive their driver.
 const GUARD_SCRIPT: &str = r#"
     TMPDIR=$(mktemp -d); export TMPDIR; trap : TERM; exec 3<&0
     { cat <&3; kill 0; } >/dev/null &
@@ -170,14 +174,14 @@ const GUARD_SCRIPT: &str = r#"
 "#;
 
 impl Driver {
-    /// Retries, because drivers that start at the same time may pick the same free port, and the later one
-    /// then exits silently.
+    /// Starts the driver, with retries: drivers that start at the same time may pick the same free port, and
+    /// the later one then exits silently.
     fn start(browser: Browser) -> Self {
         const MAX_ATTEMPTS: u32 = 10;
 
         (0..MAX_ATTEMPTS).find_map(|_| Self::try_start(browser)).unwrap_or_else(|| {
-            let (name, _, target) = browser.driver_info();
-            panic!("{name} does not say its port; `make {target}` gets it")
+            let (name, _, make_target) = browser.driver_info();
+            panic!("{name} does not say its port; `make {make_target}` gets it")
         })
     }
 
@@ -191,7 +195,7 @@ impl Driver {
             .stderr(Stdio::null())
             .spawn()
             .expect("there is a shell");
-        let input = process.stdin.take().expect("the input is piped");
+        let stdin = process.stdin.take().expect("the input is piped");
         let output = BufReader::new(process.stdout.take().expect("the output is piped"));
         let mut lines = output.lines().map_while(Result::ok);
         let port = lines.by_ref().find_map(|line| {
@@ -203,7 +207,7 @@ impl Driver {
             lines.for_each(drop);
             process.wait()
         });
-        Some(Self { port: port?, _input: input })
+        Some(Self { port: port?, _stdin: stdin })
     }
 
     fn url(&self) -> String {

@@ -1,12 +1,13 @@
-//! Tests What if: the answer appears at once, follows the knobs, and matches the CLI's.
+//! Tests the "What if" pages: the answer appears at once, updates when an input ("knob") changes, and matches
+//! the CLI's answer.
 
 use ringside::whatif::{QUESTIONS, WhatIfQuery};
 use serde_json::json;
 
 use crate::page::{Page, Screen};
-use crate::server::{Reply, Site, serve_replies};
+use crate::server::{CannedResponse, Site, serve_responses};
 
-/// Moves a slider or selects a value.
+/// Sets one of the page's inputs: a slider, a list or a group of buttons.
 fn set_knob(page: &Page, name: &str, value: &str) {
     let script = "const field = document.querySelector('#knobs').elements[arguments[0]];
         field.value = arguments[1];
@@ -64,10 +65,10 @@ fn every_question_gives_the_same_numbers_as_the_command_line() {
         let progress = |page: &Page| {
             page.eval("return !!window.saved || document.querySelector('#progress').textContent", &[])
         };
-        let mut before = progress(&page);
-        while before != true {
-            page.wait_until("another run, or the file", |page| progress(page) != before);
-            before = progress(&page);
+        let mut last_progress = progress(&page);
+        while last_progress != true {
+            page.wait_until("another run, or the file", |page| progress(page) != last_progress);
+            last_progress = progress(&page);
         }
         let expected = WhatIfQuery::new(question.name).unwrap().answer().unwrap();
         assert_eq!(page.eval("return window.saved", &[]), expected.to_csv(), "{}", question.name);
@@ -88,9 +89,9 @@ fn answer_can_be_kept_for_comparison_and_its_chart_saved() {
     page.eval("URL.createObjectURL = blob => (blob.text().then(text => (window.saved = text)), '#')", &[]);
     page.click("#files [value=svg]");
     page.wait_until("the file", |page| page.eval("return !!window.saved", &[]) == true);
-    let saved = page.eval("return window.saved", &[]);
-    let saved = saved.as_str().unwrap();
-    assert!(saved.starts_with("<svg") && !saved.contains("var("), "{saved}");
+    let saved_svg = page.eval("return window.saved", &[]);
+    let saved_svg = saved_svg.as_str().unwrap();
+    assert!(saved_svg.starts_with("<svg") && !saved_svg.contains("var("), "{saved_svg}");
     page.assert_console_is_clean();
 }
 
@@ -139,11 +140,11 @@ fn invalid_question_shows_an_error_and_the_page_recovers() {
 fn worker_that_fails_to_load_is_reported_and_retried() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    let source = "window.isOffline = true;
+    let offline_worker_script = "window.isOffline = true;
         window.Worker = class extends Worker {
             constructor(address, options) { super(isOffline ? 'nothing.js' : address, options); }
         };";
-    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": offline_worker_script }));
     page.navigate("whatif/lose-ingesters.html");
     set_knob(&page, "ingesters", "30");
     page.wait_for_text("#refused", "The simulator didn’t start");
@@ -162,7 +163,7 @@ fn arrow_keys_on_the_chart_announce_the_numbers_of_a_group() {
     page.press("ArrowRight");
     page.press("ArrowRight");
     page.wait_for_text("#group", "ingesters lost: 2 · failed queries: 100\u{202f}%");
-    // This also works on a chart that the browser has drawn itself.
+    // The arrow keys also work on a chart that was rendered in the browser instead of prerendered.
     set_knob(&page, "ingesters", "30");
     page.wait_for_text("#headline", "Lose 2 of 30 ingesters");
     page.press("ArrowLeft");
@@ -174,7 +175,7 @@ fn arrow_keys_on_the_chart_announce_the_numbers_of_a_group() {
 fn computing_can_be_stopped_and_the_first_estimate_stays() {
     let site = Site::start();
     let page = Page::open(&format!("{}whatif/restart.html", site.address), Screen::DESKTOP);
-    // Thirty clusters with many ingesters take long enough to be stopped.
+    // With 12 ingesters, the simulations run long enough for the test to stop them.
     set_knob(&page, "ingesters", "12");
     page.wait_for_text("#method", "First estimate");
     page.click("#stop");
@@ -206,10 +207,10 @@ fn embedded_answer_sizes_its_iframe() {
     let site = Site::start();
     let page = Page::open(&format!("{}whatif/lose-ingesters.html", site.address), Screen::DESKTOP);
     page.click("#open-share");
-    let element = page.eval("return document.querySelector('#share-element').value", &[]);
-    let body = format!("<!doctype html><title>Handbook</title><body>{}", element.as_str().unwrap());
+    let embed_snippet = page.eval("return document.querySelector('#share-element').value", &[]);
+    let body = format!("<!doctype html><title>Handbook</title><body>{}", embed_snippet.as_str().unwrap());
     let page = Page::open(
-        &serve_replies(vec![Reply { path: "/", content_type: "text/html", body, cors: false }]),
+        &serve_responses(vec![CannedResponse { path: "/", content_type: "text/html", body, allows_any_origin: false }]),
         Screen::DESKTOP,
     );
     page.wait_until("the frame has said its height", |page| {

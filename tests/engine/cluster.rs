@@ -36,8 +36,8 @@ pub(crate) fn median_and_max(mut values: Vec<Duration>) -> (Duration, Duration) 
 }
 
 impl Cluster {
-    /// Creates single binaries `loki-0`, `loki-1` and so on, with only the ingesters' ring. Killed pods
-    /// aren't restarted.
+    /// Creates `count` single-binary pods, `loki-0`, `loki-1` and so on, that only use the ingester ring.
+    /// Killed pods aren't restarted.
     pub(crate) fn new(count: usize) -> Self {
         let mut options = Options { journal: usize::MAX, ..Options::default() };
         options.groups[0].count = count;
@@ -52,7 +52,7 @@ impl Cluster {
     }
 
     /// Changes the options. This is only allowed before the simulation has run.
-    pub(crate) fn with(mut self, configure: impl FnOnce(&mut Options)) -> Self {
+    pub(crate) fn with_options(mut self, configure: impl FnOnce(&mut Options)) -> Self {
         configure(&mut self.options);
         self.rebuild()
     }
@@ -65,11 +65,11 @@ impl Cluster {
 
     /// Runs for a minute, so that every pod has started, joined and become ready.
     pub(crate) fn settled(mut self) -> Self {
-        self.run(secs(60));
+        self.run_for(secs(60));
         self
     }
 
-    pub(crate) fn run(&mut self, duration: Duration) -> &mut Self {
+    pub(crate) fn run_for(&mut self, duration: Duration) -> &mut Self {
         self.sim.run_until(self.sim.now() + duration);
         self
     }
@@ -81,15 +81,15 @@ impl Cluster {
         description: &str,
         condition: impl Fn(&Self) -> bool,
     ) -> Duration {
-        let began = self.sim.now();
+        let started_at = self.sim.now();
         while !condition(self) {
             assert!(
-                self.sim.next_event_at().is_some_and(|at| at <= began + limit),
+                self.sim.next_event_at().is_some_and(|at| at <= started_at + limit),
                 "not within {limit:?}: {description}"
             );
             self.sim.step();
         }
-        self.sim.now().since(began)
+        self.sim.now().since(started_at)
     }
 
     /// Returns the time since the start of the simulation.
@@ -100,7 +100,7 @@ impl Cluster {
     /// Applies a command, and runs just long enough for it to take effect.
     pub(crate) fn apply(&mut self, command: Command) -> &mut Self {
         self.sim.apply(command).unwrap();
-        self.run(Duration::from_nanos(1))
+        self.run_for(Duration::from_nanos(1))
     }
 
     pub(crate) fn kill(&mut self, pod: &str) -> &mut Self {
@@ -144,7 +144,7 @@ impl Cluster {
     /// the line.
     pub(crate) fn push(&mut self, via: &str, labels: &str) -> (Option<String>, Vec<String>) {
         let journal_start = self.sim.world.journal.total_written();
-        self.apply(Command::Push { via: via.into(), labels: labels.into(), lines: 1 }).run(secs(6));
+        self.apply(Command::Push { via: via.into(), labels: labels.into(), lines: 1 }).run_for(secs(6));
         let outcome = |entry: &JournalEntry| match &entry.what {
             JournalEvent::Push { error, written } => {
                 Some((error.clone(), written.iter().map(ToString::to_string).collect()))
@@ -157,7 +157,7 @@ impl Cluster {
     /// Runs a query through `via`, and returns its error, if any.
     pub(crate) fn query(&mut self, via: &str) -> Option<String> {
         let journal_start = self.sim.world.journal.total_written();
-        self.apply(Command::Query { via: via.into() }).run(secs(6));
+        self.apply(Command::Query { via: via.into() }).run_for(secs(6));
         let outcome = |entry: &JournalEntry| match &entry.what {
             JournalEvent::Query { error, .. } => Some(error.clone()),
             _ => None,
@@ -177,31 +177,31 @@ impl Cluster {
         self.pod(name).process.as_deref().unwrap_or_else(|| panic!("{name} is down"))
     }
 
-    pub(crate) fn page(&mut self, pod: &str, path: &str) -> Response {
+    pub(crate) fn http_get_from(&mut self, pod: &str, path: &str) -> Response {
         let pod = self.sim.find_pod(pod).unwrap();
         http_get(&mut self.sim, pod, path)
     }
 
     /// Returns an instance's entry in `via`'s copy of the ingesters' ring, even if it is a tombstone.
     pub(crate) fn raw_entry(&self, via: &str, id: &str) -> Option<InstanceDesc> {
-        self.process(via).desc(RingKind::Ingester)?.ingesters.get(id).cloned()
+        self.process(via).ring_desc(RingKind::Ingester)?.ingesters.get(id).cloned()
     }
 
-    /// Returns an instance's entry as readers at `via` see it, that is, without tombstones.
+    /// Returns an instance's entry in `via`'s copy of the ingester ring, unless the entry is a tombstone.
     pub(crate) fn entry(&self, via: &str, id: &str) -> Option<InstanceDesc> {
         self.raw_entry(via, id).filter(|entry| entry.state != InstanceState::Left)
     }
 
     /// Returns the state that `/ring` on `via` shows for an instance, or `absent`.
     pub(crate) fn displayed_state(&self, via: &str, id: &str) -> &'static str {
-        let wall = self.process(via).wall_time(&self.sim.world);
-        let health = HeartbeatHealth::at(wall, self.sim.world.options.lifecycler.heartbeat_timeout.0);
+        let wall_time = self.process(via).wall_time(&self.sim.world);
+        let health = HeartbeatHealth::at(wall_time, self.sim.world.options.lifecycler.heartbeat_timeout.0);
         self.entry(via, id).map_or("absent", |entry| DisplayedState::from_instance(&entry, health).name())
     }
 
-    /// Returns how many instances readers at `via` see.
+    /// Returns the number of instances in `via`'s copy of the ingester ring, without tombstones.
     pub(crate) fn ring_size(&self, via: &str) -> usize {
-        let desc = self.process(via).desc(RingKind::Ingester);
+        let desc = self.process(via).ring_desc(RingKind::Ingester);
         desc.map_or(0, |desc| {
             desc.ingesters.values().filter(|entry| entry.state != InstanceState::Left).count()
         })
@@ -211,10 +211,10 @@ impl Cluster {
     pub(crate) fn member_state(&self, via: &str, pod: &str) -> Option<MemberState> {
         let swim = self.process(via).swim.as_ref().unwrap();
         let belongs_to_pod =
-            |name: &str| name == pod || name.rsplit_once('-').is_some_and(|(head, _)| head == pod);
+            |name: &str| name == pod || name.rsplit_once('-').is_some_and(|(prefix, _)| prefix == pod);
         let names = &self.sim.world.names;
-        let newest = swim.members().iter().filter(|member| belongs_to_pod(&names[member.name.0 as usize]));
-        newest.max_by_key(|member| member.name).map(|member| member.state)
+        let pod_members = swim.members().iter().filter(|member| belongs_to_pod(&names[member.name.0 as usize]));
+        pod_members.max_by_key(|member| member.name).map(|member| member.state)
     }
 
     /// Returns how many members `/memberlist` on `via` shows.
@@ -236,17 +236,18 @@ impl Cluster {
     }
 
     /// Returns each state change of an instance in `via`'s copy of the ring, with its time.
-    pub(crate) fn ring_states(&self, via: &str, instance: &str) -> Vec<(Duration, InstanceState)> {
+    pub(crate) fn ring_state_changes(&self, via: &str, instance: &str) -> Vec<(Duration, InstanceState)> {
         self.events(via, |event| match event {
             JournalEvent::Instance { ring: "ingester", id, state } if **id == *instance => Some(*state),
             _ => None,
         })
     }
 
-    /// Returns each state change that memberlist at `via` recorded for a member of `pod`, with its time.
-    pub(crate) fn member_states(&self, via: &str, pod: &str) -> Vec<(Duration, MemberState)> {
+    /// Returns each state change that memberlist at `via` recorded for a member whose name starts with
+    /// `name_prefix`, with its time.
+    pub(crate) fn member_state_changes(&self, via: &str, name_prefix: &str) -> Vec<(Duration, MemberState)> {
         self.events(via, |event| match event {
-            JournalEvent::Member { name, state } if name.starts_with(pod) => Some(*state),
+            JournalEvent::Member { name, state } if name.starts_with(name_prefix) => Some(*state),
             _ => None,
         })
     }
@@ -262,7 +263,7 @@ impl Cluster {
         entries.filter_map(|entry| Some((entry.at.since(Instant::START), extract(&entry.what)?))).collect()
     }
 
-    pub(crate) fn tally(&self) -> RequestTotals {
+    pub(crate) fn request_totals(&self) -> RequestTotals {
         self.sim.world.ledger.tally
     }
 
@@ -272,7 +273,7 @@ impl Cluster {
 }
 
 /// Runs a test once per seed, and collects the results.
-pub(crate) fn each_seed<T>(seeds: Range<u64>, run: impl Fn(u64) -> T) -> Vec<T> {
+pub(crate) fn for_each_seed<T>(seeds: Range<u64>, run: impl Fn(u64) -> T) -> Vec<T> {
     seeds.map(run).collect()
 }
 
@@ -295,9 +296,9 @@ impl Drop for Cluster {
             watch: Vec::new(),
             expect: Vec::new(),
         };
-        let saved = std::fs::write(&file, scenario.to_json());
+        let write_result = std::fs::write(&file, scenario.to_json());
         eprintln!("seed {}, at {:?}; again: cargo cli run {file} --format logfmt", self.seed, self.now());
-        if let Err(error) = saved {
+        if let Err(error) = write_result {
             eprintln!("{file} could not be written: {error}");
         }
     }

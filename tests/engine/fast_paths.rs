@@ -1,4 +1,4 @@
-//! The simulation's fast paths don't change its results.
+//! Checks that the simulation's fast paths don't change its results.
 
 use std::time::Duration;
 
@@ -7,13 +7,13 @@ use ringside::sim::experiment::swarm;
 use ringside::sim::{GoDuration, JournalEntry, Options, PodGroup, Scenario, Simulation, StoreKind, Target};
 
 /// Runs a scenario, and returns its journal, each process's final KV state, and the fingerprint.
-fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
+fn run_and_dump(scenario: &Scenario, disable_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
     let mut simulation = Simulation::from_scenario(scenario).unwrap();
-    simulation.world.updates.looks_at_all = no_fast_path;
+    simulation.world.updates.looks_at_all = disable_fast_path;
     simulation.run_until(Instant::START + scenario.until.0);
     let kv_states = simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).map(|process| {
-        let rings: Vec<_> = process.kv.store.keys().map(|(_, value)| (value.version, value.desc())).collect();
-        let queued: Vec<_> = process.kv.queued().collect();
+        let rings: Vec<_> = process.kv.store.iter().map(|(_, value)| (value.version, value.desc())).collect();
+        let queued: Vec<_> = process.kv.queued_messages().collect();
         format!("{:?} {rings:?} {queued:?}", process.kv.counters)
     });
     let kv_states: Vec<_> = kv_states.into_iter().collect();
@@ -22,20 +22,20 @@ fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, 
 
 #[test]
 fn skipping_known_messages_gives_the_same_result_as_processing_all() {
-    let candidates =
-        (0..).map(swarm::scenario).filter(|candidates| candidates.options.store == StoreKind::Memberlist);
-    for mut scenario in candidates.take(25) {
+    let scenarios =
+        (0..).map(swarm::generate_scenario).filter(|scenario| scenario.options.store == StoreKind::Memberlist);
+    for mut scenario in scenarios.take(25) {
         scenario.options.journal = 1_000_000;
         scenario.options.journal_packets = true;
-        let [fast, slow] = [false, true].map(|no_fast_path| run_and_dump(&scenario, no_fast_path));
+        let [fast, slow] = [false, true].map(|disable_fast_path| run_and_dump(&scenario, disable_fast_path));
         let first_difference = fast.0.iter().zip(&slow.0).find(|(fast, slow)| fast != slow);
         assert_eq!(first_difference, None, "{}", scenario.name);
         assert_eq!((fast.1, fast.2), (slow.1, slow.2), "{}", scenario.name);
     }
 }
 
-/// Only in a large cluster do many versions of a ring meet, so that the order of a packet's messages matters.
-/// The fingerprints are those of version 0.1.0.
+/// The order of the messages in a packet only matters in a large cluster, where many versions of the ring are
+/// in flight at once. The expected fingerprints were recorded with version 0.1.0.
 #[test]
 fn large_cluster_joins_keep_their_fingerprints() {
     for (count, fingerprint) in

@@ -1,5 +1,5 @@
 //! The engine's integration tests: replays of real processes, conformance with the Go code, merge laws,
-//! reference models, and HTTP pages.
+//! reference models, and HTTP endpoint responses.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 

@@ -1,4 +1,4 @@
-//! The laws that make the ring a CRDT, on random rings.
+//! Property tests for the merge laws that make the ring a CRDT.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use ringside::base::time::WallTime;
 use ringside::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-use super::models::{config, instance_state};
+use super::models::{seeded_config, instance_state};
 
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
@@ -29,15 +29,15 @@ fn merged(mut target: Desc, others: &[&Desc]) -> Desc {
     target
 }
 
-/// The part of a ring that doesn't depend on the merge order: each entry's heartbeat, and whether it has
-/// left.
-fn versions(desc: &Desc) -> BTreeMap<Arc<str>, (i64, bool)> {
+/// Returns each entry's heartbeat timestamp and whether it is LEFT. Only these parts of a ring are
+/// independent of the merge order.
+fn entry_versions(desc: &Desc) -> BTreeMap<Arc<str>, (i64, bool)> {
     let version = |entry: &InstanceDesc| (entry.timestamp, entry.state == InstanceState::Left);
     desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), version(entry))).collect()
 }
 
 proptest! {
-    #![proptest_config(config(512))]
+    #![proptest_config(seeded_config(512))]
 
     #[test]
     fn merging_a_second_time_changes_nothing(a in small_desc(), b in small_desc()) {
@@ -48,27 +48,27 @@ proptest! {
     }
 
     #[test]
-    fn versions_do_not_depend_on_the_order(a in small_desc(), b in small_desc(), c in small_desc()) {
+    fn entry_versions_do_not_depend_on_the_merge_order(a in small_desc(), b in small_desc(), c in small_desc()) {
         let empty = Desc::default();
-        let expected = versions(&merged(empty.clone(), &[&a, &b, &c]));
+        let expected = entry_versions(&merged(empty.clone(), &[&a, &b, &c]));
         for order in [[&a, &c, &b], [&b, &a, &c], [&b, &c, &a], [&c, &a, &b], [&c, &b, &a]] {
-            prop_assert_eq!(&versions(&merged(empty.clone(), &order)), &expected);
+            prop_assert_eq!(&entry_versions(&merged(empty.clone(), &order)), &expected);
         }
         let grouped = merged(empty.clone(), &[&merged(merged(empty, &[&b]), &[&c])]);
-        prop_assert_eq!(versions(&merged(grouped, &[&a])), expected);
+        prop_assert_eq!(entry_versions(&merged(grouped, &[&a])), expected);
     }
 
     #[test]
-    fn a_tombstone_outlives_every_entry_that_is_not_newer(a in small_desc(), b in small_desc()) {
+    fn only_a_newer_entry_replaces_a_tombstone(a in small_desc(), b in small_desc()) {
         let result = merged(a.clone(), &[&b]);
         for (id, tombstone) in a.ingesters.iter().filter(|(_, entry)| entry.state == InstanceState::Left) {
-            let newer = b.ingesters.get(id).is_some_and(|entry| entry.timestamp > tombstone.timestamp);
-            prop_assert!(newer || result.ingesters[id].state == InstanceState::Left);
+            let has_newer_entry = b.ingesters.get(id).is_some_and(|entry| entry.timestamp > tombstone.timestamp);
+            prop_assert!(has_newer_entry || result.ingesters[id].state == InstanceState::Left);
         }
     }
 
     #[test]
-    fn the_change_holds_only_newer_entries_and_updates_another_copy(a in small_desc(), b in small_desc()) {
+    fn the_merge_delta_has_only_newer_entries_and_updates_another_copy(a in small_desc(), b in small_desc()) {
         let mut ours = merged(Desc::default(), &[&a]);
         let before = ours.clone();
         let change = ours.merge(b, false, NOW).unwrap_or_default();
@@ -76,11 +76,11 @@ proptest! {
             prop_assert_eq!(&ours.ingesters[id], entry);
             prop_assert!(before.ingesters.get(id).is_none_or(|old| is_newer_version(old, entry)));
         }
-        prop_assert_eq!(versions(&merged(before, &[&change])), versions(&ours));
+        prop_assert_eq!(entry_versions(&merged(before, &[&change])), entry_versions(&ours));
     }
 
     #[test]
-    fn heartbeats_never_go_back_and_no_token_has_two_owners(a in small_desc(), b in small_desc()) {
+    fn merging_never_decreases_a_heartbeat_or_gives_a_token_two_owners(a in small_desc(), b in small_desc()) {
         let before = merged(Desc::default(), &[&a]);
         let after = merged(before.clone(), &[&b]);
         for (id, entry) in &before.ingesters {

@@ -12,10 +12,10 @@ use ringside::dskit::ring::{
 
 const NOW: WallTime = WallTime::from_unix_secs(10_000);
 
-/// A fixed seed gives the same cases on every machine.
-pub(super) fn config(cases: u32) -> ProptestConfig {
+/// A proptest configuration with a fixed seed, so that every machine runs the same cases.
+pub(super) fn seeded_config(case_count: u32) -> ProptestConfig {
     ProptestConfig {
-        cases,
+        cases: case_count,
         rng_seed: RngSeed::Fixed(7),
         failure_persistence: None,
         ..ProptestConfig::default()
@@ -26,7 +26,8 @@ pub(super) fn instance_state() -> impl Strategy<Value = InstanceState> {
     prop::sample::select(&InstanceState::ALL[..])
 }
 
-/// Rings in which no token has two owners. Tokens cluster at both ends of the key space, besides random ones.
+/// Generates rings in which no token has two owners. Most tokens lie near either end of the key space, to
+/// exercise wraparound.
 fn ring_desc() -> impl Strategy<Value = Desc> {
     let token = prop_oneof![0u32..20, (u32::MAX - 20)..=u32::MAX, any::<u32>()];
     let entry = (
@@ -36,9 +37,9 @@ fn ring_desc() -> impl Strategy<Value = Desc> {
         prop::collection::vec(token, 0..6),
     );
     prop::collection::vec(entry, 0..9).prop_map(|entries| {
-        let mut taken = BTreeSet::new();
+        let mut used_tokens = BTreeSet::new();
         let instance = |(i, (state, timestamp, zone, tokens)): (usize, (_, _, &str, Vec<u32>))| {
-            let tokens = tokens.into_iter().filter(|token| taken.insert(*token)).collect();
+            let tokens = tokens.into_iter().filter(|token| used_tokens.insert(*token)).collect();
             let addr = format!("10.0.0.{i}:9095").into();
             (
                 format!("i-{i}"),
@@ -51,10 +52,10 @@ fn ring_desc() -> impl Strategy<Value = Desc> {
 
 fn ring_config() -> impl Strategy<Value = RingConfig> {
     (1usize..5, any::<bool>(), any::<bool>()).prop_map(
-        |(replication_factor, zone_awareness_enabled, excluded)| RingConfig {
+        |(replication_factor, zone_awareness_enabled, has_excluded_zone)| RingConfig {
             replication_factor,
             zone_awareness_enabled,
-            excluded_zones: if excluded { vec!["zd".into()] } else { Vec::new() },
+            excluded_zones: if has_excluded_zone { vec!["zd".into()] } else { Vec::new() },
             ..RingConfig::default()
         },
     )
@@ -66,96 +67,98 @@ fn operation() -> impl Strategy<Value = Operation> {
     )
 }
 
-/// The replicas of a key, computed naively: rotate the list of all tokens to the key, and walk it token by
-/// token.
+/// The reference model of `Ring::get`: rotates the list of all tokens to the key, and walks it token by
+/// token. Returns the healthy replicas' IDs and the number of tolerated errors, or the error message.
 fn model_get(
     desc: &Desc,
     config: &RingConfig,
     key: u32,
     operation: Operation,
 ) -> Result<(Vec<String>, usize), String> {
-    let visible: BTreeMap<&str, &InstanceDesc> = desc
+    let instances: BTreeMap<&str, &InstanceDesc> = desc
         .ingesters
         .iter()
         .filter(|(_, entry)| !config.excluded_zones.contains(&entry.zone))
         .map(|(id, entry)| (&**id, entry))
         .collect();
     let mut tokens: Vec<(u32, &str)> =
-        visible.iter().flat_map(|(id, entry)| entry.tokens.iter().map(|&token| (token, *id))).collect();
+        instances.iter().flat_map(|(id, entry)| entry.tokens.iter().map(|&token| (token, *id))).collect();
     if tokens.is_empty() {
         return Err("empty ring".to_owned());
     }
-    // Strictly above the key first, then the rest.
+    // Put the tokens that are strictly greater than the key first, followed by those after the wraparound.
     tokens.sort_by_key(|&(token, _)| (token <= key, token));
 
-    let zone_of = |id: &str| &*visible[id].zone;
-    let all_zones: BTreeSet<&str> = visible.values().map(|entry| &*entry.zone).collect();
-    let mut found: Vec<&str> = Vec::new();
-    let mut zones_done: BTreeSet<&str> = BTreeSet::new();
-    let mut wanted = config.replication_factor;
+    let zone_of = |id: &str| &*instances[id].zone;
+    let all_zones: BTreeSet<&str> = instances.values().map(|entry| &*entry.zone).collect();
+    let mut replicas: Vec<&str> = Vec::new();
+    let mut covered_zones: BTreeSet<&str> = BTreeSet::new();
+    let mut target_count = config.replication_factor;
     for (_, id) in tokens {
-        let exhausted = |zone: &str| {
-            !zone.is_empty() && visible.keys().filter(|id| zone_of(id) == zone).all(|id| found.contains(id))
+        let is_exhausted = |zone: &str| {
+            !zone.is_empty() && instances.keys().filter(|id| zone_of(id) == zone).all(|id| replicas.contains(id))
         };
-        let zones_satisfied = all_zones.iter().all(|zone| zones_done.contains(zone) || exhausted(zone));
-        if found.len() >= wanted.min(visible.len()) || config.zone_awareness_enabled && zones_satisfied {
+        let zones_satisfied = all_zones.iter().all(|zone| covered_zones.contains(zone) || is_exhausted(zone));
+        if replicas.len() >= target_count.min(instances.len()) || config.zone_awareness_enabled && zones_satisfied {
             break;
         }
-        if found.contains(&id) || config.zone_awareness_enabled && zones_done.contains(zone_of(id)) {
+        if replicas.contains(&id) || config.zone_awareness_enabled && covered_zones.contains(zone_of(id)) {
             continue;
         }
-        found.push(id);
-        if operation.extends_on(visible[id].state) {
-            wanted += 1;
+        replicas.push(id);
+        if operation.extends_replica_set_on(instances[id].state) {
+            target_count += 1;
         } else if config.zone_awareness_enabled && !zone_of(id).is_empty() {
-            zones_done.insert(zone_of(id));
+            covered_zones.insert(zone_of(id));
         }
     }
 
     let health = HeartbeatHealth::at(NOW, config.heartbeat_timeout);
-    let required = config.replication_factor.max(found.len()) / 2 + 1;
+    let quorum = config.replication_factor.max(replicas.len()) / 2 + 1;
     let (healthy, unhealthy): (Vec<&str>, Vec<&str>) =
-        found.into_iter().partition(|id| visible[id].is_healthy(operation, health));
-    if healthy.len() < required {
-        let zones = if config.zone_awareness_enabled { " across different availability zones" } else { "" };
-        let mut text =
-            format!("at least {required} live replicas required{zones}, could only find {}", healthy.len());
+        replicas.into_iter().partition(|id| instances[id].is_healthy(operation, health));
+    if healthy.len() < quorum {
+        let zone_note = if config.zone_awareness_enabled { " across different availability zones" } else { "" };
+        let mut message =
+            format!("at least {quorum} live replicas required{zone_note}, could only find {}", healthy.len());
         if !unhealthy.is_empty() {
-            let addresses: Vec<&str> = unhealthy.iter().map(|id| &*visible[id].addr).collect();
-            text += &format!(" - unhealthy instances: {}", addresses.join(","));
+            let addresses: Vec<&str> = unhealthy.iter().map(|id| &*instances[id].addr).collect();
+            message += &format!(" - unhealthy instances: {}", addresses.join(","));
         }
-        return Err(text);
+        return Err(message);
     }
-    let max_errors = healthy.len() - required;
+    let max_errors = healthy.len() - quorum;
     Ok((healthy.into_iter().map(str::to_owned).collect(), max_errors))
 }
 
+/// Calls `Ring::get`, and converts the result to the format of `model_get`.
 fn ring_get(
     ring: &Ring,
     key: u32,
     operation: Operation,
     buffer: &mut LookupBuffer,
 ) -> Result<(Vec<String>, usize), String> {
-    let names = |set: &[u32]| set.iter().map(|&index| ring.id(index).to_string()).collect();
+    let instance_ids = |set: &[u32]| set.iter().map(|&index| ring.id(index).to_string()).collect();
     ring.get(key, operation, ring.health_at(NOW), buffer)
-        .map(|set| (names(set.instances), set.max_errors))
+        .map(|set| (instance_ids(set.instances), set.max_errors))
         .map_err(|error| error.to_string())
 }
 
-fn interesting_keys(desc: &Desc) -> BTreeSet<u32> {
+/// Every token and its two neighbouring keys, plus the start, middle and end of the key space.
+fn boundary_keys(desc: &Desc) -> BTreeSet<u32> {
     let tokens = desc.ingesters.values().flat_map(|entry| entry.tokens.to_vec());
     let around = tokens.flat_map(|token| [token.wrapping_sub(1), token, token.wrapping_add(1)]);
     around.chain([0, 1 << 31, u32::MAX]).collect()
 }
 
 proptest! {
-    #![proptest_config(config(256))]
+    #![proptest_config(seeded_config(256))]
 
     #[test]
-    fn a_key_has_the_replicas_of_the_slow_walk(desc in ring_desc(), config in ring_config(), operation in operation()) {
+    fn lookups_match_the_reference_model(desc in ring_desc(), config in ring_config(), operation in operation()) {
         let ring = Ring::new(&desc, config.clone());
         let mut buffer = LookupBuffer::default();
-        for key in interesting_keys(&desc) {
+        for key in boundary_keys(&desc) {
             prop_assert_eq!(
                 ring_get(&ring, key, operation, &mut buffer),
                 model_get(&desc, &config, key, operation),
@@ -165,37 +168,37 @@ proptest! {
     }
 
     #[test]
-    fn a_trace_takes_the_same_instances_as_the_lookup(desc in ring_desc(), config in ring_config(), key in any::<u32>()) {
+    fn a_trace_selects_the_same_instances_as_the_lookup(desc in ring_desc(), config in ring_config(), key in any::<u32>()) {
         let ring = Ring::new(&desc, config);
         let mut buffer = LookupBuffer::default();
         let walk = ring.trace(key, Operation::WRITE, &mut buffer);
-        let taken: Vec<u32> = walk.steps.iter().filter(|step| step.outcome.is_ok()).map(|step| step.instance).collect();
-        prop_assert_eq!(&taken, &walk.taken);
-        let distinct: BTreeSet<u32> = taken.iter().copied().collect();
-        prop_assert_eq!(distinct.len(), taken.len());
+        let selected: Vec<u32> = walk.steps.iter().filter(|step| step.outcome.is_ok()).map(|step| step.instance).collect();
+        prop_assert_eq!(&selected, &walk.taken);
+        let distinct: BTreeSet<u32> = selected.iter().copied().collect();
+        prop_assert_eq!(distinct.len(), selected.len());
         if let Ok(set) = ring.get(key, Operation::WRITE, ring.health_at(NOW), &mut buffer) {
             prop_assert!(set.instances.iter().all(|instance| distinct.contains(instance)));
         }
     }
 
     #[test]
-    fn ownership_is_the_distance_to_the_token_before_in_the_zone(desc in ring_desc()) {
+    fn ownership_is_the_distance_to_the_previous_token_in_the_zone(desc in ring_desc()) {
         let owned = desc.count_tokens();
         for ((id, entry), owned) in desc.ingesters.iter().zip(owned) {
-            let in_zone: Vec<u32> = desc
+            let zone_tokens: Vec<u32> = desc
                 .ingesters
                 .values()
                 .filter(|other| other.zone == entry.zone)
                 .flat_map(|other| other.tokens.to_vec())
                 .collect();
-            let predecessor = |token: u32| in_zone.iter().copied().min_by_key(|&other| token_distance(other, token));
+            let predecessor = |token: u32| zone_tokens.iter().copied().min_by_key(|&other| token_distance(other, token));
             let expected: u64 = entry.tokens.iter().map(|&token| token_distance(predecessor(token).unwrap(), token)).sum();
             prop_assert_eq!(owned, expected, "{}", id);
         }
     }
 
     #[test]
-    fn token_ranges_hold_the_keys_that_fall_to_the_instance(desc in ring_desc()) {
+    fn token_ranges_contain_exactly_the_keys_that_the_instance_owns(desc in ring_desc()) {
         let zones: BTreeSet<&str> = desc.ingesters.values().map(|entry| &*entry.zone).collect();
         let config = RingConfig {
             replication_factor: zones.len().max(1),
@@ -205,10 +208,10 @@ proptest! {
         let ring = Ring::new(&desc, config);
         for (id, entry) in &desc.ingesters {
             let Ok(ranges) = ring.token_ranges(id) else { continue };
-            let in_zone = desc.ingesters.iter().filter(|(_, other)| other.zone == entry.zone);
+            let zone_instances = desc.ingesters.iter().filter(|(_, other)| other.zone == entry.zone);
             let mut tokens: Vec<(u32, &str)> =
-                in_zone.flat_map(|(id, other)| other.tokens.iter().map(move |&token| (token, &**id))).collect();
-            for key in interesting_keys(&desc) {
+                zone_instances.flat_map(|(id, other)| other.tokens.iter().map(move |&token| (token, &**id))).collect();
+            for key in boundary_keys(&desc) {
                 tokens.sort_by_key(|&(token, _)| (token <= key, token));
                 let owns = tokens[0].1 == &**id;
                 prop_assert_eq!(ranges.iter().any(|(start, end)| (*start..=*end).contains(&key)), owns, "key {}", key);
@@ -217,7 +220,7 @@ proptest! {
     }
 
     #[test]
-    fn an_updated_ring_answers_like_a_new_one(a in ring_desc(), b in ring_desc(), config in ring_config(), heartbeat_advance in 0i64..40) {
+    fn an_updated_ring_gives_the_same_lookups_as_a_new_one(a in ring_desc(), b in ring_desc(), config in ring_config(), heartbeat_advance in 0i64..40) {
         let mut later = a.clone();
         for entry in later.ingesters.values_mut() {
             entry.timestamp += heartbeat_advance;
@@ -229,9 +232,9 @@ proptest! {
         for desc in [&later, &b, &a] {
             ring.update(desc);
             let fresh = Ring::new(desc, config.clone());
-            for key in interesting_keys(desc) {
-                let ours = ring_get(&ring, key, Operation::READ, &mut buffer);
-                prop_assert_eq!(ours, ring_get(&fresh, key, Operation::READ, &mut LookupBuffer::default()));
+            for key in boundary_keys(desc) {
+                let actual = ring_get(&ring, key, Operation::READ, &mut buffer);
+                prop_assert_eq!(actual, ring_get(&fresh, key, Operation::READ, &mut LookupBuffer::default()));
             }
         }
     }

@@ -1,8 +1,9 @@
-//! Replays restarts of real Loki processes in the simulator, and checks that requests fail for as long.
+//! Replays restarts of real Loki processes in the simulator, and checks that requests fail for as long as
+//! they did in the real cluster.
 //!
-//! `tests/fixtures/restarts.json` has each scenario, and a range of seconds in which requests were refused:
-//! the real cluster was only probed every few seconds. Requests to a process that was itself down or stopping
-//! are left out.
+//! `tests/fixtures/restarts.json` has each scenario, with a lower and an upper bound on the seconds during
+//! which requests failed. Only bounds are known because the real cluster was probed every few seconds.
+//! Requests to a process that was itself down or stopping are left out.
 
 use std::time::Duration;
 
@@ -13,10 +14,13 @@ use serde_json::Value;
 
 #[derive(Deserialize)]
 struct RecordedRestart {
+    /// A description of the restart.
     about: String,
     scenario: Value,
+    /// The minimum and maximum number of seconds during which pushes failed.
     pushes: (u64, u64),
-    /// `None` if queries weren't probed.
+    /// The minimum and maximum number of seconds during which queries failed; `None` if queries weren't
+    /// probed.
     queries: Option<(u64, u64)>,
 }
 
@@ -24,17 +28,17 @@ struct RecordedRestart {
 fn requests_fail_for_as_many_seconds_as_when_real_processes_restarted() {
     let recorded: Vec<RecordedRestart> =
         serde_json::from_str(include_str!("../fixtures/restarts.json")).unwrap();
-    for RecordedRestart { about, scenario, pushes, queries } in recorded {
+    for RecordedRestart { about: description, scenario, pushes, queries } in recorded {
         let scenario = Scenario::from_value(&scenario).unwrap();
         let rollout = RolloutRun { limit: Duration::from_secs(180), ..RolloutRun::new(scenario) };
         for seed in 1..=5 {
             let outcome = rollout.run(seed).unwrap();
-            for (kind, refused) in [(RequestKind::Pushes, Some(pushes)), (RequestKind::Queries, queries)] {
-                let Some((min_secs, max_secs)) = refused else { continue };
+            for (kind, failure_bounds) in [(RequestKind::Pushes, Some(pushes)), (RequestKind::Queries, queries)] {
+                let Some((min_secs, max_secs)) = failure_bounds else { continue };
                 let seconds = outcome.failure_duration(kind).as_secs();
                 assert!(
                     (min_secs..=max_secs).contains(&seconds),
-                    "{about}, seed {seed}: {kind:?} fail for {seconds} s, in fact for {min_secs} to {max_secs}; {outcome:?}"
+                    "{description}, seed {seed}: {kind:?} fail for {seconds} s, in fact for {min_secs} to {max_secs}; {outcome:?}"
                 );
             }
         }

@@ -1,7 +1,8 @@
-//! Compares the pages of simulated processes with those of real ones in the same situation.
+//! Compares the HTTP responses of simulated processes with responses captured from real ones in the same
+//! state.
 //!
-//! Two pages match if they have the same text except for numbers, times and memberlist's random names. So the
-//! keys, their order, nulls, states and the number of tokens all have to agree.
+//! Two responses match if they have the same text except for numbers, times and memberlist's random names.
+//! The keys, their order, nulls, states and the number of tokens therefore all have to agree.
 
 use std::path::Path;
 use std::time::Duration;
@@ -11,7 +12,8 @@ use ringside::cluster::endpoints::ring;
 use ringside::dskit::ring::DisplayedState;
 use ringside::sim::{Command, Options, Response, Scenario, Simulation, http_get};
 
-const RINGS: [(&str, &str); 7] = [
+/// Each ring's endpoint, and the name of its capture.
+const RING_CAPTURES: [(&str, &str); 7] = [
     ("/ring", "loki-1.ring.json"),
     ("/distributor/ring", "loki-1.distributor_ring.json"),
     ("/compactor/ring", "loki-1.compactor_ring.json"),
@@ -21,7 +23,7 @@ const RINGS: [(&str, &str); 7] = [
     ("/pattern/ring", "loki-1.pattern_ring.json"),
 ];
 
-const RAW_RING: &str = "/memberlist?viewKey=collectors/ring&format=json";
+const RAW_RING_PATH: &str = "/memberlist?viewKey=collectors/ring&format=json";
 
 /// Name prefixes of captured metrics that the simulation doesn't have, each with the reason.
 const UNSIMULATED_METRICS: [(&str, &str); 13] = [
@@ -43,8 +45,8 @@ const UNSIMULATED_METRICS: [(&str, &str); 13] = [
     ("loki_ruler_sync_rules_total", "the same"),
 ];
 
-/// Whether a simulated metric is missing from the captures, which only kept names with `ring` or
-/// `memberlist`.
+/// Whether a simulated metric is missing from the captures, which only kept metrics whose names contain
+/// `ring` or `memberlist`.
 fn was_not_captured(name: &str) -> bool {
     name.ends_with("lifecycler_read_only")
         || matches!(
@@ -60,18 +62,19 @@ struct TestCluster {
 }
 
 impl TestCluster {
-    /// Single binaries configured as in the captures: every pod knows every pod's address.
-    fn new(count: usize, address: &str) -> Self {
-        let first: std::net::Ipv4Addr = address.parse().unwrap();
-        let members: Vec<_> = (0..count as u32)
-            .map(|pod| format!("{}:7946", std::net::Ipv4Addr::from(u32::from(first) + pod)))
+    /// Single-binary pods with consecutive addresses, configured as in the captures: every pod has all pods
+    /// in `join_members`.
+    fn new(pod_count: usize, first_address: &str) -> Self {
+        let first_ip: std::net::Ipv4Addr = first_address.parse().unwrap();
+        let members: Vec<_> = (0..pod_count as u32)
+            .map(|pod| format!("{}:7946", std::net::Ipv4Addr::from(u32::from(first_ip) + pod)))
             .collect();
         let scenario = serde_json::json!({
             "name": "captured",
             "until": "5m",
             "options": {
-                "groups": [{"name": "loki", "first": 1, "count": count, "address": address}],
-                "replication_factor": count,
+                "groups": [{"name": "loki", "first": 1, "count": pod_count, "address": first_address}],
+                "replication_factor": pod_count,
                 "memberlist": {"join_members": members},
                 "lifecycler": {
                     "heartbeat_period": "15s",
@@ -103,7 +106,7 @@ impl TestCluster {
         self
     }
 
-    fn command(mut self, command: Command) -> Self {
+    fn apply(mut self, command: Command) -> Self {
         self.simulation.apply(command).unwrap();
         let now = self.simulation.now();
         self.simulation.run_until(now + Duration::from_nanos(1));
@@ -111,7 +114,7 @@ impl TestCluster {
     }
 
     fn kill(self, pod: &str) -> Self {
-        self.command(Command::Kill { pod: pod.into(), dark: false })
+        self.apply(Command::Kill { pod: pod.into(), dark: false })
     }
 
     fn get(&mut self, pod: &str, path: &str) -> Response {
@@ -125,7 +128,8 @@ impl TestCluster {
         response.body
     }
 
-    fn assert_matches(&mut self, path: &str, capture: &str) {
+    /// Asserts that the response to `path` matches a capture. The capture's name says which pod to query.
+    fn assert_matches_capture(&mut self, path: &str, capture: &str) {
         let pod = &capture[capture.rfind("loki-").unwrap()..][.."loki-1".len()];
         let (response, captured) = (self.get(pod, path), load_capture(capture));
         assert_eq!(response.status, captured.status, "{capture}");
@@ -133,7 +137,7 @@ impl TestCluster {
         assert_eq!(masked(&response.body), masked(&captured.body), "{capture}");
     }
 
-    fn states(&mut self, path: &str) -> Vec<&'static str> {
+    fn ring_states(&mut self, path: &str) -> Vec<&'static str> {
         let page = ring::parse(&self.body(path)).unwrap();
         page.reported.into_values().map(DisplayedState::name).collect()
     }
@@ -143,8 +147,8 @@ impl TestCluster {
     }
 }
 
-fn count_members(page: &str) -> usize {
-    page.matches("\"Name\":").count()
+fn count_members(body: &str) -> usize {
+    body.matches("\"Name\":").count()
 }
 
 struct CapturedResponse {
@@ -158,10 +162,10 @@ fn load_capture(name: &str) -> CapturedResponse {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pages").join(format!("{name}.http"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let (_, response) = text.split_once("### response\n").unwrap();
-    let (head, body) = response.split_once("\n\n").unwrap();
-    let content_type = head.lines().find_map(|line| line.strip_prefix("Content-Type: ")).unwrap();
+    let (headers, body) = response.split_once("\n\n").unwrap();
+    let content_type = headers.lines().find_map(|line| line.strip_prefix("Content-Type: ")).unwrap();
     CapturedResponse {
-        status: head.split(' ').nth(1).unwrap().parse().unwrap(),
+        status: headers.split(' ').nth(1).unwrap().parse().unwrap(),
         content_type: content_type.to_owned(),
         body: body.to_owned(),
     }
@@ -169,10 +173,10 @@ fn load_capture(name: &str) -> CapturedResponse {
 
 /// Masks what differs from run to run: numbers become `#`, except in unset times, and the random suffixes of
 /// names are removed.
-fn masked(page: &str) -> String {
-    let mut out = String::new();
+fn masked(body: &str) -> String {
+    let mut output = String::new();
     for (index, part) in
-        page.trim_end().replace("0001-01-01T00:00:00Z", "unset").split("\"Name\":\"").enumerate()
+        body.trim_end().replace("0001-01-01T00:00:00Z", "unset").split("\"Name\":\"").enumerate()
     {
         let normalized = match (index, part.split_once('"')) {
             (1.., Some((name, rest))) => format!("\"Name\":\"{}…\"{rest}", &name[..name.len() - 8]),
@@ -181,66 +185,69 @@ fn masked(page: &str) -> String {
         let mut was_digit = false;
         for c in normalized.chars() {
             if !(c.is_ascii_digit() && was_digit) {
-                out.push(if c.is_ascii_digit() { '#' } else { c });
+                output.push(if c.is_ascii_digit() { '#' } else { c });
             }
             was_digit = c.is_ascii_digit();
         }
     }
-    out
+    output
 }
 
-/// The lines of a Prometheus exposition without their values.
-fn metric_lines(exposition: &str, is_kept: impl Fn(&str) -> bool) -> Vec<String> {
-    let line_of = |line: &str| match line.strip_prefix('#') {
+/// The lines of a Prometheus exposition without their values, for the metrics whose names `is_included`
+/// accepts.
+fn metric_lines(exposition: &str, is_included: impl Fn(&str) -> bool) -> Vec<String> {
+    let name_and_line = |line: &str| match line.strip_prefix('#') {
         Some(comment) => (comment.split(' ').nth(2).unwrap().to_owned(), line.to_owned()),
         None => {
             let (series, _) = line.rsplit_once(' ').unwrap();
             (series.split('{').next().unwrap().to_owned(), series.to_owned())
         }
     };
-    let lines = exposition.lines().filter(|line| !line.is_empty()).map(line_of);
-    lines.filter(|(name, _)| is_kept(name)).map(|(_, line)| line).collect()
+    let lines = exposition.lines().filter(|line| !line.is_empty()).map(name_and_line);
+    lines.filter(|(name, _)| is_included(name)).map(|(_, line)| line).collect()
 }
 
 fn series_value<'a>(exposition: &'a str, series: &str) -> &'a str {
     let prefix = format!("{series} ");
-    let found = exposition.lines().find_map(|line| line.strip_prefix(&prefix));
-    found.unwrap_or_else(|| panic!("no series {series}"))
+    let value = exposition.lines().find_map(|line| line.strip_prefix(&prefix));
+    value.unwrap_or_else(|| panic!("no series {series}"))
 }
 
+/// Asserts that `loki-1` exposes the same series as the capture, ignoring values. Returns the captured
+/// exposition.
 fn assert_metrics_match(cluster: &mut TestCluster, capture: &str) -> String {
     let response = cluster.get("loki-1", "/metrics");
     let captured = load_capture(capture);
     assert_eq!(response.content_type, captured.content_type);
-    let is_left_out = |name: &str| UNSIMULATED_METRICS.iter().any(|(start, _)| name.starts_with(start));
+    let is_unsimulated = |name: &str| UNSIMULATED_METRICS.iter().any(|(prefix, _)| name.starts_with(prefix));
     let simulated = metric_lines(&response.body, |name| !was_not_captured(name));
-    let real = metric_lines(&captured.body, |name| !is_left_out(name));
+    let real = metric_lines(&captured.body, |name| !is_unsimulated(name));
     assert_eq!(simulated, real, "{capture}");
     captured.body
 }
 
 #[test]
-fn three_healthy_processes_have_the_captured_pages() {
+fn responses_of_three_healthy_processes_match_the_captures() {
     let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
-    for (path, capture) in RINGS {
-        cluster.assert_matches(path, &format!("02_healthy/{capture}"));
+    for (path, capture) in RING_CAPTURES {
+        cluster.assert_matches_capture(path, &format!("02_healthy/{capture}"));
     }
-    cluster.assert_matches("/memberlist", "02_healthy/loki-1.memberlist.json");
-    cluster.assert_matches(RAW_RING, "02_healthy/loki-1.memberlist_viewKey_ring.json");
-    let pretty = "/memberlist?viewKey=collectors%2Fscheduler&format=json-pretty";
-    cluster.assert_matches(pretty, "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty");
-    cluster.assert_matches("/ready", "02_healthy/loki-1.ready");
-    assert_eq!(cluster.states("/ring"), ["ACTIVE"; 3]);
+    cluster.assert_matches_capture("/memberlist", "02_healthy/loki-1.memberlist.json");
+    cluster.assert_matches_capture(RAW_RING_PATH, "02_healthy/loki-1.memberlist_viewKey_ring.json");
+    let pretty_json_path = "/memberlist?viewKey=collectors%2Fscheduler&format=json-pretty";
+    cluster.assert_matches_capture(pretty_json_path, "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty");
+    cluster.assert_matches_capture("/ready", "02_healthy/loki-1.ready");
+    assert_eq!(cluster.ring_states("/ring"), ["ACTIVE"; 3]);
 }
 
 #[test]
-fn a_single_process_has_the_captured_pages() {
+fn responses_of_a_single_process_match_the_captures() {
     let mut cluster = TestCluster::new(1, "127.0.0.11").run_until(35);
-    for (path, capture) in RINGS {
-        cluster.assert_matches(path, &format!("01_healthy/{capture}"));
+    for (path, capture) in RING_CAPTURES {
+        cluster.assert_matches_capture(path, &format!("01_healthy/{capture}"));
     }
-    cluster.assert_matches("/memberlist", "01_healthy/loki-1.memberlist.json");
-    cluster.assert_matches("/ready", "01_healthy/loki-1.ready");
+    cluster.assert_matches_capture("/memberlist", "01_healthy/loki-1.memberlist.json");
+    cluster.assert_matches_capture("/ready", "01_healthy/loki-1.ready");
     assert_metrics_match(&mut cluster, "01_healthy/loki-1.metrics");
 }
 
@@ -250,30 +257,30 @@ fn our_parser_reads_the_simulated_ring_and_the_process_clock() {
     let page = ring::parse(&cluster.body("/ring")).unwrap();
     assert_eq!(page.now.unwrap().to_rfc3339(), "2026-11-22T10:11:36.123456789Z");
     let process = cluster.simulation.pod("loki-1").unwrap().process.as_ref().unwrap();
-    assert_eq!(&page.desc, process.desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
-    let raw = ring::parse(&cluster.body(RAW_RING)).unwrap();
+    assert_eq!(&page.desc, process.ring_desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
+    let raw = ring::parse(&cluster.body(RAW_RING_PATH)).unwrap();
     assert_eq!(raw.desc, page.desc);
 }
 
 #[test]
-fn a_killed_process_leaves_the_members_first_and_turns_unhealthy_after_its_time_out() {
+fn a_killed_process_leaves_memberlist_before_its_heartbeat_times_out() {
     let mut cluster = TestCluster::new(3, "127.0.0.71").run_until(34);
-    cluster.assert_matches("/memberlist", "06_healthy/loki-1.memberlist.json");
+    cluster.assert_matches_capture("/memberlist", "06_healthy/loki-1.memberlist.json");
     assert_eq!(cluster.member_count(), 3);
 
     let mut cluster = cluster.kill("loki-3").run_until(74);
     assert_eq!(cluster.member_count(), 2);
-    cluster.assert_matches("/ring", "06_killed_before_heartbeat_timeout/loki-1.ring.json");
-    assert_eq!(cluster.states("/ring"), ["ACTIVE"; 3]);
+    cluster.assert_matches_capture("/ring", "06_killed_before_heartbeat_timeout/loki-1.ring.json");
+    assert_eq!(cluster.ring_states("/ring"), ["ACTIVE"; 3]);
 
     let mut cluster = cluster.run_until(97);
-    for (path, capture) in RINGS {
-        cluster.assert_matches(path, &format!("06_killed_after_heartbeat_timeout/{capture}"));
+    for (path, capture) in RING_CAPTURES {
+        cluster.assert_matches_capture(path, &format!("06_killed_after_heartbeat_timeout/{capture}"));
     }
-    assert_eq!(cluster.states("/ring"), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
-    cluster.assert_matches("/memberlist", "06_killed_after_heartbeat_timeout/loki-1.memberlist.json");
-    cluster.assert_matches(RAW_RING, "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json");
-    cluster.assert_matches("/ready", "06_killed_after_heartbeat_timeout/loki-1.ready");
+    assert_eq!(cluster.ring_states("/ring"), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
+    cluster.assert_matches_capture("/memberlist", "06_killed_after_heartbeat_timeout/loki-1.memberlist.json");
+    cluster.assert_matches_capture(RAW_RING_PATH, "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json");
+    cluster.assert_matches_capture("/ready", "06_killed_after_heartbeat_timeout/loki-1.ready");
     let real = assert_metrics_match(&mut cluster, "06_killed_after_heartbeat_timeout/loki-1.metrics");
     let simulated = cluster.body("/metrics");
     for state in ["ACTIVE", "JOINING", "LEAVING", "PENDING", "Unhealthy"] {
@@ -283,26 +290,26 @@ fn a_killed_process_leaves_the_members_first_and_turns_unhealthy_after_its_time_
 }
 
 #[test]
-fn a_process_answers_until_the_end_of_its_shutdown() {
+fn a_process_responds_until_the_end_of_its_shutdown() {
     let stop = Command::Terminate { pod: "loki-3".into() };
-    let mut cluster = TestCluster::new(3, "127.0.0.91").run_until(34).command(stop).run_until(38);
-    assert_eq!(cluster.states("/ring"), ["ACTIVE", "ACTIVE", "LEAVING"]);
-    cluster.assert_matches("/ring", "08_leaving_in_final_sleep/loki-3.ring.json");
+    let mut cluster = TestCluster::new(3, "127.0.0.91").run_until(34).apply(stop).run_until(38);
+    assert_eq!(cluster.ring_states("/ring"), ["ACTIVE", "ACTIVE", "LEAVING"]);
+    cluster.assert_matches_capture("/ring", "08_leaving_in_final_sleep/loki-3.ring.json");
     let ready = cluster.get("loki-3", "/ready");
     assert_eq!((ready.status, &*ready.body), (503, "Application is stopping\n"));
 }
 
 #[test]
-fn a_forgotten_instance_is_gone_from_the_ring_and_a_tombstone_in_the_raw_value() {
+fn forgetting_an_instance_removes_it_from_the_ring_and_leaves_a_tombstone() {
     let forget = Command::Forget { via: "loki-1".into(), ring: "ingester".into(), id: "loki-3".into() };
     let mut cluster = TestCluster::new(3, "127.0.0.71")
         .run_until(34)
         .kill("loki-3")
         .run_until(97)
-        .command(forget)
+        .apply(forget)
         .run_until(99);
-    cluster.assert_matches("/ring", "06_after_forget/loki-1.ring.json");
-    let raw = cluster.body(RAW_RING);
+    cluster.assert_matches_capture("/ring", "06_after_forget/loki-1.ring.json");
+    let raw = cluster.body(RAW_RING_PATH);
     assert_eq!(ring::parse(&raw).unwrap().tombstones, ["loki-3".into()]);
     let (_, tombstone) = raw.split_once("\"loki-3\":").unwrap();
     assert_eq!(
@@ -315,11 +322,11 @@ fn a_forgotten_instance_is_gone_from_the_ring_and_a_tombstone_in_the_raw_value()
 }
 
 #[test]
-fn the_metrics_have_the_captured_names_labels_texts_and_order() {
+fn metric_names_labels_help_texts_and_order_match_the_capture() {
     let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
     let real = assert_metrics_match(&mut cluster, "02_healthy/loki-1.metrics");
     let simulated = cluster.body("/metrics");
-    let deterministic = [
+    let deterministic_series = [
         "loki_memberlist_client_cas_failure_total",
         "loki_memberlist_client_cluster_members_count",
         "loki_memberlist_client_cluster_node_health_score",
@@ -336,7 +343,7 @@ fn the_metrics_have_the_captured_names_labels_texts_and_order() {
         "loki_ring_tokens_total{name=\"ingester\"}",
         "ring_member_tokens_owned{name=\"compactor\"}",
     ];
-    for series in deterministic {
+    for series in deterministic_series {
         assert_eq!(series_value(&simulated, series), series_value(&real, series), "{series}");
     }
     let oldest =
@@ -347,7 +354,7 @@ fn the_metrics_have_the_captured_names_labels_texts_and_order() {
 }
 
 #[test]
-fn a_client_counts_when_its_ring_changes_so_a_lone_querier_never_counts_the_dead_as_unhealthy() {
+fn ring_member_metrics_go_stale_when_the_ring_stops_changing() {
     let scenario = serde_json::json!({
         "name": "lone", "until": "5m",
         "options": {"groups": [{"name": "ingester", "count": 2, "target": "ingester"},
@@ -364,7 +371,7 @@ fn a_client_counts_when_its_ring_changes_so_a_lone_querier_never_counts_the_dead
 }
 
 #[test]
-fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zones() {
+fn a_zone_aware_cluster_reports_zones_in_metrics_and_member_metadata() {
     let scenario = serde_json::json!({
         "name": "zones", "until": "5m",
         "options": {
@@ -379,7 +386,8 @@ fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zone
     assert_eq!(series_value(&metrics, series), "2");
     assert!(!metrics.contains("loki_ring_zone_members{name=\"distributor\""));
     let memberlist = cluster.get("loki-0", "/memberlist").body;
-    // Version 1, bridge or member, one byte, "a".
+    // The Base64 strings are node metadata: version 1, the role (bridge or member), the zone's length (1),
+    // and the zone "a".
     assert_eq!(
         (memberlist.matches("\"AQIBYQ==\"").count(), memberlist.matches("\"AQEBYQ==\"").count()),
         (1, 1)
@@ -391,8 +399,8 @@ fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zone
 }
 
 #[test]
-fn the_services_are_the_captured_ones() {
-    let sorted = |text: &str| {
+fn the_services_endpoint_matches_the_capture() {
+    let sorted_lines = |text: &str| {
         let mut lines: Vec<_> = text.lines().map(String::from).collect();
         lines.sort();
         lines
@@ -400,7 +408,7 @@ fn the_services_are_the_captured_ones() {
     let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
     let (simulated, real) = (cluster.get("loki-1", "/services"), load_capture("02_healthy/loki-1.services"));
     assert_eq!(simulated.content_type, real.content_type);
-    assert_eq!(sorted(&simulated.body), sorted(&real.body));
+    assert_eq!(sorted_lines(&simulated.body), sorted_lines(&real.body));
 }
 
 #[test]
@@ -411,10 +419,10 @@ fn paths_that_a_target_does_not_serve_return_404() {
         ("/partition-ring", "loki-1.partition-ring"),
         ("/ingest-limits/ring", "loki-1.ingest-limits_ring"),
     ] {
-        cluster.assert_matches(path, &format!("02_healthy/{capture}"));
+        cluster.assert_matches_capture(path, &format!("02_healthy/{capture}"));
     }
     assert_eq!(
-        cluster.get("loki-1", RAW_RING.replace("ring&", "nothing&").as_str()).body,
+        cluster.get("loki-1", RAW_RING_PATH.replace("ring&", "nothing&").as_str()).body,
         "value not found\n"
     );
 
@@ -442,7 +450,7 @@ fn paths_that_a_target_does_not_serve_return_404() {
 }
 
 #[test]
-fn rings_that_are_switched_off_and_memberlist_that_is_not_used_say_so() {
+fn endpoints_report_disabled_rings_and_unused_memberlist() {
     let mut options = Options { store: ringside::sim::StoreKind::Inmemory, ..Options::default() };
     options.lifecycler.rings = vec![];
     let mut cluster = TestCluster { simulation: Simulation::new(options, 1).unwrap() }.run_until(40);
@@ -467,12 +475,12 @@ fn rings_that_are_switched_off_and_memberlist_that_is_not_used_say_so() {
 }
 
 #[test]
-fn there_is_no_answer_without_a_process() {
-    let down = "loki-3 is down";
+fn a_down_or_paused_pod_does_not_respond() {
+    let down_message = "loki-3 is down";
     let mut cluster = TestCluster::new(3, "127.0.0.21");
-    assert_eq!(cluster.get("loki-3", "/ring").body, down);
-    let mut cluster = cluster.run_until(35).kill("loki-3").command(Command::Pause { pod: "loki-2".into() });
-    assert_eq!(cluster.get("loki-3", "/ready"), Response { status: 0, content_type: "", body: down.into() });
+    assert_eq!(cluster.get("loki-3", "/ring").body, down_message);
+    let mut cluster = cluster.run_until(35).kill("loki-3").apply(Command::Pause { pod: "loki-2".into() });
+    assert_eq!(cluster.get("loki-3", "/ready"), Response { status: 0, content_type: "", body: down_message.into() });
     assert_eq!(cluster.get("loki-2", "/ready").body, "loki-2 is paused");
     assert_eq!(http_get(&mut cluster.simulation, 99, "/ring").status, 0);
 }
@@ -484,8 +492,8 @@ fn the_first_ready_request_starts_min_ready_duration() {
         "options": {"groups": [{"name": "loki", "count": 1}], "deployment": {"readiness_period": "0s"}},
     });
     let mut cluster = TestCluster::from_scenario(&scenario).run_until(60);
-    let first = cluster.get("loki-0", "/ready");
-    assert_eq!((first.status, first.content_type), (503, "text/plain; charset=utf-8"));
-    assert!(first.body.starts_with("Ingester not ready: waiting for 15s"), "{}", first.body);
+    let first_response = cluster.get("loki-0", "/ready");
+    assert_eq!((first_response.status, first_response.content_type), (503, "text/plain; charset=utf-8"));
+    assert!(first_response.body.starts_with("Ingester not ready: waiting for 15s"), "{}", first_response.body);
     assert_eq!(cluster.run_until(76).get("loki-0", "/ready").status, 200);
 }

@@ -1,4 +1,5 @@
-//! Randomly generated clusters, with every kind of fault.
+//! Swarm tests: checks the invariants in randomly generated clusters with every kind of fault, and checks the
+//! generator's coverage.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -12,8 +13,8 @@ use serde_json::Value;
 
 const SEED_COUNT: u64 = 300;
 
-/// What has to occur in at least one run, besides every command: kinds of clusters, of events, and of request
-/// errors.
+/// Coverage labels that at least one run must produce, in addition to `COMMANDS`: cluster configurations,
+/// events and request errors.
 const REQUIRED_COVERAGE: &[&str] = &[
     "store memberlist",
     "store consul",
@@ -55,9 +56,9 @@ const REQUIRED_COVERAGE: &[&str] = &[
 fn all_invariants_hold_in_random_clusters_and_every_event_is_covered() {
     let next_seed = AtomicU64::new(0);
     let results = Mutex::new((Vec::new(), BTreeMap::new()));
-    let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
+    let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
     std::thread::scope(|scope| {
-        for _ in 0..threads {
+        for _ in 0..thread_count {
             scope.spawn(|| {
                 while let seed = next_seed.fetch_add(1, Ordering::Relaxed)
                     && seed < SEED_COUNT
@@ -75,19 +76,19 @@ fn all_invariants_hold_in_random_clusters_and_every_event_is_covered() {
     let (failures, coverage) = results.into_inner().unwrap();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let is_covered = |needle: &str| coverage.keys().any(|label: &String| label.contains(needle));
-    let commands: Vec<_> = COMMANDS.iter().map(|name| format!("command {name}")).collect();
+    let command_labels: Vec<_> = COMMANDS.iter().map(|name| format!("command {name}")).collect();
     let was_logged = |line: &str| {
         coverage.keys().any(|label| label.starts_with("log ") && label.contains(&format!(" {line}")))
     };
-    let unlogged: Vec<_> = REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)).collect();
-    let required = REQUIRED_COVERAGE.iter().map(ToString::to_string).chain(commands);
+    let missing_log_lines: Vec<_> = REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)).collect();
+    let required = REQUIRED_COVERAGE.iter().map(ToString::to_string).chain(command_labels);
     let uncovered: Vec<_> = required.filter(|label| !is_covered(label)).collect();
-    assert!(uncovered.is_empty() && unlogged.is_empty(), "never happened: {uncovered:#?}, {unlogged:#?}");
+    assert!(uncovered.is_empty() && missing_log_lines.is_empty(), "never happened: {uncovered:#?}, {missing_log_lines:#?}");
 }
 
 /// Runs one seed, and returns the violated invariant, if any, and how often each event occurred.
 fn run_seed(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
-    let mut scenario = swarm::scenario(seed);
+    let mut scenario = swarm::generate_scenario(seed);
     scenario.options.journal = usize::MAX;
     let (outcome, simulation) = swarm::run_scenario(&scenario).unwrap();
     let failure = outcome.failure.map(|failure| {
@@ -97,20 +98,20 @@ fn run_seed(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
     });
     let mut coverage = BTreeMap::new();
     let mut count_event = |label: String| *coverage.entry(label).or_insert(0) += 1;
-    for timed in &scenario.steps {
-        let Ok(Value::Object(command)) = serde_json::to_value(&timed.command) else { continue };
+    for step in &scenario.steps {
+        let Ok(Value::Object(command)) = serde_json::to_value(&step.command) else { continue };
         command.keys().for_each(|name| count_event(format!("command {name}")));
     }
     let options = &scenario.options;
     count_event(format!("store {}", serde_json::to_value(options.store).unwrap().as_str().unwrap()));
-    let circumstances = [
+    let conditions = [
         (options.deployment.pod_management == PodManagement::OrderedReady, "pods in order"),
         (options.groups.iter().any(|group| group.foreign), "another cluster"),
         (options.groups[0].zones.len() > 1, "zones"),
         (options.memberlist.zone_aware_routing, "gossip by zones"),
         (simulation.world.ledger.tally.lines_lost > 0, "lines lost"),
     ];
-    circumstances.iter().filter(|(applies, _)| *applies).for_each(|(_, label)| count_event((*label).into()));
+    conditions.iter().filter(|(applies, _)| *applies).for_each(|(_, label)| count_event((*label).into()));
     count_journal_events(&simulation, &mut count_event);
     (failure, coverage)
 }
@@ -138,7 +139,7 @@ fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(St
 fn every_target_is_generated() {
     use Target::{All, Backend, Compactor, Distributor, Ingester, Querier, Read, Write};
 
-    let groups: Vec<_> = (0..SEED_COUNT).flat_map(|seed| swarm::scenario(seed).options.groups).collect();
+    let groups: Vec<_> = (0..SEED_COUNT).flat_map(|seed| swarm::generate_scenario(seed).options.groups).collect();
     for target in [
         All,
         Backend,
@@ -159,33 +160,33 @@ fn every_target_is_generated() {
 
 #[test]
 fn every_option_is_generated_with_a_non_default_value() {
-    fn leaves(path: &str, value: &Value, out: &mut Vec<(String, Value)>) {
+    fn collect_leaves(path: &str, value: &Value, out: &mut Vec<(String, Value)>) {
         match value {
             Value::Object(fields) => {
-                fields.iter().for_each(|(name, value)| leaves(&format!("{path}.{name}"), value, out));
+                fields.iter().for_each(|(name, value)| collect_leaves(&format!("{path}.{name}"), value, out));
             }
             Value::Array(items) if path == ".groups" => {
-                items.iter().for_each(|item| leaves(path, item, out));
+                items.iter().for_each(|item| collect_leaves(path, item, out));
             }
             other => out.push((path.to_owned(), other.clone())),
         }
     }
     let leaves_of = |options: &ringside::sim::Options| {
         let mut out = Vec::new();
-        leaves("", &serde_json::to_value(options).unwrap(), &mut out);
+        collect_leaves("", &serde_json::to_value(options).unwrap(), &mut out);
         out
     };
-    let default = leaves_of(&ringside::sim::Options::default());
-    let generated: Vec<_> =
-        (0..SEED_COUNT).flat_map(|seed| leaves_of(&swarm::scenario(seed).options)).collect();
+    let default_leaves = leaves_of(&ringside::sim::Options::default());
+    let generated_leaves: Vec<_> =
+        (0..SEED_COUNT).flat_map(|seed| leaves_of(&swarm::generate_scenario(seed).options)).collect();
     let varies = |(path, value): &&(String, Value)| {
-        generated.iter().any(|(other, other_value)| other == path && other_value != value)
+        generated_leaves.iter().any(|(other, other_value)| other == path && other_value != value)
     };
-    let fixed: Vec<_> = default.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()).collect();
-    // Never varied: names, the clock's epoch and minimum latencies. Varying a group's own timeout would
-    // change all clusters generated so far.
+    let never_varied: Vec<_> = default_leaves.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()).collect();
+    // The generator never varies names, the clock's epoch or minimum latencies. It doesn't vary a group's
+    // `heartbeat_timeout` either, because that would change the cluster that each existing seed generates.
     assert_eq!(
-        fixed,
+        never_varied,
         [
             ".central.latency_min",
             ".dns.server",
@@ -199,9 +200,9 @@ fn every_option_is_generated_with_a_non_default_value() {
 }
 
 #[test]
-fn a_clone_made_mid_run_ends_like_the_original() {
+fn a_clone_made_mid_run_ends_in_the_same_state_as_the_original() {
     for seed in 0..40 {
-        let scenario = swarm::scenario(seed);
+        let scenario = swarm::generate_scenario(seed);
         let mut original = Simulation::from_scenario(&scenario).unwrap();
         let end = Instant::START + scenario.until.0;
         let split_at = Instant::from_nanos(end.nanos() / 40 * (1 + seed % 39));
@@ -223,12 +224,12 @@ fn dump_state(simulation: &Simulation) -> Vec<String> {
     let dump_pod = |pod: &Pod| {
         let process = pod.process.as_ref().map(|process| {
             let rings: Vec<_> =
-                process.rings.iter().map(|slot| (slot.kind, process.desc(slot.kind))).collect();
+                process.rings.iter().map(|slot| (slot.kind, process.ring_desc(slot.kind))).collect();
             let swim =
                 process.swim.as_ref().map(|swim| (swim.incarnation(), swim.members(), swim.health_score()));
-            let (queues, counters) = (process.kv.queued_bytes(), &process.kv.counters);
-            let (sent, in_memory) = (&process.writers.counters, process.requests.in_memory_count());
-            format!("{rings:?} {swim:?} {queues} {counters:?} {sent:?} {in_memory} {:?}", process.modules)
+            let (queued_bytes, counters) = (process.kv.queued_bytes(), &process.kv.counters);
+            let (writer_counters, in_memory) = (&process.writers.counters, process.requests.in_memory_count());
+            format!("{rings:?} {swim:?} {queued_bytes} {counters:?} {writer_counters:?} {in_memory} {:?}", process.modules)
         });
         format!("{} {} {} {} {:?} {process:?}", pod.name, pod.epoch, pod.ready, pod.paused, pod.tokens)
     };
@@ -239,11 +240,12 @@ fn dump_state(simulation: &Simulation) -> Vec<String> {
 #[test]
 fn the_same_seed_gives_the_same_run_and_another_seed_does_not() {
     for seed in 0..10 {
-        assert_eq!(swarm::run(seed).fingerprint, swarm::run(seed).fingerprint);
-        assert_ne!(swarm::run(seed).fingerprint, swarm::run(seed + 1).fingerprint);
+        assert_eq!(swarm::run_seed(seed).fingerprint, swarm::run_seed(seed).fingerprint);
+        assert_ne!(swarm::run_seed(seed).fingerprint, swarm::run_seed(seed + 1).fingerprint);
     }
 }
 
+/// The names of all commands. Each must occur in at least one run.
 const COMMANDS: [&str; 25] = [
     "bind",
     "block_port",
@@ -272,8 +274,8 @@ const COMMANDS: [&str; 25] = [
     "wal_replay",
 ];
 
-/// Fragments of log lines that must appear. Lines that need a race within milliseconds, or a token collision,
-/// are left out.
+/// Fragments of log lines that at least one run must produce. Lines that only appear after a race within
+/// milliseconds, or after a token collision, are left out.
 const REQUIRED_LOG_LINES: &[&str] = &[
     "Conflicting address for",
     "Got ping for unexpected node",

@@ -1,6 +1,7 @@
 //! Checks that simulated processes follow the second-by-second timelines observed in real ones.
 //!
-//! The numbers come from runs of the real libraries with their defaults.
+//! The expected numbers come from runs of the real dskit and memberlist libraries with their default
+//! settings.
 
 use std::time::Duration;
 
@@ -9,14 +10,14 @@ use ringside::dskit::ring::InstanceState::{Active, Joining, Leaving, Left, Pendi
 use ringside::sim::{Command, GoDuration, JournalEvent, Target};
 use serde_json::Value;
 
-use super::cluster::{Cluster, each_seed, median_and_max, ms, secs};
+use super::cluster::{Cluster, for_each_seed, median_and_max, ms, secs};
 
 #[test]
 fn a_fresh_instance_is_pending_for_a_second_and_then_active_with_all_its_tokens() {
     for seed in 0..5 {
         let cluster = Cluster::new(1).with_seed(seed).settled();
-        let [(pending_at, Pending), (active_at, Active)] = cluster.ring_states("loki-0", "loki-0")[..] else {
-            panic!("{:?}", cluster.ring_states("loki-0", "loki-0"));
+        let [(pending_at, Pending), (active_at, Active)] = cluster.ring_state_changes("loki-0", "loki-0")[..] else {
+            panic!("{:?}", cluster.ring_state_changes("loki-0", "loki-0"));
         };
         assert_eq!(active_at - pending_at, secs(1));
         let entry = cluster.entry("loki-0", "loki-0").unwrap();
@@ -27,55 +28,55 @@ fn a_fresh_instance_is_pending_for_a_second_and_then_active_with_all_its_tokens(
 #[test]
 fn an_instance_writes_one_second_after_registering_and_heartbeats_after_five() {
     let mut cluster = Cluster::new(1);
-    let registered = cluster.run_until(secs(5), "registered", |cluster| {
+    let time_to_register = cluster.run_until(secs(5), "registered", |cluster| {
         cluster.is_up("loki-0") && cluster.entry("loki-0", "loki-0").is_some()
     });
-    cluster.run(ms(1001));
+    cluster.run_for(ms(1001));
     let entry = cluster.entry("loki-0", "loki-0").unwrap();
     assert_eq!((entry.state, entry.timestamp), (Active, entry.registered_timestamp + 1));
     let until_heartbeat = cluster.run_until(secs(9), "heartbeat", |cluster| {
         cluster.entry("loki-0", "loki-0").unwrap().timestamp > entry.timestamp
     });
-    assert!(registered < secs(4));
+    assert!(time_to_register < secs(4));
     assert_eq!(ms(1001) + until_heartbeat, secs(5));
     let entry = cluster.entry("loki-0", "loki-0").unwrap();
     assert_eq!(entry.timestamp, entry.registered_timestamp + 5);
 }
 
 #[test]
-fn an_instance_that_comes_back_to_its_joining_entry_gives_up_after_nine_seconds() {
+fn a_restarted_instance_that_finds_its_entry_joining_fails_after_nine_seconds() {
     let mut cluster =
-        Cluster::new(3).with(|options| options.lifecycler.observe_period = GoDuration::secs(30));
-    cluster.run(secs(20));
+        Cluster::new(3).with_options(|options| options.lifecycler.observe_period = GoDuration::secs(30));
+    cluster.run_for(secs(20));
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().state, Joining);
-    cluster.kill("loki-2").start("loki-2").run(secs(20));
-    let warnings = cluster.log_times("loki-2", "warn instance found in ring as JOINING, setting to PENDING");
-    assert_eq!(warnings.len(), 10);
-    let failures = cluster.log_times(
+    cluster.kill("loki-2").start("loki-2").run_for(secs(20));
+    let warning_times = cluster.log_times("loki-2", "warn instance found in ring as JOINING, setting to PENDING");
+    assert_eq!(warning_times.len(), 10);
+    let failure_times = cluster.log_times(
         "loki-2",
         "failed to join the ring ingester: failed to CAS-update key collectors/ring: no change detected",
     );
-    assert_eq!(failures[0] - warnings[0], secs(9));
+    assert_eq!(failure_times[0] - warning_times[0], secs(9));
     assert!(!cluster.is_up("loki-2"));
-    cluster.forget("loki-0", "loki-2").run(secs(1)).start("loki-2").run(secs(60));
+    cluster.forget("loki-0", "loki-2").run_for(secs(1)).start("loki-2").run_for(secs(60));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
 }
 
 #[test]
-fn a_forgotten_live_instance_is_back_at_its_next_heartbeat_with_its_tokens_and_a_new_registration() {
+fn a_forgotten_live_instance_reregisters_with_its_tokens_at_its_next_heartbeat() {
     for seed in 0..10 {
         let mut cluster = Cluster::new(3).with_seed(seed).settled();
-        cluster.run(ms(seed * 511));
+        cluster.run_for(ms(seed * 511));
         let before = cluster.entry("loki-0", "loki-2").unwrap();
         cluster.forget("loki-0", "loki-2");
         assert_eq!(cluster.entry("loki-0", "loki-2"), None);
         assert_eq!(cluster.raw_entry("loki-0", "loki-2").unwrap().state, Left);
         // A heartbeat in the same second as the tombstone has to be retried.
-        let took = cluster.run_until(ms(6600), "back", |cluster| cluster.entry("loki-0", "loki-2").is_some());
+        let time_to_reappear = cluster.run_until(ms(6600), "back", |cluster| cluster.entry("loki-0", "loki-2").is_some());
         let after = cluster.entry("loki-0", "loki-2").unwrap();
         assert_eq!(after.tokens, before.tokens);
         assert_eq!(after.state, Active);
-        assert!(after.registered_timestamp > before.registered_timestamp, "{took:?}");
+        assert!(after.registered_timestamp > before.registered_timestamp, "{time_to_reappear:?}");
         assert!((after.timestamp - after.registered_timestamp).abs() <= 1);
         let text = "info instance is missing in the ring (e.g. the ring backend storage has been reset), \
                     registering the instance with an updated registration timestamp";
@@ -84,62 +85,62 @@ fn a_forgotten_live_instance_is_back_at_its_next_heartbeat_with_its_tokens_and_a
 }
 
 #[test]
-fn a_graceful_stop_writes_leaving_and_left_at_once_and_others_only_see_it_vanish() {
+fn a_graceful_stop_writes_leaving_and_left_at_once_so_peers_only_see_left() {
     for seed in 0..10 {
         let mut cluster = Cluster::new(3).with_seed(seed).settled();
         cluster.terminate("loki-2");
         let terminated_at = cluster.now();
-        cluster.run(secs(10));
-        let own_states = cluster.ring_states("loki-2", "loki-2");
-        let [.., (leaving, Leaving), (left, Left)] = own_states[..] else { panic!("{own_states:?}") };
-        assert!(left - leaving < ms(1), "{own_states:?}");
+        cluster.run_for(secs(10));
+        let own_states = cluster.ring_state_changes("loki-2", "loki-2");
+        let [.., (leaving_at, Leaving), (left_at, Left)] = own_states[..] else { panic!("{own_states:?}") };
+        assert!(left_at - leaving_at < ms(1), "{own_states:?}");
         for peer in ["loki-0", "loki-1"] {
-            let peer_states = cluster.ring_states(peer, "loki-2");
-            let [.., (_, Active), (gone, Left)] = peer_states[..] else { panic!("{peer_states:?}") };
-            assert!(gone - left <= secs(1), "{peer_states:?}");
-            assert!(gone > terminated_at);
+            let peer_states = cluster.ring_state_changes(peer, "loki-2");
+            let [.., (_, Active), (peer_left_at, Left)] = peer_states[..] else { panic!("{peer_states:?}") };
+            assert!(peer_left_at - left_at <= secs(1), "{peer_states:?}");
+            assert!(peer_left_at > terminated_at);
             assert_eq!(cluster.member_state(peer, "loki-2"), Some(MemberState::Left));
             assert_eq!(cluster.member_count(peer), 2);
         }
-        let leave_started = cluster.log_times("loki-2", "info leaving memberlist cluster")[0];
+        let leave_started_at = cluster.log_times("loki-2", "info leaving memberlist cluster")[0];
         let stopped_at = cluster.log_times("loki-2", "info Loki stopped")[0];
         assert!(
-            (ms(150)..=ms(900)).contains(&(stopped_at - leave_started)),
+            (ms(150)..=ms(900)).contains(&(stopped_at - leave_started_at)),
             "{:?}",
-            stopped_at - leave_started
+            stopped_at - leave_started_at
         );
         assert!(!cluster.is_up("loki-2"));
     }
 }
 
 #[test]
-fn one_killed_of_three_is_suspect_after_a_probe_and_dead_twenty_seconds_later() {
+fn a_killed_node_of_three_is_suspect_after_a_probe_and_dead_twenty_seconds_later() {
     let mut suspicion_times = Vec::new();
     for seed in 0..20 {
         let mut cluster = Cluster::new(3).with_seed(seed).settled();
-        cluster.run(ms(seed * 251)).kill("loki-2");
-        let killed = cluster.now();
-        let suspected = cluster.run_until(secs(25), "suspect", |cluster| {
+        cluster.run_for(ms(seed * 251)).kill("loki-2");
+        let killed_at = cluster.now();
+        let time_to_suspect = cluster.run_until(secs(25), "suspect", |cluster| {
             ["loki-0", "loki-1"]
                 .iter()
                 .any(|via| cluster.member_state(via, "loki-2") == Some(MemberState::Suspect))
         });
-        suspicion_times.push(suspected);
-        let dead = cluster.run_until(secs(25), "dead", |cluster| {
+        suspicion_times.push(time_to_suspect);
+        let time_from_suspect_to_dead = cluster.run_until(secs(25), "dead", |cluster| {
             ["loki-0", "loki-1"]
                 .iter()
                 .any(|via| cluster.member_state(via, "loki-2") == Some(MemberState::Dead))
         });
-        assert!((secs(20)..ms(20_001)).contains(&dead), "{dead:?}");
-        cluster.run(secs(5));
+        assert!((secs(20)..ms(20_001)).contains(&time_from_suspect_to_dead), "{time_from_suspect_to_dead:?}");
+        cluster.run_for(secs(5));
         for peer in ["loki-0", "loki-1"] {
-            let marked = cluster.logged_lines(peer, "Marking loki-2-");
+            let marking_lines = cluster.logged_lines(peer, "Marking loki-2-");
             let text = "as failed, suspect timeout reached (0 peer confirmations)";
-            assert!(marked.iter().all(|(_, line)| line.contains(text)), "{marked:?}");
+            assert!(marking_lines.iter().all(|(_, line)| line.contains(text)), "{marking_lines:?}");
             assert_eq!(cluster.process(peer).swim.as_ref().unwrap().health_score(), 0);
             assert_eq!(cluster.member_count(peer), 2);
-            // Memberlist's verdict doesn't affect the ring.
-            assert_eq!(cluster.displayed_state(peer, "loki-2"), "ACTIVE", "at {:?}", cluster.now() - killed);
+            // Memberlist declaring the node dead doesn't affect its state in the ring.
+            assert_eq!(cluster.displayed_state(peer, "loki-2"), "ACTIVE", "at {:?}", cluster.now() - killed_at);
         }
     }
     let (median, worst) = median_and_max(suspicion_times);
@@ -148,40 +149,40 @@ fn one_killed_of_three_is_suspect_after_a_probe_and_dead_twenty_seconds_later() 
 }
 
 #[test]
-fn with_more_survivors_two_confirmations_end_the_suspicion_after_twenty_seconds_all_the_same() {
-    for (count, max_delay) in [(5, secs(20)), (10, secs(30))] {
-        let trials = each_seed(0..15, |seed| {
-            let mut cluster = Cluster::new(count).with_seed(seed).settled();
-            cluster.run(ms(seed * 333)).kill("loki-1");
-            let killed = cluster.now();
-            cluster.run(secs(150));
+fn in_larger_clusters_a_suspicion_with_two_confirmations_also_lasts_twenty_seconds() {
+    for (node_count, max_delay) in [(5, secs(20)), (10, secs(30))] {
+        let trials = for_each_seed(0..15, |seed| {
+            let mut cluster = Cluster::new(node_count).with_seed(seed).settled();
+            cluster.run_for(ms(seed * 333)).kill("loki-1");
+            let killed_at = cluster.now();
+            cluster.run_for(secs(150));
             let survivors: Vec<_> =
                 cluster.pod_names().into_iter().filter(|name| **name != *"loki-1").collect();
-            let earliest = |wanted: MemberState| {
-                let states = survivors.iter().flat_map(|via| cluster.member_states(via, "loki-1-"));
-                states.filter(|(at, state)| *at > killed && *state == wanted).map(|(at, _)| at).min().unwrap()
+            let earliest_time_of = |wanted_state: MemberState| {
+                let states = survivors.iter().flat_map(|via| cluster.member_state_changes(via, "loki-1-"));
+                states.filter(|(at, state)| *at > killed_at && *state == wanted_state).map(|(at, _)| at).min().unwrap()
             };
-            let (suspect, dead) = (earliest(MemberState::Suspect), earliest(MemberState::Dead));
-            let confirmed = survivors.iter().any(|via| {
+            let (suspected_at, dead_at) = (earliest_time_of(MemberState::Suspect), earliest_time_of(MemberState::Dead));
+            let is_confirmed = survivors.iter().any(|via| {
                 !cluster.log_times(via, "suspect timeout reached (2 peer confirmations)").is_empty()
             });
-            (suspect - killed, dead - suspect, confirmed)
+            (suspected_at - killed_at, dead_at - suspected_at, is_confirmed)
         });
-        let exact = trials.iter().filter(|(_, took, confirmed)| *took < ms(20_200) && *confirmed).count();
-        assert!(exact >= 14, "{count}: {trials:?}");
-        assert!(trials.iter().all(|(_, took, _)| *took >= secs(20)), "{count}: {trials:?}");
-        let (median, worst) = median_and_max(trials.iter().map(|(suspect, ..)| *suspect).collect());
-        assert!(median >= secs(5) && median < secs(13) && worst < max_delay, "{count}: {median:?} {worst:?}");
+        let on_time_count = trials.iter().filter(|(_, suspicion_duration, is_confirmed)| *suspicion_duration < ms(20_200) && *is_confirmed).count();
+        assert!(on_time_count >= 14, "{node_count}: {trials:?}");
+        assert!(trials.iter().all(|(_, suspicion_duration, _)| *suspicion_duration >= secs(20)), "{node_count}: {trials:?}");
+        let (median, worst) = median_and_max(trials.iter().map(|(time_to_suspect, ..)| *time_to_suspect).collect());
+        assert!(median >= secs(5) && median < secs(13) && worst < max_delay, "{node_count}: {median:?} {worst:?}");
     }
 }
 
 #[test]
 fn updates_spread_as_fast_as_in_real_clusters() {
-    // The node count, then the accepted milliseconds for the median node and for the last node. The real
-    // medians were 105 and 105, 135 and 135, 110 and 152, 155 and 288, 239 and 441. The real nodes were
-    // started within milliseconds, so their ticks followed each other closely, which matters more with more
-    // nodes.
-    for (count, median_range, last_range) in [
+    // Each row holds the node count, and the accepted delays in milliseconds for the median node and for the
+    // last node. In real clusters, the medians of these delays were 105 and 105, 135 and 135, 110 and 152,
+    // 155 and 288, and 239 and 441. The real nodes were started within milliseconds of each other, so their
+    // gossip ticks were almost in step. That affects the result more in larger clusters.
+    for (node_count, median_range, last_range) in [
         (2, 70..140, 70..140),
         (3, 90..180, 90..180),
         (5, 80..190, 120..250),
@@ -190,16 +191,16 @@ fn updates_spread_as_fast_as_in_real_clusters() {
     ] {
         let (mut median_delays, mut last_delays) = (Vec::new(), Vec::new());
         for seed in 0..5 {
-            let mut cluster = Cluster::new(count).with_seed(seed).settled();
+            let mut cluster = Cluster::new(node_count).with_seed(seed).settled();
             for trial in 0..8 {
-                cluster.run(secs(12) + ms(trial * 137)).forget("loki-0", "loki-1");
+                cluster.run_for(secs(12) + ms(trial * 137)).forget("loki-0", "loki-1");
                 let forgotten_at = cluster.now();
-                cluster.run(secs(12));
+                cluster.run_for(secs(12));
                 let delay_at = |via: &str| {
-                    let states = cluster.ring_states(via, "loki-1");
-                    let left = states.into_iter().find(|(at, state)| *at >= forgotten_at && *state == Left);
+                    let states = cluster.ring_state_changes(via, "loki-1");
+                    let tombstone_arrival = states.into_iter().find(|(at, state)| *at >= forgotten_at && *state == Left);
                     // Sometimes the instance's next heartbeat arrives first.
-                    left.map(|(at, _)| at - forgotten_at)
+                    tombstone_arrival.map(|(at, _)| at - forgotten_at)
                 };
                 let others = cluster.pod_names().into_iter().filter(|name| **name != *"loki-0");
                 let (median, worst) = median_and_max(others.filter_map(|name| delay_at(&name)).collect());
@@ -207,12 +208,12 @@ fn updates_spread_as_fast_as_in_real_clusters() {
                 last_delays.push(worst);
             }
         }
-        let in_ms = |time: Duration| time.as_millis() as u64;
+        let to_millis = |time: Duration| time.as_millis() as u64;
         let (node_median, _) = median_and_max(median_delays);
         let (last_median, worst) = median_and_max(last_delays);
-        assert!(median_range.contains(&in_ms(node_median)), "{count}: median node {node_median:?}");
-        assert!(last_range.contains(&in_ms(last_median)), "{count}: last node {last_median:?}");
-        assert!(worst < ms(1500), "{count}: {worst:?}");
+        assert!(median_range.contains(&to_millis(node_median)), "{node_count}: median node {node_median:?}");
+        assert!(last_range.contains(&to_millis(last_median)), "{node_count}: last node {last_median:?}");
+        assert!(worst < ms(1500), "{node_count}: {worst:?}");
     }
 }
 
@@ -221,7 +222,7 @@ fn forgetting_an_unknown_entry_takes_nine_seconds_and_fails() {
     let mut cluster = Cluster::new(3).settled();
     cluster.forget("loki-0", "nobody");
     let requested_at = cluster.now();
-    cluster.run(secs(15));
+    cluster.run_for(secs(15));
     let responses = cluster.events("loki-0", |event| match event {
         JournalEvent::Fault { text, .. } if text.starts_with("forget nobody: ") => Some(text.clone()),
         _ => None,
@@ -236,48 +237,48 @@ fn a_clock_that_is_set_back_makes_every_heartbeat_fail_after_nine_seconds() {
     let mut cluster = Cluster::new(3).settled();
     cluster.step_clock("loki-2", -40_000);
     let stepped_at = cluster.now();
-    let stuck = cluster.entry("loki-0", "loki-2").unwrap().timestamp;
-    cluster.run(secs(30));
-    let failures = cluster.log_times("loki-2", "error failed to write to the KV store, sleeping");
-    assert!(failures.len() >= 2);
+    let stuck_timestamp = cluster.entry("loki-0", "loki-2").unwrap().timestamp;
+    cluster.run_for(secs(30));
+    let failure_times = cluster.log_times("loki-2", "error failed to write to the KV store, sleeping");
+    assert!(failure_times.len() >= 2);
     let text = "failed to CAS-update key collectors/ring: no change detected";
     assert!(cluster.logged_lines("loki-2", "sleeping").iter().all(|(_, line)| line.contains(text)));
-    assert!((secs(9)..=secs(14)).contains(&(failures[0] - stepped_at)));
+    assert!((secs(9)..=secs(14)).contains(&(failure_times[0] - stepped_at)));
     // The next heartbeat became due while this one was being retried, so it follows at once.
-    assert_eq!(failures[1] - failures[0], secs(9));
-    assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().timestamp, stuck);
-    cluster.run(secs(30));
-    assert!(cluster.entry("loki-0", "loki-2").unwrap().timestamp > stuck);
+    assert_eq!(failure_times[1] - failure_times[0], secs(9));
+    assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().timestamp, stuck_timestamp);
+    cluster.run_for(secs(30));
+    assert!(cluster.entry("loki-0", "loki-2").unwrap().timestamp > stuck_timestamp);
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
 }
 
 #[test]
-fn a_node_that_missed_a_whole_tombstone_brings_the_dead_entry_back() {
-    let mut cluster = Cluster::new(4).with(|options| {
+fn a_node_partitioned_until_a_tombstone_expires_restores_the_dead_entry() {
+    let mut cluster = Cluster::new(4).with_options(|options| {
         options.memberlist.left_ingesters_timeout = GoDuration::secs(10);
         options.memberlist.rejoin_interval = GoDuration::secs(20);
     });
-    cluster.run(secs(60)).kill("loki-3").run(secs(70));
-    let old = cluster.entry("loki-2", "loki-3").unwrap();
-    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-3").run(secs(5));
+    cluster.run_for(secs(60)).kill("loki-3").run_for(secs(70));
+    let old_entry = cluster.entry("loki-2", "loki-3").unwrap();
+    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-3").run_for(secs(5));
     assert_eq!(cluster.raw_entry("loki-1", "loki-3").unwrap().state, Left);
-    cluster.run(secs(15));
+    cluster.run_for(secs(15));
     assert_eq!(cluster.raw_entry("loki-0", "loki-3"), None);
-    cluster.heal().run(secs(60));
+    cluster.heal().run_for(secs(60));
     for via in ["loki-0", "loki-1", "loki-2"] {
-        assert_eq!(cluster.raw_entry(via, "loki-3").unwrap(), old, "{via}");
+        assert_eq!(cluster.raw_entry(via, "loki-3").unwrap(), old_entry, "{via}");
         assert_eq!(cluster.displayed_state(via, "loki-3"), "UNHEALTHY");
     }
 }
 
 #[test]
-fn a_live_tombstone_keeps_the_dead_entry_from_coming_back() {
+fn an_unexpired_tombstone_keeps_the_dead_entry_from_being_restored() {
     let mut cluster =
-        Cluster::new(4).with(|options| options.memberlist.rejoin_interval = GoDuration::secs(20));
-    cluster.run(secs(60)).kill("loki-3").run(secs(70));
-    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-3").run(secs(20));
+        Cluster::new(4).with_options(|options| options.memberlist.rejoin_interval = GoDuration::secs(20));
+    cluster.run_for(secs(60)).kill("loki-3").run_for(secs(70));
+    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-3").run_for(secs(20));
     assert_eq!(cluster.displayed_state("loki-2", "loki-3"), "UNHEALTHY");
-    cluster.heal().run(secs(60));
+    cluster.heal().run_for(secs(60));
     for via in ["loki-0", "loki-1", "loki-2"] {
         assert_eq!(cluster.raw_entry(via, "loki-3").unwrap().state, Left, "{via}");
     }
@@ -287,140 +288,140 @@ fn a_live_tombstone_keeps_the_dead_entry_from_coming_back() {
 fn a_tombstone_is_removed_after_five_minutes_by_the_next_heartbeat_of_any_instance() {
     let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2").forget("loki-0", "loki-2");
-    cluster.run(secs(299));
+    cluster.run_for(secs(299));
     assert_eq!(cluster.raw_entry("loki-1", "loki-2").unwrap().state, Left);
-    cluster.run(secs(8));
+    cluster.run_for(secs(8));
     assert_eq!(cluster.raw_entry("loki-1", "loki-2"), None);
     assert_eq!(cluster.raw_entry("loki-0", "loki-2"), None);
 }
 
 #[test]
-fn a_suspect_member_is_listed_on_the_memberlist_page_like_any_other() {
+fn the_memberlist_endpoint_lists_a_suspect_member_like_an_alive_one() {
     let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2");
     cluster.run_until(secs(25), "suspect", |cluster| {
         cluster.member_state("loki-0", "loki-2") == Some(MemberState::Suspect)
     });
-    let listed = |cluster: &mut Cluster| {
-        let page: Value = serde_json::from_str(&cluster.page("loki-0", "/memberlist").body).unwrap();
-        let members = page["SortedMembers"].as_array().unwrap();
-        let is_victim = |member: &&Value| member["Name"].as_str().unwrap().starts_with("loki-2-");
+    let count_killed_member = |cluster: &mut Cluster| {
+        let response: Value = serde_json::from_str(&cluster.http_get_from("loki-0", "/memberlist").body).unwrap();
+        let members = response["SortedMembers"].as_array().unwrap();
+        let is_killed_member = |member: &&Value| member["Name"].as_str().unwrap().starts_with("loki-2-");
         assert!(members.iter().all(|member| member["State"] == 0));
-        members.iter().filter(is_victim).count()
+        members.iter().filter(is_killed_member).count()
     };
-    assert_eq!(listed(&mut cluster), 1);
-    cluster.run(secs(21));
-    assert_eq!(listed(&mut cluster), 0);
+    assert_eq!(count_killed_member(&mut cluster), 1);
+    cluster.run_for(secs(21));
+    assert_eq!(count_killed_member(&mut cluster), 0);
 }
 
 #[test]
 fn a_single_node_keeps_its_own_heartbeat_in_its_queue() {
     let cluster = Cluster::new(1).settled();
     let kv = &cluster.process("loki-0").kv;
-    assert_eq!((kv.queued_local(), kv.queued_gossip()), (1, 0));
+    assert_eq!((kv.queued_local_count(), kv.queued_gossip_count()), (1, 0));
     assert!(kv.queued_bytes() > 700, "a heartbeat carries all tokens: {} bytes", kv.queued_bytes());
-    let pair = Cluster::new(2).settled();
-    assert_eq!(pair.process("loki-0").kv.queued_gossip(), 0);
+    let two_node_cluster = Cluster::new(2).settled();
+    assert_eq!(two_node_cluster.process("loki-0").kv.queued_gossip_count(), 0);
 }
 
 #[test]
-fn a_clock_ahead_keeps_a_dead_instance_healthy_that_much_longer() {
+fn a_dead_instance_whose_clock_was_ahead_stays_healthy_longer_by_the_skew() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.step_clock("loki-2", 40_000).run(secs(10)).kill("loki-2").run(secs(90));
+    cluster.step_clock("loki-2", 40_000).run_for(secs(10)).kill("loki-2").run_for(secs(90));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
-    cluster.run(secs(15));
+    cluster.run_for(secs(15));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
 }
 
 #[test]
-fn a_tombstone_from_a_correct_clock_loses_against_an_entry_from_the_future() {
+fn a_tombstone_from_a_correct_clock_is_overridden_by_an_entry_with_a_future_timestamp() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.step_clock("loki-2", 50_000).run(secs(10)).kill("loki-2").run(secs(1));
-    let future = cluster.entry("loki-1", "loki-2").unwrap().timestamp;
+    cluster.step_clock("loki-2", 50_000).run_for(secs(10)).kill("loki-2").run_for(secs(1));
+    let future_timestamp = cluster.entry("loki-1", "loki-2").unwrap().timestamp;
     cluster.forget("loki-0", "loki-2");
     let tombstone = cluster.raw_entry("loki-0", "loki-2").unwrap();
     assert_eq!(tombstone.state, Left);
-    assert!(tombstone.timestamp < future, "LEFT takes the forgetting node's present");
-    cluster.run(secs(3));
-    assert_eq!(cluster.entry("loki-1", "loki-2").unwrap().timestamp, future, "no peer believes it");
-    cluster.run(secs(70));
+    assert!(tombstone.timestamp < future_timestamp, "LEFT takes the forgetting node's present");
+    cluster.run_for(secs(3));
+    assert_eq!(cluster.entry("loki-1", "loki-2").unwrap().timestamp, future_timestamp, "no peer believes it");
+    cluster.run_for(secs(70));
     assert_eq!(
         cluster.raw_entry("loki-0", "loki-2").unwrap().timestamp,
-        future,
+        future_timestamp,
         "and the next full exchange undoes it"
     );
 }
 
 #[test]
-fn a_clock_behind_by_less_than_the_timeout_only_narrows_the_margin_and_by_more_ends_in_unhealthy_for_others()
+fn peers_show_an_instance_as_unhealthy_if_its_clock_is_behind_by_more_than_the_timeout()
 {
     for (offset_ms, peer_state) in [(-30_000, "ACTIVE"), (-65_000, "UNHEALTHY")] {
         let mut cluster = Cluster::new(3);
-        cluster.step_clock("loki-2", offset_ms).run(secs(60));
+        cluster.step_clock("loki-2", offset_ms).run_for(secs(60));
         assert_eq!(cluster.displayed_state("loki-0", "loki-2"), peer_state, "{offset_ms}");
         assert_eq!(cluster.displayed_state("loki-2", "loki-2"), "ACTIVE", "{offset_ms}");
         if peer_state == "ACTIVE" {
-            cluster.kill("loki-2").run(secs(40));
+            cluster.kill("loki-2").run_for(secs(40));
             assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
         }
     }
 }
 
 #[test]
-fn two_clocks_call_the_same_instance_unhealthy_at_different_moments() {
+fn nodes_with_different_clocks_mark_an_instance_unhealthy_at_different_times() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.step_clock("loki-1", 20_000).kill("loki-2").run(secs(45));
+    cluster.step_clock("loki-1", 20_000).kill("loki-2").run_for(secs(45));
     assert_eq!(
         (cluster.displayed_state("loki-0", "loki-2"), cluster.displayed_state("loki-1", "loki-2")),
         ("ACTIVE", "UNHEALTHY")
     );
-    cluster.run(secs(20));
+    cluster.run_for(secs(20));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
 }
 
 #[test]
-fn a_paused_process_reads_afterwards_what_it_missed_so_nothing_is_resurrected() {
+fn a_resumed_process_handles_missed_messages_and_does_not_restore_a_forgotten_entry() {
     let mut cluster = Cluster::new(4).settled();
-    cluster.kill("loki-3").run(secs(65)).pause("loki-2").forget("loki-0", "loki-3").run(secs(9));
+    cluster.kill("loki-3").run_for(secs(65)).pause("loki-2").forget("loki-0", "loki-3").run_for(secs(9));
     assert_eq!(cluster.raw_entry("loki-2", "loki-3").unwrap().state, Active);
     cluster.resume("loki-2");
     assert_eq!(cluster.raw_entry("loki-2", "loki-3").unwrap().state, Left);
-    cluster.run(secs(60));
+    cluster.run_for(secs(60));
     assert_eq!(cluster.raw_entry("loki-0", "loki-3").unwrap().state, Left);
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
 }
 
 #[test]
-fn a_paused_process_is_suspected_and_refutes_it_when_it_wakes() {
+fn a_paused_process_is_suspected_and_refutes_the_suspicion_when_it_resumes() {
     let mut cluster = Cluster::new(3).settled();
     cluster.pause("loki-2");
     cluster.run_until(secs(25), "suspect", |cluster| {
         cluster.member_state("loki-0", "loki-2") == Some(MemberState::Suspect)
     });
-    cluster.resume("loki-2").run(secs(2));
+    cluster.resume("loki-2").run_for(secs(2));
     assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Alive));
     assert!(!cluster.log_times("loki-2", "warn Refuting a suspect message (from: loki-").is_empty());
     assert!(cluster.log_times("loki-0", "Marking").is_empty());
 }
 
 #[test]
-fn a_restart_with_a_new_name_makes_one_member_too_many_until_the_old_one_is_found_dead() {
+fn a_restart_with_a_new_name_adds_a_member_until_the_old_one_is_declared_dead() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.kill("loki-2").start("loki-2").run(secs(4));
+    cluster.kill("loki-2").start("loki-2").run_for(secs(4));
     assert_eq!(cluster.member_count("loki-0"), 4);
-    cluster.run(secs(56));
+    cluster.run_for(secs(56));
     assert_eq!(cluster.member_count("loki-0"), 3);
 }
 
 #[test]
-fn a_restart_with_the_same_name_refutes_its_own_death() {
+fn a_node_restarted_with_the_same_name_refutes_being_declared_dead() {
     let mut cluster =
-        Cluster::new(3).with(|options| options.memberlist.randomize_node_name = false).settled();
-    // Each time, it is declared dead at a later incarnation that it doesn't know of.
+        Cluster::new(3).with_options(|options| options.memberlist.randomize_node_name = false).settled();
+    // Each time, the node is declared dead at a later incarnation, which its next process doesn't know of.
     for _ in 0..3 {
-        cluster.kill("loki-2").run(secs(50));
+        cluster.kill("loki-2").run_for(secs(50));
         assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Dead));
-        cluster.start("loki-2").run(secs(5));
+        cluster.start("loki-2").run_for(secs(5));
         for via in ["loki-0", "loki-1", "loki-2"] {
             assert_eq!(cluster.member_state(via, "loki-2"), Some(MemberState::Alive), "{via}");
             assert_eq!(cluster.member_count(via), 3);
@@ -429,12 +430,12 @@ fn a_restart_with_the_same_name_refutes_its_own_death() {
 }
 
 #[test]
-fn a_restart_with_the_same_name_elsewhere_is_a_conflict_until_the_old_entry_is_gone() {
+fn a_restart_with_the_same_name_at_a_new_address_logs_an_address_conflict() {
     let mut cluster =
-        Cluster::new(3).with(|options| options.memberlist.randomize_node_name = false).settled();
+        Cluster::new(3).with_options(|options| options.memberlist.randomize_node_name = false).settled();
     cluster.kill("loki-2");
     let address = Some("10.244.0.99".into());
-    cluster.apply(Command::Start { pod: "loki-2".into(), rename: None, address }).run(secs(5));
+    cluster.apply(Command::Start { pod: "loki-2".into(), rename: None, address }).run_for(secs(5));
     assert!(
         !cluster
             .log_times(
@@ -447,38 +448,38 @@ fn a_restart_with_the_same_name_elsewhere_is_a_conflict_until_the_old_entry_is_g
 }
 
 #[test]
-fn a_dead_member_is_dropped_from_the_table_half_a_minute_after_its_death_at_the_next_shuffle() {
+fn a_dead_member_is_removed_at_the_first_shuffle_thirty_seconds_after_its_death() {
     let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2");
     cluster.run_until(secs(50), "dead", |cluster| {
         cluster.member_state("loki-0", "loki-2") == Some(MemberState::Dead)
     });
-    cluster.run(secs(29));
+    cluster.run_for(secs(29));
     assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Dead));
-    cluster.run(secs(20));
+    cluster.run_for(secs(20));
     assert_eq!(cluster.member_state("loki-0", "loki-2"), None);
 }
 
 #[test]
-fn a_tombstone_bears_the_time_of_the_clock_that_wrote_it() {
+fn a_tombstone_has_the_timestamp_of_the_node_that_wrote_it() {
     let mut cluster = Cluster::new(3).settled();
     cluster.step_clock("loki-0", 30_000).kill("loki-2").forget("loki-0", "loki-2");
-    let skewed = cluster.process("loki-0").wall_time(&cluster.sim.world).unix_secs();
-    let correct = cluster.process("loki-1").wall_time(&cluster.sim.world).unix_secs();
-    assert_eq!(cluster.raw_entry("loki-0", "loki-2").unwrap().timestamp, skewed);
-    assert_eq!(skewed - correct, 30);
+    let skewed_time = cluster.process("loki-0").wall_time(&cluster.sim.world).unix_secs();
+    let correct_time = cluster.process("loki-1").wall_time(&cluster.sim.world).unix_secs();
+    assert_eq!(cluster.raw_entry("loki-0", "loki-2").unwrap().timestamp, skewed_time);
+    assert_eq!(skewed_time - correct_time, 30);
 }
 
 #[test]
 fn a_stopping_node_waits_until_its_own_messages_are_sent() {
-    let waits = each_seed(0..10, |seed| {
-        // A single binary's query-frontend takes half a second to stop, which would give the messages time to
-        // be sent.
-        let ingesters = Cluster::new(3).with(|options| options.groups[0].target = Target::Ingester);
+    let wait_line_counts = for_each_seed(0..10, |seed| {
+        // The pods are plain ingesters, because a single binary's query-frontend takes half a second to stop,
+        // and the messages would be sent in that time.
+        let ingesters = Cluster::new(3).with_options(|options| options.groups[0].target = Target::Ingester);
         let mut cluster = ingesters.with_seed(seed).settled();
-        cluster.terminate("loki-2").run(secs(5));
+        cluster.terminate("loki-2").run_for(secs(5));
         let text = "info waiting for locally-generated broadcast messages to be sent out count=";
         cluster.log_times("loki-2", text).len()
     });
-    assert!(waits.iter().any(|count| *count > 0), "{waits:?}");
+    assert!(wait_line_counts.iter().any(|count| *count > 0), "{wait_line_counts:?}");
 }

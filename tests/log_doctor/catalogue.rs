@@ -6,12 +6,14 @@ use std::fs;
 use ringside::doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
 use serde::Deserialize;
 
-use crate::{entry_id_of, fixture_path, read_log};
+use crate::{entry_id_of, fixture_path, analyze_log};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct SampleLines {
+    /// Lines that must match the entry.
     hits: Vec<String>,
+    /// Similar lines that must not match the entry.
     misses: Vec<String>,
 }
 
@@ -20,8 +22,8 @@ fn load_sample_lines() -> BTreeMap<String, SampleLines> {
 }
 
 /// All entry IDs that a line matches, including those of nested reasons.
-fn ids_of(line: &str) -> Vec<String> {
-    let report = read_log(line);
+fn matched_entry_ids(line: &str) -> Vec<String> {
+    let report = analyze_log(line);
     let reason_ids = |incident: &ringside::doctor::logs::Incident| {
         incident.reasons.iter().map(|reason| reason.id.clone()).collect::<Vec<_>>()
     };
@@ -44,21 +46,21 @@ fn the_built_in_catalogue_parses_and_is_complete() {
 
 #[test]
 fn no_text_refers_to_an_entry_id() {
-    let is_id = |word: &str| matches!(word.as_bytes(), [b'A'..=b'H', tens, ones] if tens.is_ascii_digit() && ones.is_ascii_digit());
+    let is_entry_id = |word: &str| matches!(word.as_bytes(), [b'A'..=b'H', tens, ones] if tens.is_ascii_digit() && ones.is_ascii_digit());
     for entry in &Catalogue::embedded().entries {
         for text in [&entry.title, &entry.when, &entry.why, &entry.until, &entry.check, &entry.fix]
             .into_iter()
             .chain(&entry.avoid)
         {
             let words = text.split(|c: char| !c.is_ascii_alphanumeric());
-            assert_eq!(words.filter(|word| is_id(word)).collect::<Vec<_>>(), [""; 0], "{}: {text}", entry.id);
+            assert_eq!(words.filter(|word| is_entry_id(word)).collect::<Vec<_>>(), [""; 0], "{}: {text}", entry.id);
         }
     }
 }
 
-/// The user-facing texts in a JSON file: the values of `KEYS`, without code spans.
+/// The user-facing texts in a JSON file: the values of `TEXT_KEYS`, without code spans.
 fn user_texts(value: &serde_json::Value) -> Vec<String> {
-    const KEYS: [&str; 12] = [
+    const TEXT_KEYS: [&str; 12] = [
         "title",
         "again",
         "many",
@@ -78,7 +80,7 @@ fn user_texts(value: &serde_json::Value) -> Vec<String> {
         serde_json::Value::Object(fields) => fields
             .iter()
             .flat_map(|(key, value)| match value.as_str() {
-                Some(text) if KEYS.contains(&key.as_str()) => {
+                Some(text) if TEXT_KEYS.contains(&key.as_str()) => {
                     vec![text.split('`').step_by(2).collect::<Vec<_>>().join("…")]
                 }
                 _ => user_texts(value),
@@ -106,9 +108,9 @@ fn texts_are_plain_english() {
     const BANNED_PHRASES: [&str; 8] =
         [", too", "for dead", "is no valid", "do not ", "does not ", "did not ", "is not ", "are not "];
 
-    let meanings = include_str!("../../src/doctor/logs/cause/meanings.json");
-    for file in [CATALOGUE_JSON, meanings] {
-        let texts = user_texts(&serde_json::from_str(file).unwrap());
+    let meanings_json = include_str!("../../src/doctor/logs/cause/meanings.json");
+    for json in [CATALOGUE_JSON, meanings_json] {
+        let texts = user_texts(&serde_json::from_str(json).unwrap());
         assert!(texts.len() > 100);
         for text in texts {
             let lower = text.to_lowercase();
@@ -121,8 +123,8 @@ fn texts_are_plain_english() {
 }
 
 #[test]
-fn a_check_that_names_a_ring_page_is_marked_as_answered_by_rings() {
-    let names_ring = |text: &str| {
+fn a_check_that_mentions_a_ring_endpoint_is_marked_as_answered_by_rings() {
+    let mentions_ring_endpoint = |text: &str| {
         let mut words = text.split(|c: char| c.is_whitespace() || "`,.:;?()".contains(c));
         words.any(|word| word.ends_with("/ring") || word.ends_with("/memberlist"))
     };
@@ -132,7 +134,7 @@ fn a_check_that_names_a_ring_page_is_marked_as_answered_by_rings() {
         let rule_checks =
             catalogue.rules(index).filter_map(|rule| Some((rule.check.as_ref()?, rule.asks_rings)));
         for (text, is_marked) in entry_checks.into_iter().chain(rule_checks) {
-            assert!(is_marked || !names_ring(text), "{}: {text}", entry.id);
+            assert!(is_marked || !mentions_ring_endpoint(text), "{}: {text}", entry.id);
         }
     }
 }
@@ -149,28 +151,28 @@ fn an_invalid_catalogue_reports_where_the_error_is() {
         ("\"later\": [", "\"later\": [\"Z99\",", "Z99: roles name it"),
         ("\"later\"", "\"laters\"", "unknown variant `laters`"),
     ] {
-        let broken = CATALOGUE_JSON.replacen(from, to, 1);
-        assert_ne!(broken, CATALOGUE_JSON);
-        let error = Catalogue::parse(&broken).unwrap_err().to_string();
+        let invalid_json = CATALOGUE_JSON.replacen(from, to, 1);
+        assert_ne!(invalid_json, CATALOGUE_JSON);
+        let error = Catalogue::parse(&invalid_json).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");
     }
 }
 
 #[test]
 fn every_config_explanation_names_a_documented_rule() {
-    let file = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
-    let page = include_str!("../../docs/configuration.md");
-    for rule in file["configs"].as_object().unwrap().keys() {
-        assert!(page.contains(&format!("`{rule}")), "{rule} in `configs` is not in docs/configuration.md");
+    let catalogue_json = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
+    let documentation = include_str!("../../docs/configuration.md");
+    for rule in catalogue_json["configs"].as_object().unwrap().keys() {
+        assert!(documentation.contains(&format!("`{rule}")), "{rule} in `configs` is not in docs/configuration.md");
     }
 }
 
 #[test]
-fn every_entry_has_lines_that_hit_it_and_lines_that_miss_it() {
-    let lines = load_sample_lines();
+fn every_entry_has_matching_and_non_matching_sample_lines() {
+    let samples_by_id = load_sample_lines();
     let mut failures = Vec::new();
     for entry in &Catalogue::embedded().entries {
-        let Some(SampleLines { hits, misses }) = lines.get(&entry.id) else {
+        let Some(SampleLines { hits, misses }) = samples_by_id.get(&entry.id) else {
             failures.push(format!("{}: no lines", entry.id));
             continue;
         };
@@ -182,13 +184,13 @@ fn every_entry_has_lines_that_hit_it_and_lines_that_miss_it() {
             }
         }
         for line in misses {
-            if ids_of(line).contains(&entry.id) {
+            if matched_entry_ids(line).contains(&entry.id) {
                 failures.push(format!("{}: must not hit {line}", entry.id));
             }
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
-    assert!(lines.keys().all(|id| Catalogue::embedded().index_of(id).is_some()));
+    assert!(samples_by_id.keys().all(|id| Catalogue::embedded().index_of(id).is_some()));
 }
 
 #[test]
@@ -209,6 +211,6 @@ fn lines_of_real_clusters_match_their_labelled_entry() {
 fn the_caller_field_does_not_affect_matching() {
     let line = "level=info ts=2026-11-22T10:15:37Z caller=failed-to-fast-join-the-memberlist-cluster-at-startup msg=x";
     assert_eq!(entry_id_of(line), None);
-    let other = "level=warn caller=log.go:245 msg=\"REFUTING A SUSPECT MESSAGE (from: a)\"";
-    assert_eq!(entry_id_of(other).as_deref(), Some("B03"));
+    let line_with_wrong_caller = "level=warn caller=log.go:245 msg=\"REFUTING A SUSPECT MESSAGE (from: a)\"";
+    assert_eq!(entry_id_of(line_with_wrong_caller).as_deref(), Some("B03"));
 }

@@ -1,29 +1,29 @@
-//! A few words of a message, typed by hand.
+//! Tests that a fragment of a log message, such as a user types by hand, is matched to its catalogue entry.
 
-use crate::{entry_id_of, read_log};
+use crate::{entry_id_of, analyze_log};
 
 #[test]
 fn a_distinctive_fragment_is_recognised_as_its_message() {
-    for typed in [
+    for fragment in [
         "failed to fast-join",
         "\n  “Failed to fast join…”\r\n",
         "failed to fast-join the memberlist cluster\n",
         "level=error msg=\"failed to fast-join",
         "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
     ] {
-        assert_eq!(entry_id_of(typed).as_deref(), Some("A01"), "{typed}");
+        assert_eq!(entry_id_of(fragment).as_deref(), Some("A01"), "{fragment}");
     }
-    for (typed, whole) in [
+    for (fragment, full_message) in [
         ("suspect timeout reached", "Marking a as failed, suspect timeout reached (2 peer confirmations)"),
         ("too many unhealthy instances", "too many unhealthy instances in the ring"),
         ("live replicas required", "at least 2 live replicas required, could only find 1"),
     ] {
-        assert_eq!(entry_id_of(typed).unwrap(), entry_id_of(whole).unwrap(), "{typed}");
+        assert_eq!(entry_id_of(fragment).unwrap(), entry_id_of(full_message).unwrap(), "{fragment}");
     }
 }
 
 #[test]
-fn common_or_ambiguous_words_and_lines_of_a_real_log_are_not_completed() {
+fn ambiguous_fragments_and_real_log_lines_are_not_matched_as_fragments() {
     for text in [
         "failed to",
         "at startup",
@@ -31,6 +31,6 @@ fn common_or_ambiguous_words_and_lines_of_a_real_log_are_not_completed() {
         "level=error caller=a.go:1 msg=\"failed to fast-join\"",
         "failed to fast-join\nand more\n",
     ] {
-        assert_eq!(read_log(text).totals.matched, 0, "{text}");
+        assert_eq!(analyze_log(text).totals.matched, 0, "{text}");
     }
 }

@@ -1,11 +1,12 @@
-//! Hostile input must take linear time and bounded memory.
+//! Tests that hostile input takes linear time and bounded memory, and can't inject shell commands into a
+//! report.
 
 use std::io::Read;
 
 use ringside::doctor::finding::{Urgency, prose};
 use ringside::doctor::logs::{LogAnalyzer, LogReport};
 
-use crate::{line_count, read_files, read_log};
+use crate::{count_matched_lines, analyze_in_chunks, analyze_log};
 
 const KNOWN_LINE: &str = "level=info ts=2026-11-22T10:00:00Z msg=\"Marking loki-1-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"\n";
 
@@ -16,17 +17,17 @@ fn json_size(report: &LogReport) -> usize {
 
 #[test]
 fn the_tail_of_a_huge_line_is_skipped() {
-    let mut decoder = LogAnalyzer::new();
-    decoder.feed(KNOWN_LINE.as_bytes());
-    let piece = vec![b'x'; 1 << 20];
+    let mut analyzer = LogAnalyzer::new();
+    analyzer.feed(KNOWN_LINE.as_bytes());
+    let chunk = vec![b'x'; 1 << 20];
     for _ in 0..64 {
-        decoder.feed(&piece);
+        analyzer.feed(&chunk);
     }
-    decoder.feed(b" Suspect loki-2 has failed, no acks received\n");
-    decoder.feed(KNOWN_LINE.replace("loki-1", "loki-3").as_bytes());
-    let report = decoder.finish();
+    analyzer.feed(b" Suspect loki-2 has failed, no acks received\n");
+    analyzer.feed(KNOWN_LINE.replace("loki-1", "loki-3").as_bytes());
+    let report = analyzer.finish();
     assert_eq!(report.totals.lines, 3);
-    assert_eq!(line_count(&report, "B02"), 2);
+    assert_eq!(count_matched_lines(&report, "B02"), 2);
     assert!(
         report.incidents.iter().all(|incident| incident.id != "B01"),
         "beyond what is looked at of a line"
@@ -35,41 +36,41 @@ fn the_tail_of_a_huge_line_is_skipped() {
 
 #[test]
 fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
-    let mut decoder = LogAnalyzer::new();
+    let mut analyzer = LogAnalyzer::new();
     let mut text = String::new();
     for n in 0..300_000u32 {
-        let word: String = n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
-        text.push_str(&format!("level=error ts=2026-11-22T10:00:00Z msg=\"unheard of {word}\"\n"));
+        let unique_word: String = n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
+        text.push_str(&format!("level=error ts=2026-11-22T10:00:00Z msg=\"unheard of {unique_word}\"\n"));
         if n % 4 == 0 {
-            text.push_str(&format!("[pod/{word}/loki] level=warn ts=2026-11-22T10:00:00Z msg=\"WriteTo failed\" addr={word}:7946\n"));
+            text.push_str(&format!("[pod/{unique_word}/loki] level=warn ts=2026-11-22T10:00:00Z msg=\"WriteTo failed\" addr={unique_word}:7946\n"));
         }
         if text.len() > 1 << 20 {
-            decoder.feed(text.as_bytes());
+            analyzer.feed(text.as_bytes());
             text.clear();
         }
     }
-    decoder.feed(text.as_bytes());
-    let report = decoder.finish();
+    analyzer.feed(text.as_bytes());
+    let report = analyzer.finish();
     assert_eq!(report.unknown.iter().map(|line| line.count).sum::<u64>() + report.unknown_others, 300_000);
     assert_eq!(report.totals.matched, 75_000);
     assert!(json_size(&report) < 600_000, "{}", json_size(&report));
 }
 
 #[test]
-fn binary_tags_and_nesting_are_only_text() {
+fn binary_data_html_tags_and_deep_nesting_are_treated_as_plain_text() {
     let mut binary = Vec::new();
-    let mut word = 1u32;
+    let mut lcg_state = 1u32;
     for _ in 0..1 << 18 {
-        word = word.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
-        binary.extend(word.to_le_bytes());
+        lcg_state = lcg_state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+        binary.extend(lcg_state.to_le_bytes());
     }
-    let nested = format!("{}\"level\":\"error\"{}", "{\"a\":".repeat(50_000), "}".repeat(50_000));
-    let array = format!("[{{\"line\":\"level=error msg=x\"{}", "{".repeat(100_000));
-    let tags = "level=error msg=\"<script>alert(1)</script>\"";
+    let nested_json = format!("{}\"level\":\"error\"{}", "{\"a\":".repeat(50_000), "}".repeat(50_000));
+    let unclosed_array = format!("[{{\"line\":\"level=error msg=x\"{}", "{".repeat(100_000));
+    let html_line = "level=error msg=\"<script>alert(1)</script>\"";
     for bytes in [
         binary.as_slice(),
-        nested.as_bytes(),
-        array.as_bytes(),
+        nested_json.as_bytes(),
+        unclosed_array.as_bytes(),
         b"[{",
         b"\x1f",
         b"\x1f\x8b",
@@ -77,10 +78,10 @@ fn binary_tags_and_nesting_are_only_text() {
         b"",
         b"\n\n",
     ] {
-        let whole = read_files(&[("log", bytes)], usize::MAX);
-        assert_eq!(read_files(&[("log", bytes)], 1000), whole);
+        let unchunked_result = analyze_in_chunks(&[("log", bytes)], usize::MAX);
+        assert_eq!(analyze_in_chunks(&[("log", bytes)], 1000), unchunked_result);
     }
-    assert_eq!(read_log(tags).unknown[0].text, "<script>alert(1)</script>");
+    assert_eq!(analyze_log(html_line).unknown[0].text, "<script>alert(1)</script>");
 }
 
 #[test]
@@ -90,37 +91,37 @@ fn a_gzip_bomb_is_read_in_chunks() {
     let mut bomb = Vec::new();
     flate2::read::GzEncoder::new(&bytes[..], flate2::Compression::fast()).read_to_end(&mut bomb).unwrap();
     assert!(bomb.len() < bytes.len() / 100);
-    let report = read_files(&[("bomb.gz", &bomb)], 4096).0;
+    let report = analyze_in_chunks(&[("bomb.gz", &bomb)], 4096).0;
     assert_eq!(report.totals.bytes, bytes.len() as u64);
-    assert_eq!(line_count(&report, "B02"), 2);
+    assert_eq!(count_matched_lines(&report, "B02"), 2);
 }
 
 #[test]
 fn unrecognised_lines_are_reported_as_unknown() {
-    let report = read_log("hello\nworld\n");
+    let report = analyze_log("hello\nworld\n");
     assert_eq!((report.verdict, report.incidents.len(), report.totals.lines), (Urgency::Unknown, 0, 2));
-    let report = read_log("level=error msg=\"the flux capacitor is empty\"\n");
+    let report = analyze_log("level=error msg=\"the flux capacitor is empty\"\n");
     assert_eq!((report.verdict, report.unknown[0].count), (Urgency::Look, 1));
     assert!(report.headline.contains("the flux capacitor is empty"), "{}", report.headline);
-    let warned = read_log("level=warn msg=\"the flux capacitor is empty\"\n");
-    assert_eq!((warned.verdict, warned.unknown[0].count), (Urgency::Unknown, 1));
+    let warning_report = analyze_log("level=warn msg=\"the flux capacitor is empty\"\n");
+    assert_eq!((warning_report.verdict, warning_report.unknown[0].count), (Urgency::Unknown, 1));
     assert_eq!(LogAnalyzer::new().finish().verdict, Urgency::Unknown);
 }
 
 #[test]
 fn very_long_names_are_truncated() {
-    let long = "n".repeat(50_000);
+    let long_name = "n".repeat(50_000);
     let text = format!(
-        "[pod/{long}/loki] level=warn msg=\"WriteTo failed\" addr={long}\nlevel=info msg=\"Suspect {long} has failed, no acks received\"\n"
+        "[pod/{long_name}/loki] level=warn msg=\"WriteTo failed\" addr={long_name}\nlevel=info msg=\"Suspect {long_name} has failed, no acks received\"\n"
     );
-    let report = read_files(&[(&long, text.as_bytes())], usize::MAX).0;
+    let report = analyze_in_chunks(&[(&long_name, text.as_bytes())], usize::MAX).0;
     assert!(json_size(&report) < 20_000, "{}", json_size(&report));
 }
 
 #[test]
-fn a_name_that_a_shell_would_interpret_is_in_no_command() {
+fn names_with_shell_syntax_are_kept_out_of_commands() {
     for name in ["x$(echo${IFS}HI)", "x;HI", "x.y|HI", "--HI"] {
-        let report = read_log(&KNOWN_LINE.replace("loki-1", name));
+        let report = analyze_log(&KNOWN_LINE.replace("loki-1", name));
         let commands = prose::runnable_commands(&report.incidents[0].check);
         assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
     }
@@ -128,7 +129,7 @@ fn a_name_that_a_shell_would_interpret_is_in_no_command() {
 
 #[test]
 fn a_command_that_a_log_quotes_is_not_offered_for_copying() {
-    let report = read_log("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
+    let report = analyze_log("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
     assert!(report.headline.contains("curl example"), "{}", report.headline);
     assert_eq!(prose::runnable_commands(&report.headline), [""; 0]);
 }

@@ -29,23 +29,24 @@ fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
 }
 
-/// Decodes one text as a file called `log`.
-fn read_log(text: &str) -> LogReport {
-    read_files(&[("log", text.as_bytes())], usize::MAX).0
+/// Analyzes one text as a file called `log`.
+fn analyze_log(text: &str) -> LogReport {
+    analyze_in_chunks(&[("log", text.as_bytes())], usize::MAX).0
 }
 
-/// Decodes files in chunks. Also returns the number, catalogue entry and verdict of each observed line.
-fn read_files(
+/// Analyzes files in chunks of `chunk_size` bytes. Returns the report, and the line number, catalogue entry
+/// ID and verdict of each observed line.
+fn analyze_in_chunks(
     files: &[(&str, &[u8])],
     chunk_size: usize,
 ) -> (LogReport, Vec<(u64, Option<String>, Urgency)>) {
     let observed = RefCell::new(Vec::<ObservedLine>::new());
-    let mut decoder = LogAnalyzer::with_observer(|line| observed.borrow_mut().push(line));
+    let mut analyzer = LogAnalyzer::with_observer(|line| observed.borrow_mut().push(line));
     for (name, bytes) in files {
-        decoder.begin_file(name);
-        bytes.chunks(chunk_size.min(bytes.len().max(1))).for_each(|piece| decoder.feed(piece));
+        analyzer.begin_file(name);
+        bytes.chunks(chunk_size.min(bytes.len().max(1))).for_each(|chunk| analyzer.feed(chunk));
     }
-    let (report, verdicts) = decoder.finish_with_verdicts();
+    let (report, verdicts) = analyzer.finish_with_verdicts();
     let entry_id =
         |line: ObservedLine| line.entry.map(|entry| Catalogue::embedded().entries[entry as usize].id.clone());
     let lines =
@@ -53,14 +54,14 @@ fn read_files(
     (report, lines)
 }
 
-/// The top of a report: the headline, the first step, and the reason.
+/// The summary at the top of a report: the headline, the first thing to check, and the reason.
 fn summary_text(report: &LogReport) -> String {
     let check = report.incidents.first().map_or("", |first| first.check.as_str());
-    format!("{} First: {check} {}", report.headline, report.reason())
+    format!("{} First: {check} {}", report.headline, report.explanation_and_advice())
 }
 
-/// Checks the verdict, the most urgent incident, and that the summary mentions `facts`: names, settings,
-/// commands. The golden files check the exact wording.
+/// Checks the verdict and the ID of the most urgent incident, and that the summary mentions all `facts`, such
+/// as names, settings and commands. The golden files check the exact wording.
 #[track_caller]
 fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str]) {
     let summary = summary_text(report);
@@ -73,7 +74,7 @@ fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str])
 
 /// The ID of the catalogue entry that a single line matches.
 fn entry_id_of(line: &str) -> Option<String> {
-    read_files(&[("log", line.as_bytes())], usize::MAX).1.into_iter().next().and_then(|(_, id, _)| id)
+    analyze_in_chunks(&[("log", line.as_bytes())], usize::MAX).1.into_iter().next().and_then(|(_, id, _)| id)
 }
 
 fn incidents_with_id<'r>(report: &'r LogReport, id: &str) -> Vec<&'r Incident> {
@@ -82,14 +83,14 @@ fn incidents_with_id<'r>(report: &'r LogReport, id: &str) -> Vec<&'r Incident> {
 
 /// Asserts that exactly one incident has this ID, and returns it.
 fn only_incident<'r>(report: &'r LogReport, id: &str) -> &'r Incident {
-    let found = incidents_with_id(report, id);
-    assert_eq!(found.len(), 1, "{id} in {:#?}", report.incidents);
-    found[0]
+    let incidents = incidents_with_id(report, id);
+    assert_eq!(incidents.len(), 1, "{id} in {:#?}", report.incidents);
+    incidents[0]
 }
 
-/// How many lines matched an entry, as an incident or as a symptom of one.
-fn line_count(report: &LogReport, id: &str) -> u64 {
-    let direct = report.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
+/// How many log lines matched the catalogue entry `id`, as an incident or as a symptom of one.
+fn count_matched_lines(report: &LogReport, id: &str) -> u64 {
+    let incident_counts = report.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
     let symptoms = report.incidents.iter().flat_map(|incident| &incident.symptoms);
-    direct.chain(symptoms.filter(|symptom| symptom.id == id).map(|symptom| symptom.count)).sum()
+    incident_counts.chain(symptoms.filter(|symptom| symptom.id == id).map(|symptom| symptom.count)).sum()
 }

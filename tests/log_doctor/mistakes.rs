@@ -1,9 +1,9 @@
-//! Mistakes that don't go away by waiting, and lines that are easily misread. Each takes a line or two, next
-//! to a similar case.
+//! Tests mistakes that don't go away by waiting, and lines that are easily misread. Each case is a log of one
+//! or two lines, and is contrasted with a similar log that gets a different verdict.
 
 use ringside::doctor::finding::Urgency;
 
-use crate::{assert_report, read_log, summary_text};
+use crate::{assert_report, analyze_log, summary_text};
 
 fn log_line(seconds: u32, rest: &str) -> String {
     format!("ts=2026-11-22T10:{:02}:{:02}Z {rest}\n", seconds / 60, seconds % 60)
@@ -11,26 +11,26 @@ fn log_line(seconds: u32, rest: &str) -> String {
 
 #[track_caller]
 fn assert_needs_action(text: &str, id: &str, facts: &[&str]) {
-    assert_report(&read_log(text), Urgency::Act, id, facts);
+    assert_report(&analyze_log(text), Urgency::Act, id, facts);
 }
 
 #[track_caller]
 fn assert_needs_no_action(text: &str) {
-    let report = read_log(text);
+    let report = analyze_log(text);
     assert_ne!(report.verdict, Urgency::Act, "{}", summary_text(&report));
 }
 
 #[test]
-fn dead_ingesters_are_not_missing_ones() {
-    let push = |response: &str| {
+fn zero_live_replicas_and_an_empty_ring_get_different_advice() {
+    let failed_push_line = |response: &str| {
         log_line(0, &format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: {response}\""))
     };
-    for word in ["replicas", "ingesters"] {
-        let text = push(&format!("at least 1 live {word} required, could only find 0"));
+    for noun in ["replicas", "ingesters"] {
+        let text = failed_push_line(&format!("at least 1 live {noun} required, could only find 0"));
         assert_needs_action(&text, "few", &["`kubectl -n loki get pods`"]);
-        assert!(!summary_text(&read_log(&text)).contains("replication_factor"));
+        assert!(!summary_text(&analyze_log(&text)).contains("replication_factor"));
     }
-    assert_needs_action(&push("empty ring"), "few", &["`recovering from WAL`", "join_members"]);
+    assert_needs_action(&failed_push_line("empty ring"), "few", &["`recovering from WAL`", "join_members"]);
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn a_join_list_that_can_never_work_needs_action() {
         "A51",
         &["dns+NAME:7946"],
     );
-    let lookup = |port: u32| {
+    let failed_lookup_line = |port: u32| {
         log_line(
             0,
             &format!(
@@ -51,13 +51,13 @@ fn a_join_list_that_can_never_work_needs_action() {
             ),
         )
     };
-    assert_needs_action(&lookup(3100), "A17", &["loki.logs:3100", "port 7946"]);
-    assert_needs_no_action(&lookup(7946));
+    assert_needs_action(&failed_lookup_line(3100), "A17", &["loki.logs:3100", "port 7946"]);
+    assert_needs_no_action(&failed_lookup_line(7946));
 }
 
 #[test]
 fn dns_timeouts_are_the_cause_of_failed_discovery() {
-    let lookup = |second: u32, error: &str| {
+    let failed_lookup_line = |second: u32, error: &str| {
         log_line(
             second,
             &format!(
@@ -69,16 +69,16 @@ fn dns_timeouts_are_the_cause_of_failed_discovery() {
     let not_ready =
         log_line(3, "level=info msg=\"not ready: number of schedulers this worker is connected to is 0\"");
     assert_needs_action(
-        &(lookup(0, timeout) + &not_ready + &lookup(10, timeout)),
+        &(failed_lookup_line(0, timeout) + &not_ready + &failed_lookup_line(10, timeout)),
         "A60",
         &["port 53, UDP and TCP"],
     );
-    assert_needs_no_action(&(lookup(0, timeout) + &not_ready));
-    assert_needs_no_action(&(lookup(0, "no such host") + &not_ready + &lookup(10, "no such host")));
+    assert_needs_no_action(&(failed_lookup_line(0, timeout) + &not_ready));
+    assert_needs_no_action(&(failed_lookup_line(0, "no such host") + &not_ready + &failed_lookup_line(10, "no such host")));
 }
 
 #[test]
-fn an_unknown_service_is_a_wrong_address() {
+fn an_unknown_grpc_service_is_diagnosed_as_a_wrong_address() {
     let error = "rpc error: code = Unimplemented desc = unknown service";
     assert_needs_action(&format!("{error} logproto.Pusher"), "G58", &["/ring", "127.0.0.1"]);
     let line = |address: &str| {
@@ -91,26 +91,26 @@ fn an_unknown_service_is_a_wrong_address() {
     };
     assert_needs_action(&line("127.0.0.1:9095"), "G58", &["frontend_worker.frontend_address"]);
     assert_needs_action(&line("10.0.0.1:9095"), "G58", &["memberlist.cluster_label"]);
-    let merged =
+    let unknown_codec_line =
         log_line(0, "level=error msg=\"failed to parse remote state: unknown codec for key\" codec=x key=y");
-    assert_needs_action(&format!("{merged}{error} cortex.Ingester"), "G58", &["/memberlist", "join_members"]);
-    assert_needs_no_action(&merged);
+    assert_needs_action(&format!("{unknown_codec_line}{error} cortex.Ingester"), "G58", &["/memberlist", "join_members"]);
+    assert_needs_no_action(&unknown_codec_line);
 }
 
 #[test]
 fn old_and_future_lines_point_at_clocks_and_not_at_limits() {
-    let old = log_line(
+    let late_entry_line = log_line(
         0,
         "level=warn err=\"entry with timestamp 2026-11-22 05:30:00 +0000 UTC ignored, reason: 'entry too far behind'\" msg=gRPC",
     );
-    assert_needs_action(&old, "H45", &["4h30m"]);
-    assert!(!summary_text(&read_log(&old)).contains("limits_config"));
+    assert_needs_action(&late_entry_line, "H45", &["4h30m"]);
+    assert!(!summary_text(&analyze_log(&late_entry_line)).contains("limits_config"));
     assert_needs_action(
         "server returned HTTP status 400 Bad Request (400): entry has timestamp too new: 2026-11-23T00:00:00Z",
         "H46",
         &["`date -u`"],
     );
-    let limit = |bytes: u32| {
+    let rate_limit_line = |bytes: u32| {
         log_line(
             0,
             &format!(
@@ -118,12 +118,12 @@ fn old_and_future_lines_point_at_clocks_and_not_at_limits() {
             ),
         )
     };
-    assert_needs_action(&limit(8_738_133), "H42", &["ingestion_rate_strategy: global"]);
-    assert!(!summary_text(&read_log(&limit(4_194_304))).contains("ingestion_rate_strategy"));
+    assert_needs_action(&rate_limit_line(8_738_133), "H42", &["ingestion_rate_strategy: global"]);
+    assert!(!summary_text(&analyze_log(&rate_limit_line(4_194_304))).contains("ingestion_rate_strategy"));
 }
 
 #[test]
-fn a_process_that_cannot_start_gets_its_own_reason() {
+fn startup_failures_are_reported_with_their_specific_reason() {
     assert_needs_action(
         "panic: runtime error: index out of range [0] with length 0\n\ngoroutine 1 [running]:\n\
          github.com/grafana/loki/v3/pkg/loki.validateSchemaRequirements(0xc0)\n\t/src/loki/pkg/loki/validation.go:33 +0x712",
@@ -165,17 +165,17 @@ fn a_configured_interface_is_distinguished_from_the_defaults() {
     let line = |name: &str| {
         log_line(0, &format!("level=warn msg=\"no addresses found for interface\" inf={name} err=null"))
     };
-    assert_report(&read_log(&line("bond0")), Urgency::Look, "G32", &["bond0", "-- ip addr`"]);
-    assert_eq!(read_log(&line("en0")).verdict, Urgency::NothingFound);
-    let exits = log_line(
+    assert_report(&analyze_log(&line("bond0")), Urgency::Look, "G32", &["bond0", "-- ip addr`"]);
+    assert_eq!(analyze_log(&line("en0")).verdict, Urgency::NothingFound);
+    let exit_line = log_line(
         1,
         "level=error msg=\"error running loki\" err=\"No address found for [eth0 en0]\nfailed to get frontend address\"",
     );
-    assert_needs_action(&(line("eth0") + &exits), "G31", &["-- ip addr`", "common.instance_interface_names"]);
+    assert_needs_action(&(line("eth0") + &exit_line), "G31", &["-- ip addr`", "common.instance_interface_names"]);
 }
 
 #[test]
-fn an_ingester_without_tokens_gets_no_logs() {
+fn an_active_or_stuck_joining_entry_without_tokens_needs_action() {
     let existing_entry = |state: &str, tokens: u32| {
         log_line(
             0,
@@ -195,12 +195,12 @@ fn an_ingester_without_tokens_gets_no_logs() {
 }
 
 #[test]
-fn an_unwanted_result_is_harmless_only_while_queries_work() {
-    let notify = log_line(
+fn a_failure_to_notify_the_frontend_is_harmless_only_while_queries_work() {
+    let notify_error_line = log_line(
         1,
         "level=error msg=\"error notifying frontend about finished query\" err=\"rpc error: code = Canceled desc = context canceled\" frontend=192.0.2.20:9096",
     );
-    let query = |status: u32| {
+    let query_line = |status: u32| {
         log_line(
             0,
             &format!(
@@ -208,13 +208,13 @@ fn an_unwanted_result_is_harmless_only_while_queries_work() {
             ),
         )
     };
-    assert_needs_action(&(query(500) + &notify), "H44", &["192.0.2.20:9096", "frontend.address"]);
-    assert_needs_no_action(&(query(200) + &notify));
+    assert_needs_action(&(query_line(500) + &notify_error_line), "H44", &["192.0.2.20:9096", "frontend.address"]);
+    assert_needs_no_action(&(query_line(200) + &notify_error_line));
 }
 
 #[test]
 fn timeouts_to_several_members_mean_a_blocked_port_but_to_one_do_not() {
-    let ping = |second: u32, peer: &str| {
+    let failed_ping_line = |second: u32, peer: &str| {
         log_line(
             second,
             &format!(
@@ -222,31 +222,31 @@ fn timeouts_to_several_members_mean_a_blocked_port_but_to_one_do_not() {
             ),
         )
     };
-    assert_needs_action(&(ping(0, "10.0.0.2") + &ping(8, "10.0.0.3")), "B11", &["networkpolicy"]);
-    assert_needs_no_action(&(ping(0, "10.0.0.2") + &ping(8, "10.0.0.2")));
+    assert_needs_action(&(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.3")), "B11", &["networkpolicy"]);
+    assert_needs_no_action(&(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.2")));
 }
 
 #[test]
 fn helm_validation_errors_are_recognised() {
-    let refused = |message: &str| {
+    let helm_error = |message: &str| {
         format!(
             "Error: INSTALLATION FAILED: execution error at (loki/templates/validate.yaml:31:4): {message}"
         )
     };
     assert_needs_action(
-        &refused("You have more than zero replicas configured for both"),
+        &helm_error("You have more than zero replicas configured for both"),
         "H47",
         &["deploymentMode: Monolithic", "read.replicas"],
     );
     assert_needs_action(
-        &refused("Please define loki.storage.bucketNames.chunks"),
+        &helm_error("Please define loki.storage.bucketNames.chunks"),
         "H73",
         &["loki.storage.bucketNames"],
     );
 }
 
 #[test]
-fn lines_are_read_in_the_forms_in_which_people_quote_them() {
+fn console_and_markdown_quoted_lines_are_recognised() {
     for text in [
         "ERR ratestore.go:109 > | err=empty ring msg=error getting ingester clients ts=2026-11-22T10:00:00Z",
         "- `error getting ingester clients` err=`empty ring`",

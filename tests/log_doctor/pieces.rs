@@ -1,11 +1,11 @@
-//! Logs that were saved twice, exported in pieces, or added in another order give the same result as the
-//! whole log.
+//! Tests that logs that were saved twice, exported in pieces, or added in another order give the same result
+//! as the whole log.
 
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::LogReport;
 
 use crate::captures::{capture_files, gunzip};
-use crate::{read_files, read_log};
+use crate::{analyze_in_chunks, analyze_log};
 
 /// The content of a report, without file names and line numbers.
 #[derive(Debug, PartialEq)]
@@ -34,7 +34,7 @@ fn digest(report: &LogReport) -> ReportDigest {
 }
 
 fn read_texts(texts: &[(&str, &str)]) -> LogReport {
-    read_files(&texts.iter().map(|(name, text)| (*name, text.as_bytes())).collect::<Vec<_>>(), usize::MAX).0
+    analyze_in_chunks(&texts.iter().map(|(name, text)| (*name, text.as_bytes())).collect::<Vec<_>>(), usize::MAX).0
 }
 
 /// The log of a recorded process, with all its runs.
@@ -64,9 +64,9 @@ fn overlapping_pieces_in_any_order_give_the_same_report_as_the_whole_log() {
     {
         let text = log_of(capture, pod);
         let lines: Vec<_> = text.lines().collect();
-        let part =
+        let slice_by_tenths =
             |from: usize, to: usize| lines[lines.len() * from / 10..lines.len() * to / 10].join("\n") + "\n";
-        let (early, late) = (part(0, 7), part(4, 10));
+        let (early, late) = (slice_by_tenths(0, 7), slice_by_tenths(4, 10));
         let whole = read_texts(&[("loki.log", &text)]);
         for pieces in [
             [("loki.log", early.as_str()), ("loki (1).log", late.as_str())],
@@ -92,27 +92,27 @@ fn overlapping_pieces_in_any_order_give_the_same_report_as_the_whole_log() {
 }
 
 #[test]
-fn a_log_with_the_name_of_the_pod_on_each_line_and_one_without_are_the_same() {
+fn a_prefixed_and_an_unprefixed_copy_of_a_log_are_merged() {
     let text = log_of("06_sigkill_one_of_three", "log-loki-1");
     let prefixed = text.lines().map(|line| format!("[pod/loki-1/loki] {line}\n")).collect::<String>();
-    let (once, twice) = (read_log(&prefixed), read_texts(&[("all.log", &prefixed), ("loki.log", &text)]));
+    let (once, twice) = (analyze_log(&prefixed), read_texts(&[("all.log", &prefixed), ("loki.log", &text)]));
     assert_eq!(digest(&once), digest(&twice));
 }
 
-/// The log of a pod that calls itself `loki-1` and runs for two minutes.
+/// The log of a pod that has the instance ID `loki-1` and runs for two minutes.
 fn same_name_log(address: &str, nanos: u32) -> String {
-    let at = |seconds: u32| format!("ts=2026-11-22T10:{:02}:{:02}.{nanos:09}Z", seconds / 60, seconds % 60);
-    let mut text = format!("level=info {} msg=\"Starting Loki\"\n", at(0));
+    let timestamp = |seconds: u32| format!("ts=2026-11-22T10:{:02}:{:02}.{nanos:09}Z", seconds / 60, seconds % 60);
+    let mut text = format!("level=info {} msg=\"Starting Loki\"\n", timestamp(0));
     text += &format!(
         "level=info {} msg=\"server listening on addresses\" http={address}:3100 grpc={address}:9095\n",
-        at(1)
+        timestamp(1)
     );
     text += &format!(
         "level=info {} msg=\"instance not found in ring, adding with no tokens\" instance=loki-1 ring=ingester\n",
-        at(2)
+        timestamp(2)
     );
     text + &(3..120)
-        .map(|second| format!("level=info {} msg=\"uploading tables\"\n", at(second)))
+        .map(|second| format!("level=info {} msg=\"uploading tables\"\n", timestamp(second)))
         .collect::<String>()
 }
 
@@ -120,12 +120,12 @@ fn same_name_log(address: &str, nanos: u32) -> String {
 fn two_pods_that_share_a_name_are_found_even_if_their_logs_are_given_twice() {
     for nanos in [(0, 0), (1_234, 5_678)] {
         let (log_a, log_b) = (same_name_log("10.0.0.1", nanos.0), same_name_log("10.0.0.2", nanos.1));
-        let twins = read_texts(&[("a.log", &log_a), ("b.log", &log_b)]);
-        assert_eq!(twins.incidents[0].id, "twin", "{}", twins.headline);
-        let duplicated =
+        let duplicate_id_report = read_texts(&[("a.log", &log_a), ("b.log", &log_b)]);
+        assert_eq!(duplicate_id_report.incidents[0].id, "twin", "{}", duplicate_id_report.headline);
+        let repeated_report =
             read_texts(&[("a.log", &log_a), ("b.log", &log_b), ("a (1).log", &log_a), ("b (1).log", &log_b)]);
-        assert_eq!(duplicated.headline, twins.headline);
-        let same = read_texts(&[("a.log", &log_a), ("b.log", &log_a)]);
-        assert!(same.incidents.iter().all(|incident| incident.id != "twin"), "{}", same.headline);
+        assert_eq!(repeated_report.headline, duplicate_id_report.headline);
+        let same_log_report = read_texts(&[("a.log", &log_a), ("b.log", &log_a)]);
+        assert!(same_log_report.incidents.iter().all(|incident| incident.id != "twin"), "{}", same_log_report.headline);
     }
 }

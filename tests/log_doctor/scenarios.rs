@@ -1,5 +1,5 @@
-//! Logs of the built-in scenarios: a catalogue entry only links to a scenario that produces it, and the
-//! verdicts fit the scenarios.
+//! Tests with the logs of the built-in scenarios: a catalogue entry only links to a scenario that produces
+//! it, and the verdicts match what happens in the scenarios.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::sim::JournalEvent;
 use ringside::sim::experiment::{ScenarioReport, catalog};
 
-use crate::read_log;
+use crate::analyze_log;
 
 /// Runs a scenario. Returns its log as `kubectl logs --prefix` prints it, and the distinct request errors and
 /// `/ready` bodies.
@@ -49,13 +49,13 @@ fn every_linked_scenario_produces_its_entry() {
     let mut ids_by_scenario = BTreeMap::new();
     for name in catalog::names() {
         let (log, responses) = run_scenario(name);
-        let mut found = entry_ids(&read_log(&log));
-        responses.iter().for_each(|response| found.extend(entry_ids(&read_log(response))));
-        // An alternative wording is counted under its main entry, so look for its text directly.
+        let mut found_ids = entry_ids(&analyze_log(&log));
+        responses.iter().for_each(|response| found_ids.extend(entry_ids(&analyze_log(response))));
+        // An alternative wording is counted under its canonical entry, so look for its text directly.
         let wordings = Catalogue::embedded()
             .entries
             .iter()
-            .filter(|entry| entry.same_as.as_ref().is_some_and(|id| found.contains(id)));
+            .filter(|entry| entry.same_as.as_ref().is_some_and(|id| found_ids.contains(id)));
         let wordings: Vec<_> = wordings
             .filter(|entry| {
                 let literal_prefix = entry.patterns[0].split('{').next().unwrap();
@@ -64,8 +64,8 @@ fn every_linked_scenario_produces_its_entry() {
             })
             .map(|entry| entry.id.clone())
             .collect();
-        found.extend(wordings);
-        ids_by_scenario.insert(name, found);
+        found_ids.extend(wordings);
+        ids_by_scenario.insert(name, found_ids);
     }
     let linked =
         Catalogue::embedded().entries.iter().filter_map(|entry| Some((entry, entry.scenario.as_deref()?)));
@@ -76,7 +76,7 @@ fn every_linked_scenario_produces_its_entry() {
 }
 
 #[test]
-fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
+fn each_scenario_log_gets_the_expected_verdict_and_top_incident() {
     for (name, verdict, first_id) in [
         ("healthy-3", Urgency::Look, Some("A01")),
         ("healthy-30-3-zones", Urgency::Look, Some("A01")),
@@ -96,7 +96,7 @@ fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
         ("wrong-bind-address", Urgency::Act, Some("A23")),
         ("consul-outage", Urgency::Act, Some("store")),
     ] {
-        let log_report = read_log(&run_scenario(name).0);
+        let log_report = analyze_log(&run_scenario(name).0);
         assert_eq!(log_report.verdict, verdict, "{name}: {} {}", log_report.headline, log_report.why);
         if let Some(first_id) = first_id {
             assert_eq!(log_report.incidents[0].id, first_id, "{name}");
@@ -105,8 +105,8 @@ fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
 }
 
 #[test]
-fn a_failed_first_join_that_recovered_within_a_minute_is_over_and_the_ring_confirms_it() {
-    let log_report = read_log(&run_scenario("all-at-once-late-dns").0);
-    let first = &log_report.incidents[0];
-    assert_eq!((log_report.verdict, first.id.as_str(), first.asks_rings), (Urgency::Look, "few", true));
+fn a_failed_fast_join_that_recovers_asks_to_check_the_ring() {
+    let log_report = analyze_log(&run_scenario("all-at-once-late-dns").0);
+    let top_incident = &log_report.incidents[0];
+    assert_eq!((log_report.verdict, top_incident.id.as_str(), top_incident.asks_rings), (Urgency::Look, "few", true));
 }

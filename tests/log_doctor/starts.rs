@@ -1,20 +1,21 @@
-//! Processes that exit at startup, storage that can't be written, and lines of other programs: the headline
-//! names the reason, the first step is actionable, and a similar line gets a different answer.
+//! Tests logs of processes that exit at startup, of storage that can't be written, and of other programs. The
+//! headline must name the reason, the first step must be actionable, and a similar line must get a different
+//! verdict.
 
 use ringside::doctor::finding::Urgency;
 
-use crate::{assert_report, read_log, summary_text};
+use crate::{assert_report, analyze_log, summary_text};
 
 /// Each case is a log text, the ID of its most urgent incident, and the facts that the summary must mention.
 #[track_caller]
 fn assert_cases(verdict: Urgency, cases: &[(&str, &str, &[&str])]) {
     for (text, id, facts) in cases {
-        assert_report(&read_log(text), verdict, id, facts);
+        assert_report(&analyze_log(text), verdict, id, facts);
     }
 }
 
 fn verdict_of(text: &str) -> Urgency {
-    read_log(text).verdict
+    analyze_log(text).verdict
 }
 
 #[test]
@@ -65,38 +66,38 @@ fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
 
 #[test]
 fn a_key_of_another_loki_version_is_named_with_that_version() {
-    let refused = |rest: &str| {
+    let config_error = |rest: &str| {
         format!("loki-1  | failed parsing config: /etc/loki/loki.yml: yaml: unmarshal errors:\n{rest}")
     };
-    let field = |line: u32, field: &str| format!("loki-1  |   line {line}: field {field}\n");
+    let field_error_line = |line: u32, field: &str| format!("loki-1  |   line {line}: field {field}\n");
     assert_cases(
         Urgency::Act,
         &[
             (
-                &refused(&field(21, "shared_store not found in type compactor.Config")),
+                &config_error(&field_error_line(21, "shared_store not found in type compactor.Config")),
                 "config",
                 &["loki-1", "Loki 3.0", "shared_store (line 21)", "2.9"],
             ),
             (
-                &refused(&field(47, "pattern_ingester not found in type loki.ConfigWrapper")),
+                &config_error(&field_error_line(47, "pattern_ingester not found in type loki.ConfigWrapper")),
                 "config",
                 &["3.0", "pattern_ingester (line 47)"],
             ),
             (
-                &refused(&field(4, "stoer not found in type ring.Config")),
+                &config_error(&field_error_line(4, "stoer not found in type ring.Config")),
                 "config",
                 &["line 4: field stoer not found in type ring.Config"],
             ),
         ],
     );
-    let many = ["enforce_metric_name", "a", "b", "c"]
-        .map(|key| field(9, &format!("{key} not found in type validation.plain")));
-    assert_cases(Urgency::Act, &[(&refused(&many.concat()), "config", &["4 keys", "2.9"])]);
+    let many_errors = ["enforce_metric_name", "a", "b", "c"]
+        .map(|key| field_error_line(9, &format!("{key} not found in type validation.plain")));
+    assert_cases(Urgency::Act, &[(&config_error(&many_errors.concat()), "config", &["4 keys", "2.9"])]);
 }
 
 #[test]
 fn storage_that_cannot_be_written_needs_action() {
-    let flush = |err: &str| {
+    let failed_flush_line = |err: &str| {
         format!(
             "level=error org_id=fake msg=\"failed to flush\" err=\"failed to flush chunks: store put chunk: {err}, num_chunks: 2\""
         )
@@ -104,8 +105,8 @@ fn storage_that_cannot_be_written_needs_action() {
     assert_cases(
         Urgency::Act,
         &[
-            (&flush("mkdir fake: permission denied"), "H60", &["common.storage.filesystem.chunks_directory"]),
-            (&flush("AccessDenied: Access Denied"), "H60", &["credentials"]),
+            (&failed_flush_line("mkdir fake: permission denied"), "H60", &["common.storage.filesystem.chunks_directory"]),
+            (&failed_flush_line("AccessDenied: Access Denied"), "H60", &["credentials"]),
             (
                 "level=error msg=\"failed to flush user\" err=\"RequestCanceled: request context canceled\\ncaused by: context deadline exceeded\"",
                 "H60",
@@ -118,13 +119,13 @@ fn storage_that_cannot_be_written_needs_action() {
 
 #[test]
 fn a_long_replay_needs_action_and_a_short_one_does_not() {
-    let replay = |elapsed: &str| {
+    let replay_line = |elapsed: &str| {
         format!(
             "level=info msg=\"recovered WAL checkpoint recovery finished\" elapsed={elapsed} errors=false"
         )
     };
-    assert_cases(Urgency::Act, &[(&replay("1h25m27.6s"), "H65", &["startupProbe"])]);
-    assert_ne!(verdict_of(&replay("4m59s")), Urgency::Act);
+    assert_cases(Urgency::Act, &[(&replay_line("1h25m27.6s"), "H65", &["startupProbe"])]);
+    assert_ne!(verdict_of(&replay_line("4m59s")), Urgency::Act);
 }
 
 #[test]
@@ -164,40 +165,40 @@ fn each_ring_and_each_program_has_its_own_message() {
             ),
         ],
     );
-    let client = read_log(
+    let client = analyze_log(
         "promtail_1  | level=warn component=client msg=\"error sending batch, will retry\" status=500 error=\"server returned HTTP status 500 Internal Server Error (500): empty ring\"",
     );
     assert_report(&client, Urgency::Wait, "H71", &["recovering from WAL"]);
-    let docker = read_log(
+    let docker = analyze_log(
         "Mar 09 17:22:29 node-6 dockerd[1310]: time=\"2018-03-09T17:22:29Z\" level=error msg=\"2018/03/09 17:22:29 [ERR] memberlist: Failed fallback ping: read tcp 10.0.1.26:50300->10.0.1.29:7946: i/o timeout\"",
     );
     assert_report(&docker, Urgency::Act, "other", &["Docker Swarm"]);
 }
 
 #[test]
-fn helm_names_the_value_that_is_missing() {
-    let refused =
+fn helm_errors_are_reported_with_the_missing_value() {
+    let helm_error =
         |message: &str| format!("│ Error: execution error at (loki/templates/validate.yaml:40:4): {message}");
     assert_cases(
         Urgency::Act,
         &[
             (
-                &refused("You must provide a schema_config for Loki, one is not provided"),
+                &helm_error("You must provide a schema_config for Loki, one is not provided"),
                 "H72",
                 &["loki.schemaConfig", "loki.useTestSchema=true"],
             ),
             (
-                &refused("Please define loki.storage.bucketNames.chunks"),
+                &helm_error("Please define loki.storage.bucketNames.chunks"),
                 "H73",
                 &["loki.storage.bucketNames", ": chunks"],
             ),
-            (&refused("Something new must be set"), "H48", &["Something new must be set"]),
+            (&helm_error("Something new must be set"), "H48", &["Something new must be set"]),
         ],
     );
 }
 
 #[test]
-fn an_error_behind_a_message_gives_the_first_step() {
+fn a_nested_error_determines_the_first_step() {
     assert_cases(
         Urgency::Act,
         &[(
@@ -206,9 +207,9 @@ fn an_error_behind_a_message_gives_the_first_step() {
             &["/ring"],
         )],
     );
-    let foreign =
+    let foreign_label_line =
         "level=error msg=\"discarding stream with unacceptable label \\\"dev\\\": from=10.0.0.9:51420\"";
-    assert_report(&read_log(foreign), Urgency::Wait, "B21", &["10.0.0.9:51420"]);
+    assert_report(&analyze_log(foreign_label_line), Urgency::Wait, "B21", &["10.0.0.9:51420"]);
     let not_ready = "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved";
     assert_cases(Urgency::Act, &[(not_ready, "E01", &["ingester.autoforget_unhealthy"])]);
     let timestamped =
@@ -218,27 +219,27 @@ fn an_error_behind_a_message_gives_the_first_step() {
 
 #[test]
 fn a_process_that_sees_its_own_entry_as_unhealthy_has_a_short_timeout() {
-    let at = |second: u32, rest: &str| {
+    let log_line = |second: u32, rest: &str| {
         format!("loki-3 loki level=info ts=2026-11-22T10:{:02}:{:02}Z {rest}\n", second / 60, second % 60)
     };
-    let start = at(0, "msg=\"server listening on addresses\" http=10.0.0.3:3100 grpc=10.0.0.3:9095");
-    let push = |second: u32, dead: &str| {
-        at(
+    let start = log_line(0, "msg=\"server listening on addresses\" http=10.0.0.3:3100 grpc=10.0.0.3:9095");
+    let failed_push_line = |second: u32, unhealthy_addrs: &str| {
+        log_line(
             second,
             &format!(
-                "msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1 - unhealthy instances: {dead}\\n\""
+                "msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1 - unhealthy instances: {unhealthy_addrs}\\n\""
             ),
         )
     };
     let own_entry_unhealthy =
-        start.clone() + &push(20, "10.0.0.3:9095") + &push(90, "10.0.0.1:9095,10.0.0.3:9095");
+        start.clone() + &failed_push_line(20, "10.0.0.3:9095") + &failed_push_line(90, "10.0.0.1:9095,10.0.0.3:9095");
     assert_cases(Urgency::Act, &[(&own_entry_unhealthy, "time-out", &["loki-3", "heartbeat_timeout"])]);
-    let other_entry_unhealthy = start + &push(20, "10.0.0.1:9095") + &push(90, "10.0.0.1:9095");
-    assert!(read_log(&other_entry_unhealthy).incidents.iter().all(|incident| incident.id != "time-out"));
+    let other_entry_unhealthy = start + &failed_push_line(20, "10.0.0.1:9095") + &failed_push_line(90, "10.0.0.1:9095");
+    assert!(analyze_log(&other_entry_unhealthy).incidents.iter().all(|incident| incident.id != "time-out"));
 }
 
 #[test]
-fn a_crash_gets_the_step_for_its_error_and_a_requested_stop_is_no_crash() {
+fn a_crash_gets_advice_for_its_error_and_a_requested_stop_is_not_a_crash() {
     let stopped = "level=warn msg=\"module failed with error\" module=usage-report err=\"context canceled\"\n\
                    level=info msg=\"Tempo stopped\"";
     let requested_stop =
@@ -251,59 +252,59 @@ fn a_crash_gets_the_step_for_its_error_and_a_requested_stop_is_no_crash() {
             (stopped, "exit", &["kubectl -n loki logs -p POD"]),
         ],
     );
-    assert_eq!(read_log(&requested_stop).incidents[0].id, "stopped");
+    assert_eq!(analyze_log(&requested_stop).incidents[0].id, "stopped");
 }
 
 #[test]
-fn rings_of_rulers_and_compactors_say_nothing_about_pushes() {
+fn a_missed_quorum_in_the_ruler_ring_is_not_a_push_failure() {
     let too_few = "err=\"at least 2 live replicas required, could only find 1\"";
     let ruler = format!(
         "level=error msg=\"failed to check if the ruler replica owns the rule group\" user=a {too_few}"
     );
     assert_cases(Urgency::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
-    assert!(!summary_text(&read_log(&ruler)).contains("pushes"));
+    assert!(!summary_text(&analyze_log(&ruler)).contains("pushes"));
     let push = format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms\" {too_few}");
     assert_cases(Urgency::Act, &[(&push, "few", &["pushes fail"])]);
 }
 
 #[test]
 fn a_stop_in_the_middle_of_a_replay_points_at_the_liveness_probe() {
-    let log = |finished: &str| {
+    let log = |replay_end_line: &str| {
         format!(
-            "ts=2026-11-22T10:00:00Z level=info msg=\"recovering from WAL\"\n{finished}\
+            "ts=2026-11-22T10:00:00Z level=info msg=\"recovering from WAL\"\n{replay_end_line}\
              ts=2026-11-22T10:01:12Z level=info msg=\"=== received SIGINT/SIGTERM ===\\n*** exiting\"\n\
              ts=2026-11-22T10:01:40Z level=error msg=\"error running loki\" err=\"failed services\"\n"
         )
     };
     assert_cases(Urgency::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
-    let finished = "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
-    assert!(!summary_text(&read_log(&log(finished))).contains("startupProbe"));
+    let replay_end_line = "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
+    assert!(!summary_text(&analyze_log(&log(replay_end_line))).contains("startupProbe"));
 }
 
 #[test]
 fn similar_lines_are_told_apart() {
-    let broken = "POST /api/prom/push (500) 301µs Response: \"rpc error: code = Unavailable desc = all SubConns are in \
+    let broken_pipe_line = "POST /api/prom/push (500) 301µs Response: \"rpc error: code = Unavailable desc = all SubConns are in \
                   TransientFailure, latest connection error: write tcp 10.8.0.17:4->10.8.0.17:9095: write: broken pipe\\n\"";
-    let removed = |name: &str| {
+    let autoforget_line = |name: &str| {
         format!(
             "level=info msg=\"autoforget removed ingester {name} from the ring because it was not healthy after 1m0s\""
         )
     };
-    let blocked = "msg=\"found an existing instance(s) with a problem in the ring, this instance cannot become ready\" \
+    let readiness_blocked_log = "msg=\"found an existing instance(s) with a problem in the ring, this instance cannot become ready\" \
                    err=\"instance 10.9.12.31:9095 past heartbeat timeout\"\n\
                    msg=\"skipped broadcasting CAS update because memberlist KV is shutting down\" key=a";
     let disallowed = "level=error msg=\"module failed\" module=ingester err=\"Changing instance state from JOINING -> JOINING is disallowed\"";
     assert_cases(
         Urgency::Act,
         &[
-            (broken, "G66", &["10.8.0.17:9095", "sidecar"]),
-            (&removed("tempo-ingester-2"), "G26", &["tempo-ingester-2", "memberlist.cluster_label"]),
-            (blocked, "E01", &["10.9.12.31:9095"]),
+            (broken_pipe_line, "G66", &["10.8.0.17:9095", "sidecar"]),
+            (&autoforget_line("tempo-ingester-2"), "G26", &["tempo-ingester-2", "memberlist.cluster_label"]),
+            (readiness_blocked_log, "E01", &["10.9.12.31:9095"]),
             (disallowed, "exit", &["Consul"]),
         ],
     );
-    assert_eq!(verdict_of(&removed("loki-ingester-2")), Urgency::NothingFound);
-    let collided = "level=debug msg=\"error CASing, trying again\" key=ring\n";
-    assert_cases(Urgency::Look, &[(&collided.repeat(3), "D51", &["/ring"])]);
-    assert_eq!(verdict_of(collided), Urgency::NothingFound);
+    assert_eq!(verdict_of(&autoforget_line("loki-ingester-2")), Urgency::NothingFound);
+    let cas_retry_line = "level=debug msg=\"error CASing, trying again\" key=ring\n";
+    assert_cases(Urgency::Look, &[(&cas_retry_line.repeat(3), "D51", &["/ring"])]);
+    assert_eq!(verdict_of(cas_retry_line), Urgency::NothingFound);
 }

@@ -1,10 +1,10 @@
-//! Verdicts depend on context: the same line can mean harmless, wait or act, depending on the lines around
-//! it.
+//! Tests that verdicts depend on context: the same line can be rated harmless, wait or act, depending on the
+//! lines around it.
 
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::LogReport;
 
-use crate::{line_count, only_incident, read_files, read_log};
+use crate::{count_matched_lines, only_incident, analyze_in_chunks, analyze_log};
 
 /// A log line at `seconds` after 10:00.
 fn log_line(seconds: u32, rest: &str) -> String {
@@ -18,8 +18,8 @@ const FAST_JOIN_FAILED: &str =
 const JOINED: &str = "level=info msg=\"joining memberlist cluster succeeded\" reached_nodes=2";
 const ROUTINE: &str = "level=info msg=\"uploading tables\"";
 
-fn read_timed(lines: &[(u32, &str)]) -> LogReport {
-    read_log(&lines.iter().map(|(seconds, line)| log_line(*seconds, line)).collect::<String>())
+fn read_timed_lines(lines: &[(u32, &str)]) -> LogReport {
+    analyze_log(&lines.iter().map(|(seconds, line)| log_line(*seconds, line)).collect::<String>())
 }
 
 #[test]
@@ -40,54 +40,54 @@ fn the_verdict_on_a_failed_fast_join_depends_on_what_follows() {
             Urgency::Act,
         ),
     ] {
-        let report = read_timed(&lines);
+        let report = read_timed_lines(&lines);
         assert_eq!(report.verdict, verdict, "{lines:?}: {} {}", report.headline, report.why);
     }
 }
 
 #[test]
-fn a_join_that_reached_one_address_is_only_right_for_a_pod_that_is_meant_to_be_alone() {
+fn a_join_that_reached_only_one_node_is_suspicious() {
     let joined = |pod: u32, nodes: u32| {
         let line = format!("level=info msg=\"joining memberlist cluster succeeded\" reached_nodes={nodes}");
         format!("[pod/loki-{pod}/loki] {}", log_line(pod, &line))
     };
-    assert_eq!(read_log(&joined(0, 1)).verdict, Urgency::Look);
-    assert_eq!(read_log(&joined(0, 2)).verdict, Urgency::NothingFound);
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 2))).verdict, Urgency::Look);
-    // The second pod may have reached the first. If it finds no ring after that, it has reached only itself.
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1))).verdict, Urgency::Look);
+    assert_eq!(analyze_log(&joined(0, 1)).verdict, Urgency::Look);
+    assert_eq!(analyze_log(&joined(0, 2)).verdict, Urgency::NothingFound);
+    assert_eq!(analyze_log(&(joined(0, 1) + &joined(1, 2))).verdict, Urgency::Look);
+    // The second pod may have reached the first. If it finds no ring afterwards, it has reached only itself.
+    assert_eq!(analyze_log(&(joined(0, 1) + &joined(1, 1))).verdict, Urgency::Look);
     let no_ring = |pod: u32| {
         let line = log_line(pod + 2, "level=info msg=\"ring doesn't exist in KV store yet\"");
         format!("[pod/loki-{pod}/loki] {line}")
     };
-    assert_ne!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Urgency::Act);
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Urgency::Act);
+    assert_ne!(analyze_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Urgency::Act);
+    assert_eq!(analyze_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Urgency::Act);
 }
 
 #[test]
-fn pushes_that_are_refused_after_the_join_make_it_something_to_act_on() {
-    let refused = "level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1\\n\"";
+fn a_failed_fast_join_needs_action_if_pushes_fail_after_the_join() {
+    let failed_push = "level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1\\n\"";
     let lines: Vec<_> = [(0, FAST_JOIN_FAILED), (20, JOINED)]
         .into_iter()
-        .chain((0..9).map(|n| (25 + n * 10, refused)))
+        .chain((0..9).map(|n| (25 + n * 10, failed_push)))
         .collect();
-    let report = read_timed(&lines);
+    let report = read_timed_lines(&lines);
     assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "A01"));
-    let over = read_timed(&[(0, FAST_JOIN_FAILED), (5, refused), (20, JOINED)]);
-    assert_eq!((over.verdict, over.incidents[0].id.as_str()), (Urgency::Look, "few"));
+    let recovered_report = read_timed_lines(&[(0, FAST_JOIN_FAILED), (5, failed_push), (20, JOINED)]);
+    assert_eq!((recovered_report.verdict, recovered_report.incidents[0].id.as_str()), (Urgency::Look, "few"));
 }
 
 #[test]
 fn lines_without_timestamps_are_evaluated_in_order() {
     let text = |lines: [&str; 2]| lines.join("\n");
-    assert_eq!(read_log(&text([FAST_JOIN_FAILED, JOINED])).verdict, Urgency::Look);
-    assert_eq!(read_log(&text([JOINED, FAST_JOIN_FAILED])).verdict, Urgency::Wait);
+    assert_eq!(analyze_log(&text([FAST_JOIN_FAILED, JOINED])).verdict, Urgency::Look);
+    assert_eq!(analyze_log(&text([JOINED, FAST_JOIN_FAILED])).verdict, Urgency::Wait);
 }
 
 #[test]
 fn a_success_of_another_process_does_not_count() {
     let (a, b) = (log_line(0, FAST_JOIN_FAILED), log_line(20, JOINED));
-    let report = read_files(&[("a.log", a.as_bytes()), ("b.log", b.as_bytes())], usize::MAX).0;
+    let report = analyze_in_chunks(&[("a.log", a.as_bytes()), ("b.log", b.as_bytes())], usize::MAX).0;
     assert_eq!(report.verdict, Urgency::Wait);
 }
 
@@ -95,34 +95,34 @@ fn a_success_of_another_process_does_not_count() {
 fn an_empty_ring_is_harmless_at_the_start_and_not_minutes_later() {
     let empty = "level=error msg=\"error getting ingester clients\" err=\"empty ring\"";
     assert_eq!(
-        only_incident(&read_timed(&[(0, START), (1, empty), (40, ROUTINE)]), "G07").verdict,
+        only_incident(&read_timed_lines(&[(0, START), (1, empty), (40, ROUTINE)]), "G07").verdict,
         Urgency::Harmless
     );
-    assert_eq!(only_incident(&read_timed(&[(0, START), (1, empty)]), "G07").verdict, Urgency::Wait);
-    let long: Vec<_> = [(0, START)].into_iter().chain((0..20).map(|n| (600 + n * 10, empty))).collect();
-    assert_eq!(only_incident(&read_timed(&long), "G07").verdict, Urgency::Act);
+    assert_eq!(only_incident(&read_timed_lines(&[(0, START), (1, empty)]), "G07").verdict, Urgency::Wait);
+    let long_log: Vec<_> = [(0, START)].into_iter().chain((0..20).map(|n| (600 + n * 10, empty))).collect();
+    assert_eq!(only_incident(&read_timed_lines(&long_log), "G07").verdict, Urgency::Act);
 }
 
 #[test]
-fn refuting_once_is_harmless_and_all_the_time_is_not() {
+fn one_refutation_is_harmless_and_frequent_ones_need_action() {
     let refuting = "level=warn msg=\"Refuting a suspect message (from: loki-1-aabbccdd)\"";
     assert_eq!(
-        only_incident(&read_timed(&[(100, refuting), (400, ROUTINE)]), "B03").verdict,
+        only_incident(&read_timed_lines(&[(100, refuting), (400, ROUTINE)]), "B03").verdict,
         Urgency::Harmless
     );
-    let often: Vec<_> = (0..12).map(|n| (n * 40, refuting)).collect();
-    let report = read_timed(&often);
+    let frequent_lines: Vec<_> = (0..12).map(|n| (n * 40, refuting)).collect();
+    let report = read_timed_lines(&frequent_lines);
     assert_eq!((report.verdict, report.incidents[0].count), (Urgency::Act, 12));
     assert_eq!(report.incidents[0].peers[0].name, "loki-1");
 }
 
 #[test]
-fn an_address_that_does_not_answer_is_harmless_when_it_ends_and_act_when_it_goes_on() {
+fn write_timeouts_are_harmless_if_they_stop_and_need_action_if_they_persist() {
     let failed = "level=warn component=\"memberlist TCPTransport\" msg=\"WriteTo failed\" addr=10.0.0.5:7946 err=\"dial tcp 10.0.0.5:7946: i/o timeout\"";
-    let short: Vec<_> = (0..5).map(|n| (n * 10, failed)).chain([(200, ROUTINE)]).collect();
-    assert_eq!(only_incident(&read_timed(&short), "C01").verdict, Urgency::Harmless);
-    let long: Vec<_> = (0..40).map(|n| (n * 10, failed)).collect();
-    assert_eq!(read_timed(&long).verdict, Urgency::Act);
+    let short_log: Vec<_> = (0..5).map(|n| (n * 10, failed)).chain([(200, ROUTINE)]).collect();
+    assert_eq!(only_incident(&read_timed_lines(&short_log), "C01").verdict, Urgency::Harmless);
+    let long_log: Vec<_> = (0..40).map(|n| (n * 10, failed)).collect();
+    assert_eq!(read_timed_lines(&long_log).verdict, Urgency::Act);
 }
 
 #[test]
@@ -130,23 +130,23 @@ fn symptoms_about_the_dead_member_follow_from_its_death() {
     let dead = "level=info msg=\"Marking loki-3-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"";
     let suspect = "level=info msg=\"Suspect loki-3-aabbccdd has failed, no acks received\"";
     let other = "level=info msg=\"Suspect loki-9-aabbccdd has failed, no acks received\"";
-    let report = read_timed(&[(0, suspect), (3, other), (20, dead)]);
+    let report = read_timed_lines(&[(0, suspect), (3, other), (20, dead)]);
     let death = only_incident(&report, "lost");
-    assert_eq!((death.pods.as_slice(), line_count(&report, "B01")), (&["loki-3".to_owned()][..], 2));
+    assert_eq!((death.pods.as_slice(), count_matched_lines(&report, "B01")), (&["loki-3".to_owned()][..], 2));
 }
 
 #[test]
-fn an_ingester_waits_for_a_starting_neighbour_but_not_for_a_stale_entry() {
-    let blocked = |inner: &str| {
+fn blocked_readiness_needs_action_only_if_the_other_entry_is_stale() {
+    let blocked = |error: &str| {
         format!(
-            "level=warn msg=\"found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.\" ring=ingester err=\"{inner}\""
+            "level=warn msg=\"found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.\" ring=ingester err=\"{error}\""
         )
     };
     let starting = blocked("instance 10.0.0.2:9095 in state PENDING");
     let stale = blocked("instance 10.0.0.2:9095 past heartbeat timeout");
-    assert_eq!(read_timed(&[(0, START), (2, &starting), (60, ROUTINE)]).verdict, Urgency::NothingFound);
-    assert_eq!(read_timed(&[(0, START), (2, &starting)]).verdict, Urgency::Wait);
-    assert_eq!(read_timed(&[(0, START), (2, &stale)]).verdict, Urgency::Act);
+    assert_eq!(read_timed_lines(&[(0, START), (2, &starting), (60, ROUTINE)]).verdict, Urgency::NothingFound);
+    assert_eq!(read_timed_lines(&[(0, START), (2, &starting)]).verdict, Urgency::Wait);
+    assert_eq!(read_timed_lines(&[(0, START), (2, &stale)]).verdict, Urgency::Act);
 }
 
 #[test]
@@ -156,8 +156,8 @@ fn auto_forget_on_a_single_ingester_is_noise_and_on_two_it_is_not() {
             "level=warn msg=\"autoforget have seen {unhealthy} unhealthy ingesters out of {total}, network may be partioned, skip forgeting ingesters this round\""
         )
     };
-    assert_eq!(read_timed(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Urgency::NothingFound);
-    assert_eq!(read_timed(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Urgency::Act);
+    assert_eq!(read_timed_lines(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Urgency::NothingFound);
+    assert_eq!(read_timed_lines(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Urgency::Act);
 }
 
 #[test]
@@ -169,14 +169,14 @@ fn a_process_that_is_killed_again_and_again_needs_action() {
         (95, START),
         (99, "level=info msg=\"Loki started\""),
     ];
-    let over = read_timed(&once);
-    assert_eq!(over.verdict, Urgency::Look);
-    assert!(over.headline.contains("10:01:30") && over.headline.contains("10:01:39"), "{}", over.headline);
+    let recovered_report = read_timed_lines(&once);
+    assert_eq!(recovered_report.verdict, Urgency::Look);
+    assert!(recovered_report.headline.contains("10:01:30") && recovered_report.headline.contains("10:01:39"), "{}", recovered_report.headline);
     let twice: Vec<_> = once
         .into_iter()
         .chain([(200, ROUTINE), (210, START), (215, "level=info msg=\"Loki started\"")])
         .collect();
-    let report = read_timed(&twice);
+    let report = read_timed_lines(&twice);
     assert_eq!(
         (report.verdict, report.incidents[0].id.as_str(), report.incidents[0].peers.len()),
         (Urgency::Act, "lost", 2)
@@ -185,7 +185,7 @@ fn a_process_that_is_killed_again_and_again_needs_action() {
 }
 
 #[test]
-fn every_line_has_the_verdict_of_its_time() {
+fn each_line_gets_the_verdict_of_its_own_run() {
     let text = [
         log_line(0, FAST_JOIN_FAILED),
         log_line(20, JOINED),
@@ -194,7 +194,7 @@ fn every_line_has_the_verdict_of_its_time() {
         log_line(502, "level=error msg=what"),
     ]
     .concat();
-    let (_, lines) = read_files(&[("log", text.as_bytes())], usize::MAX);
+    let (_, lines) = analyze_in_chunks(&[("log", text.as_bytes())], usize::MAX);
     let actual: Vec<_> = lines.iter().map(|(line, id, verdict)| (*line, id.as_deref(), *verdict)).collect();
     use Urgency::{Harmless, Look, Unknown, Wait};
     assert_eq!(

@@ -1,3 +1,5 @@
+//! Runs a real Caddy with the snippet that the web UI offers, and checks what it proxies.
+
 use std::fs;
 
 use ringside::cluster::access::cors;
@@ -7,15 +9,15 @@ use ringside::cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// Starts Caddy with the snippet for this upstream; only the port differs from what users paste.
-fn start_caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
-    let page = Origin::parse(PAGE_ORIGIN).unwrap();
-    let text = cors::caddy_snippet(&page, &Origin::parse(upstream).unwrap(), with_auth).text;
+fn start_caddy(test_name: &str, upstream: &str, with_auth: bool) -> Proxy {
+    let page_origin = Origin::parse(WEB_UI_ORIGIN).unwrap();
+    let text = cors::caddy_snippet(&page_origin, &Origin::parse(upstream).unwrap(), with_auth).text;
     let site = format!("http://:{} {{", LISTEN_ADDRESS.split_once(':').unwrap().1);
     assert_eq!(text.matches(&site).count(), 1);
-    Proxy::start("caddy", test, |command, folder, port| {
+    Proxy::start("caddy", test_name, |command, folder, port| {
         let text = text.replace(&site, &format!("http://:{port} {{"));
         // Disable Caddy's admin API, through which other processes could reconfigure it.
         fs::write(folder.join("Caddyfile"), format!("{{\n\tadmin off\n}}\n{text}")).unwrap();
@@ -26,41 +28,41 @@ fn start_caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
 }
 
 fn send(proxy: &Proxy, request_line: &str, extra_headers: &[(&str, &str)]) -> RawResponse {
-    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE_ORIGIN)], extra_headers].concat();
+    let headers = [&[("Host", &*proxy.address), ("Origin", WEB_UI_ORIGIN)], extra_headers].concat();
     send_request(&proxy.address, request_line, &headers)
 }
 
 #[test]
-fn caddy_proxies_ring_pages_and_nothing_else() {
+fn caddy_proxies_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
     let proxy = start_caddy("plain", &upstream.origin, false);
-    for page in rings_and_memberlist() {
-        let reply = send(&proxy, &format!("GET {}", page.path), &[]);
+    for endpoint in rings_and_memberlist() {
+        let response = send(&proxy, &format!("GET {}", endpoint.path), &[]);
         assert_eq!(
-            (reply.status, &*reply.body, reply.allowed_origin()),
-            (200, RING_PAGE, Some(PAGE_ORIGIN)),
+            (response.status, &*response.body, response.allowed_origin()),
+            (200, RING_PAGE, Some(WEB_UI_ORIGIN)),
             "{}",
-            page.path
+            endpoint.path
         );
     }
     for (tenant, status) in [("missing", 404), ("broken", 500)] {
-        let reply = send(&proxy, "GET /memberlist", &[("X-Scope-OrgID", tenant)]);
-        assert_eq!((reply.status, reply.allowed_origin()), (status, Some(PAGE_ORIGIN)), "{}", reply.body);
+        let response = send(&proxy, "GET /memberlist", &[("X-Scope-OrgID", tenant)]);
+        assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{}", response.body);
     }
     let request_count = upstream.requests().len();
     for line in
         ["GET /loki/api/v1/push", "GET /loki/api/v1/query", "GET /config", "GET /ring/", "GET /metrics"]
     {
-        let reply = send(&proxy, line, &[]);
-        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{line}");
+        let response = send(&proxy, line, &[]);
+        assert_eq!((response.status, response.allowed_origin()), (404, None), "{line}");
     }
     for target in HOSTILE_TARGETS {
-        let reply = send(&proxy, &format!("GET {target}"), &[]);
-        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{target}");
+        let response = send(&proxy, &format!("GET {target}"), &[]);
+        assert_eq!((response.status, response.allowed_origin()), (404, None), "{target}");
     }
     for host in FOREIGN_HOSTS {
-        let reply = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
-        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{host}");
+        let response = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
+        assert_eq!((response.status, response.allowed_origin()), (404, None), "{host}");
     }
     assert_eq!(send(&proxy, "POST /ring", &[("Content-Length", "0")]).status, 404);
     assert_eq!(upstream.requests().len(), request_count, "Loki has seen nothing of that");
@@ -77,10 +79,10 @@ fn caddy_answers_preflights_and_returns_502_when_loki_is_down() {
     let proxy = start_caddy("password", "http://127.0.0.1:9", true);
     let preflight_headers =
         [("Access-Control-Request-Method", "GET"), ("Access-Control-Request-Headers", "authorization")];
-    let reply = send(&proxy, "OPTIONS /ring", &preflight_headers);
-    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
-    assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
+    let response = send(&proxy, "OPTIONS /ring", &preflight_headers);
+    assert_eq!((response.status, response.allowed_origin()), (204, Some(WEB_UI_ORIGIN)));
+    assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
     assert_eq!(send(&proxy, "OPTIONS /loki/api/v1/push", &preflight_headers).status, 404);
-    let reply = send(&proxy, "GET /ring", &[]);
-    assert_eq!((reply.status, reply.allowed_origin()), (502, Some(PAGE_ORIGIN)));
+    let response = send(&proxy, "GET /ring", &[]);
+    assert_eq!((response.status, response.allowed_origin()), (502, Some(WEB_UI_ORIGIN)));
 }

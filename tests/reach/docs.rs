@@ -28,7 +28,7 @@ fn config_blocks() -> Vec<String> {
 }
 
 #[test]
-fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
+fn the_manual_shows_exactly_the_generated_snippets() {
     let (origin, upstream) = example_origins();
     let snippets =
         cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm_snippet(&origin, true)]);
@@ -44,43 +44,43 @@ fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
 }
 
 #[test]
-fn traefik_gets_one_router_for_get_of_the_ring_pages() {
+fn traefik_snippet_routes_only_get_requests_for_ring_endpoints() {
     let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
         let http = parse_yaml(&cors::traefik_snippet(&origin, &upstream, with_auth))["http"].clone();
         let rule = http["routers"]["ringside"]["rule"].as_str().unwrap();
-        let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
-        let (head, tail) = rule.split_once(" && ( ").unwrap();
+        let paths: Vec<_> = rings_and_memberlist().map(|endpoint| format!("Path(`{}`)", endpoint.path)).collect();
+        let (conditions, path_conditions) = rule.split_once(" && ( ").unwrap();
         assert_eq!(
-            head,
+            conditions,
             "(Host(`localhost`) || Host(`127.0.0.1`)) && (Method(`GET`) || Method(`OPTIONS`)) && \
              !Query(`deleteMessages`, `true`)"
         );
-        assert_eq!(tail, format!("{})", paths.join(" || ")));
+        assert_eq!(path_conditions, format!("{})", paths.join(" || ")));
         assert_eq!(http["routers"]["ringside"]["middlewares"], json!(["ringside"]));
         let headers = &http["middlewares"]["ringside"]["headers"];
         assert_eq!(headers["accessControlAllowOriginList"], json!(["https://ringside.example"]));
         assert_eq!(headers["accessControlAllowMethods"], json!(["GET"]));
-        let allowed = if with_auth { json!(["Authorization", "X-Scope-OrgID"]) } else { Value::Null };
-        assert_eq!(headers["accessControlAllowHeaders"], allowed);
+        let allowed_headers = if with_auth { json!(["Authorization", "X-Scope-OrgID"]) } else { Value::Null };
+        assert_eq!(headers["accessControlAllowHeaders"], allowed_headers);
         let server = &http["services"]["ringside"]["loadBalancer"]["servers"][0];
         assert_eq!(server["url"], "http://127.0.0.1:3100");
     }
 }
 
 #[test]
-fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
+fn envoy_snippet_routes_only_get_requests_for_ring_endpoints() {
     let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
-        let manager = parse_yaml(&cors::envoy_snippet(&origin, &upstream, with_auth));
-        assert_eq!(manager["http_filters"][0]["name"], "envoy.filters.http.cors");
-        let host = &manager["route_config"]["virtual_hosts"][0];
+        let connection_manager = parse_yaml(&cors::envoy_snippet(&origin, &upstream, with_auth));
+        assert_eq!(connection_manager["http_filters"][0]["name"], "envoy.filters.http.cors");
+        let host = &connection_manager["route_config"]["virtual_hosts"][0];
         assert_eq!(host["domains"], json!(["localhost", "127.0.0.1"]));
         let policy = &host["typed_per_filter_config"]["envoy.filters.http.cors"];
         assert_eq!(policy["allow_origin_string_match"], json!([{ "exact": "https://ringside.example" }]));
         assert_eq!(policy["allow_methods"], "GET");
-        let allowed = if with_auth { json!(ALLOWED_HEADERS) } else { Value::Null };
-        assert_eq!(policy["allow_headers"], allowed);
+        let allowed_headers = if with_auth { json!(ALLOWED_HEADERS) } else { Value::Null };
+        assert_eq!(policy["allow_headers"], allowed_headers);
         let routes = host["routes"].as_array().unwrap();
         for (route, header, status) in [(&routes[0], ":method", 405), (&routes[1], ":path", 404)] {
             let matcher = &route["match"]["headers"][0];
@@ -89,7 +89,7 @@ fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
         }
         let proxied = routes[2..].iter().map(|route| (&route["match"]["path"], &route["route"]["cluster"]));
         let proxied: Vec<_> = proxied.map(|(path, cluster)| (path.clone(), cluster.clone())).collect();
-        let pages = rings_and_memberlist().map(|page| (json!(page.path), json!("loki")));
-        assert_eq!(proxied, pages.into_iter().collect::<Vec<_>>());
+        let expected_routes = rings_and_memberlist().map(|endpoint| (json!(endpoint.path), json!("loki")));
+        assert_eq!(proxied, expected_routes.into_iter().collect::<Vec<_>>());
     }
 }

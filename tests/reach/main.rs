@@ -1,5 +1,5 @@
-//! Tests the ways from the web UI to a real cluster against real servers: the CLI's own, and third-party
-//! proxies with our snippets.
+//! Tests how the web UI reaches a real cluster, against real servers: the CLI's own server, and third-party
+//! proxies that are configured with Ringside's snippets.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its servers has failed")]
 
@@ -13,13 +13,14 @@ mod server;
 mod upstream;
 
 /// The origin of the web UI in all tests.
-const PAGE_ORIGIN: &str = "https://docs.example";
+const WEB_UI_ORIGIN: &str = "https://docs.example";
 
 /// Host names that a hostile site could point at this machine (DNS rebinding).
 const FOREIGN_HOSTS: [&str; 5] =
     ["evil.example", "127.0.0.1.evil.example", "localhost.evil.example", "evil.example:3101", "docs.example"];
 
-/// Request targets that only become a ring page after normalizing or decoding, and queries with side effects.
+/// Request targets that only match a ring endpoint after normalizing or decoding, and queries with side
+/// effects.
 const HOSTILE_TARGETS: [&str; 14] = [
     "/config%2f..%2fring",
     "/config/../ring",

@@ -1,3 +1,6 @@
+//! Runs a real nginx with the snippets that the web UI offers, standalone and as the Helm chart's gateway,
+//! and checks what it proxies.
+
 use std::fmt::Write as _;
 use std::fs;
 
@@ -9,7 +12,7 @@ use serde_json::Value;
 
 use super::proxy::Proxy;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// The locations that the chart's gateway proxies, according to its template; everything else is 404.
 const CHART_LOCATIONS: [&str; 8] = [
@@ -30,31 +33,31 @@ fn origin(text: &str) -> Origin {
 }
 
 /// Starts the chart's gateway with the snippet's values, assembled as the chart's template does.
-fn start_chart_gateway(test: &str, upstream: &FakeLoki, with_auth: bool) -> Proxy {
+fn start_chart_gateway(test_name: &str, upstream: &FakeLoki, with_auth: bool) -> Proxy {
     let values: Value =
-        serde_saphyr::from_str(&cors::helm_snippet(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
+        serde_saphyr::from_str(&cors::helm_snippet(&origin(WEB_UI_ORIGIN), with_auth).text).unwrap();
     let value = |name: &str| values["gateway"]["nginxConfig"][name].as_str().unwrap().to_owned();
     let mut text = format!("{}\nserver {{\nlisten {LISTEN_ADDRESS};\n", value("httpSnippet"));
     if with_auth {
-        let file = format!("{}/nginx-{test}.htpasswd", env!("CARGO_TARGET_TMPDIR"));
+        let file = format!("{}/nginx-{test_name}.htpasswd", env!("CARGO_TARGET_TMPDIR"));
         fs::write(&file, "loki:{PLAIN}secret\n").unwrap();
         let _ = write!(text, "auth_basic \"Loki\";\nauth_basic_user_file \"{file}\";\n");
     }
     for location in CHART_LOCATIONS {
         let _ = writeln!(text, "location {location} {{ proxy_pass {}$request_uri; }}", upstream.origin);
     }
-    Proxy::nginx(test, &format!("{text}{}\n}}\n", value("serverSnippet")))
+    Proxy::start_nginx(test_name, &format!("{text}{}\n}}\n", value("serverSnippet")))
 }
 
 fn get(proxy: &Proxy, path: &str, extra_headers: &[(&str, &str)]) -> RawResponse {
-    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE_ORIGIN)], extra_headers].concat();
+    let headers = [&[("Host", &*proxy.address), ("Origin", WEB_UI_ORIGIN)], extra_headers].concat();
     send_request(&proxy.address, &format!("GET {path}"), &headers)
 }
 
 fn preflight(proxy: &Proxy, path: &str) -> RawResponse {
     let headers = [
         ("Host", &*proxy.address),
-        ("Origin", PAGE_ORIGIN),
+        ("Origin", WEB_UI_ORIGIN),
         ("Access-Control-Request-Method", "GET"),
         ("Access-Control-Request-Headers", "authorization,x-scope-orgid"),
     ];
@@ -62,24 +65,24 @@ fn preflight(proxy: &Proxy, path: &str) -> RawResponse {
 }
 
 #[test]
-fn the_charts_gateway_lets_the_page_read_rings_and_nothing_else() {
+fn the_charts_gateway_lets_the_web_ui_read_rings_and_nothing_else() {
     let upstream = FakeLoki::start();
     let proxy = start_chart_gateway("values", &upstream, false);
-    for page in rings_and_memberlist() {
-        let reply = get(&proxy, page.path, &[]);
-        assert_eq!(reply.allowed_origin(), Some(PAGE_ORIGIN), "{}", page.path);
-        if CHART_LOCATIONS.contains(&&*format!("= {}", page.path)) {
-            assert_eq!((reply.status, &*reply.body), (200, RING_PAGE));
+    for endpoint in rings_and_memberlist() {
+        let response = get(&proxy, endpoint.path, &[]);
+        assert_eq!(response.allowed_origin(), Some(WEB_UI_ORIGIN), "{}", endpoint.path);
+        if CHART_LOCATIONS.contains(&&*format!("= {}", endpoint.path)) {
+            assert_eq!((response.status, &*response.body), (200, RING_PAGE));
         }
     }
     assert_eq!(
         get(&proxy, "/memberlist?viewKey=collectors/ring&format=json", &[]).allowed_origin(),
-        Some(PAGE_ORIGIN)
+        Some(WEB_UI_ORIGIN)
     );
     for path in ["/loki/api/v1/push", "/loki/api/v1/query?query=a", "/loki/api/v1/x/ring"] {
-        let reply = get(&proxy, path, &[]);
+        let response = get(&proxy, path, &[]);
         assert_eq!(
-            (reply.status, reply.allowed_origin()),
+            (response.status, response.allowed_origin()),
             (200, None),
             "{path} is served, and not for the page"
         );
@@ -93,24 +96,24 @@ fn the_charts_gateway_lets_the_page_read_rings_and_nothing_else() {
 fn the_charts_gateway_requires_the_password_except_for_preflights() {
     let upstream = FakeLoki::start();
     let proxy = start_chart_gateway("password", &upstream, true);
-    let reply = preflight(&proxy, "/ring");
-    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
-    assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
-    assert_eq!(reply.header("access-control-max-age"), Some("600"));
-    let reply = preflight(&proxy, "/loki/api/v1/push");
-    assert_eq!((reply.status, reply.allowed_origin()), (401, None), "nothing is allowed for push");
-    assert_eq!(reply.header("access-control-allow-headers"), None);
+    let response = preflight(&proxy, "/ring");
+    assert_eq!((response.status, response.allowed_origin()), (204, Some(WEB_UI_ORIGIN)));
+    assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
+    assert_eq!(response.header("access-control-max-age"), Some("600"));
+    let response = preflight(&proxy, "/loki/api/v1/push");
+    assert_eq!((response.status, response.allowed_origin()), (401, None), "nothing is allowed for push");
+    assert_eq!(response.header("access-control-allow-headers"), None);
     assert_eq!(upstream.requests(), [""; 0]);
 
-    let reply = get(&proxy, "/ring", &[]);
+    let response = get(&proxy, "/ring", &[]);
     assert_eq!(
-        (reply.status, reply.allowed_origin()),
-        (401, Some(PAGE_ORIGIN)),
+        (response.status, response.allowed_origin()),
+        (401, Some(WEB_UI_ORIGIN)),
         "the page sees that a password is wanted"
     );
-    let reply = get(&proxy, "/ring", &[AUTH_HEADER]);
-    assert_eq!((reply.status, &*reply.body, reply.allowed_origin()), (200, RING_PAGE, Some(PAGE_ORIGIN)));
-    assert_eq!(reply.header("access-control-allow-headers"), None);
+    let response = get(&proxy, "/ring", &[AUTH_HEADER]);
+    assert_eq!((response.status, &*response.body, response.allowed_origin()), (200, RING_PAGE, Some(WEB_UI_ORIGIN)));
+    assert_eq!(response.header("access-control-allow-headers"), None);
     assert_eq!(get(&proxy, "/loki/api/v1/push", &[AUTH_HEADER]).allowed_origin(), None);
 }
 
@@ -122,35 +125,35 @@ fn error_responses_also_have_cors_headers() {
         start_chart_gateway("errors-password", &upstream, true),
     ] {
         for (tenant, status) in [("missing", 404), ("broken", 500)] {
-            let reply = get(&proxy, "/memberlist", &[AUTH_HEADER, ("X-Scope-OrgID", tenant)]);
-            assert_eq!((reply.status, reply.allowed_origin()), (status, Some(PAGE_ORIGIN)), "{}", reply.body);
+            let response = get(&proxy, "/memberlist", &[AUTH_HEADER, ("X-Scope-OrgID", tenant)]);
+            assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{}", response.body);
         }
     }
 }
 
 #[test]
-fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
+fn a_standalone_server_proxies_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
-    let text = cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text;
+    let text = cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &origin(&upstream.origin), false).text;
     assert_eq!(text.matches(LISTEN_ADDRESS).count(), 2, "the test changes the port, and nothing else");
-    let proxy = Proxy::nginx("own", &text);
-    for page in rings_and_memberlist() {
-        let reply = get(&proxy, page.path, &[("Accept", "application/json")]);
+    let proxy = Proxy::start_nginx("own", &text);
+    for endpoint in rings_and_memberlist() {
+        let response = get(&proxy, endpoint.path, &[("Accept", "application/json")]);
         assert_eq!(
-            (reply.status, &*reply.body, reply.allowed_origin()),
-            (200, RING_PAGE, Some(PAGE_ORIGIN)),
+            (response.status, &*response.body, response.allowed_origin()),
+            (200, RING_PAGE, Some(WEB_UI_ORIGIN)),
             "{}",
-            page.path
+            endpoint.path
         );
     }
     let requests = upstream.requests();
     assert!(requests.iter().all(|request| request.contains("\naccept: application/json\n")), "{requests:?}");
     for path in ["/", "/config", "/ring/", "/loki/api/v1/push", "/loki/api/v1/query", "/metrics"] {
-        let reply = get(&proxy, path, &[]);
-        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{path}");
+        let response = get(&proxy, path, &[]);
+        assert_eq!((response.status, response.allowed_origin()), (404, None), "{path}");
     }
     for method in ["POST", "PUT", "DELETE"] {
-        let headers = [("Host", &*proxy.address), ("Origin", PAGE_ORIGIN), ("Content-Length", "0")];
+        let headers = [("Host", &*proxy.address), ("Origin", WEB_UI_ORIGIN), ("Content-Length", "0")];
         assert_eq!(
             send_request(&proxy.address, &format!("{method} /ring"), &headers).status,
             403,
@@ -158,12 +161,12 @@ fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
         );
     }
     for target in HOSTILE_TARGETS {
-        let reply = get(&proxy, target, &[]);
-        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{target}");
+        let response = get(&proxy, target, &[]);
+        assert_eq!((response.status, response.allowed_origin()), (404, None), "{target}");
     }
     for host in FOREIGN_HOSTS {
-        let reply = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
-        assert_eq!((reply.status, reply.allowed_origin()), (421, None), "{host}");
+        let response = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
+        assert_eq!((response.status, response.allowed_origin()), (421, None), "{host}");
     }
     assert_eq!(upstream.requests().len(), requests.len(), "Loki has seen nothing of that");
 }
@@ -171,9 +174,9 @@ fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
 #[test]
 fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a_body() {
     let upstream = FakeLoki::start();
-    let proxy = Proxy::nginx(
+    let proxy = Proxy::start_nginx(
         "query",
-        &cors::nginx_snippet(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text,
+        &cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &origin(&upstream.origin), false).text,
     );
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
     let form = [("Host", "localhost"), ("Content-Length", "8"), ("Connection", "close\r\n\r\nforget=a")];
@@ -185,13 +188,13 @@ fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a
 #[test]
 fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
     let dead_upstream = Origin::parse("http://127.0.0.1:9").unwrap();
-    let proxy = Proxy::nginx("gone", &cors::nginx_snippet(&origin(PAGE_ORIGIN), &dead_upstream, true).text);
-    let reply = preflight(&proxy, "/memberlist");
-    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
-    assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
+    let proxy = Proxy::start_nginx("gone", &cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &dead_upstream, true).text);
+    let response = preflight(&proxy, "/memberlist");
+    assert_eq!((response.status, response.allowed_origin()), (204, Some(WEB_UI_ORIGIN)));
+    assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
     assert_eq!(preflight(&proxy, "/loki/api/v1/push").status, 404);
-    let reply = get(&proxy, "/ring", &[]);
-    assert_eq!((reply.status, reply.allowed_origin()), (502, Some(PAGE_ORIGIN)));
+    let response = get(&proxy, "/ring", &[]);
+    assert_eq!((response.status, response.allowed_origin()), (502, Some(WEB_UI_ORIGIN)));
 }
 
 #[test]
@@ -208,11 +211,11 @@ fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
     let alias = "alias /usr/share/ringside/;";
     assert_eq!(snippet.matches(alias).count(), 1, "the test changes the folder, and nothing else");
     let snippet = snippet.replace(alias, &format!("alias \"{folder}/\";"));
-    let ring = format!("location = /ring {{ proxy_pass {}; }}", upstream.origin);
-    let proxy = Proxy::nginx(
+    let ring_location = format!("location = /ring {{ proxy_pass {}; }}", upstream.origin);
+    let proxy = Proxy::start_nginx(
         "page",
         &format!(
-            "default_type application/octet-stream;\nserver {{\nlisten {LISTEN_ADDRESS};\n{ring}\n{snippet}}}\n"
+            "default_type application/octet-stream;\nserver {{\nlisten {LISTEN_ADDRESS};\n{ring_location}\n{snippet}}}\n"
         ),
     );
     for (path, content_type) in [
@@ -221,8 +224,8 @@ fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
         ("/ringside/a_bg.wasm", "application/wasm"),
         ("/ringside/a.css", "text/css"),
     ] {
-        let reply = get(&proxy, path, &[]);
-        assert_eq!((reply.status, reply.header("content-type")), (200, Some(content_type)), "{path}");
+        let response = get(&proxy, path, &[]);
+        assert_eq!((response.status, response.header("content-type")), (200, Some(content_type)), "{path}");
     }
     assert_eq!(get(&proxy, "/ringside/", &[]).body, "<!doctype html>");
     assert_eq!(get(&proxy, "/ringside/../ring", &[]).body, RING_PAGE);

@@ -21,13 +21,13 @@ pub(crate) struct Proxy {
 impl Proxy {
     /// Starts `program`, which `make` installs. `configure` completes the command line, given the directory
     /// and the port.
-    pub(crate) fn start(program: &str, test: &str, configure: impl Fn(&mut Command, &Path, u16)) -> Self {
+    pub(crate) fn start(program: &str, test_name: &str, configure: impl Fn(&mut Command, &Path, u16)) -> Self {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let folders = std::env::split_paths(&path).chain(SERVER_DIRS.iter().map(PathBuf::from));
         let binary = folders.map(|folder| folder.join(program)).find(|binary| binary.is_file());
         let binary = binary
             .unwrap_or_else(|| panic!("{program} is missing: `make {program}` installs it, or says how"));
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{program}-{test}"));
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{program}-{test_name}"));
         std::fs::create_dir_all(&folder).unwrap();
         // Retry, because another process may take the port before the proxy binds it.
         let started = (0..5).find_map(|_| {
@@ -49,17 +49,17 @@ impl Proxy {
 }
 
 impl Proxy {
-    /// Starts nginx with `http` inside its `http { }` block; [`LISTEN`] in it is replaced by the real
-    /// address.
-    pub(crate) fn nginx(test: &str, http: &str) -> Self {
-        Self::start("nginx", test, |command, folder, port| {
+    /// Starts nginx with `http_config` inside its `http { }` block. `LISTEN_ADDRESS` in that text is replaced
+    /// by the real address.
+    pub(crate) fn start_nginx(test_name: &str, http_config: &str) -> Self {
+        Self::start("nginx", test_name, |command, folder, port| {
             let path = |name: &str| format!("\"{}/{name}\"", folder.display());
             let mut text = format!("daemon off;\nmaster_process off;\npid {};\n", path("pid"));
             let _ = write!(text, "error_log {};\nevents {{}}\nhttp {{\naccess_log off;\n", path("error.log"));
             for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"] {
                 let _ = writeln!(text, "{kind}_temp_path {};", path(kind));
             }
-            let _ = write!(text, "{}\n}}\n", http.replace(LISTEN_ADDRESS, &format!("127.0.0.1:{port}")));
+            let _ = write!(text, "{}\n}}\n", http_config.replace(LISTEN_ADDRESS, &format!("127.0.0.1:{port}")));
             std::fs::write(folder.join("nginx.conf"), text).unwrap();
             let error_log = folder.join("error.log");
             command.arg("-p").arg(folder).arg("-c").arg(folder.join("nginx.conf")).arg("-e").arg(error_log);

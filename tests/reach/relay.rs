@@ -1,3 +1,6 @@
+//! Tests `ringside relay`: which requests and headers it proxies to Loki, which it refuses, and its CORS
+//! headers.
+
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 
@@ -5,25 +8,25 @@ use ringside::cluster::endpoints::paths;
 
 use super::server::{Server, assert_refuses_to_start};
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 struct Relay(Server);
 
 impl Relay {
-    fn start(to: &str, extra_args: &[&str]) -> Self {
-        Self::listen("127.0.0.1:0", to, extra_args).0
+    fn start(upstream: &str, extra_args: &[&str]) -> Self {
+        Self::start_at("127.0.0.1:0", upstream, extra_args).0
     }
 
     /// Starts a relay, and also returns the first line that it prints.
-    fn listen(listen: &str, to: &str, extra_args: &[&str]) -> (Self, String) {
-        let base_args = ["relay", "--to", to, "--allow-origin", PAGE_ORIGIN, "--listen", listen];
+    fn start_at(listen: &str, upstream: &str, extra_args: &[&str]) -> (Self, String) {
+        let base_args = ["relay", "--to", upstream, "--allow-origin", WEB_UI_ORIGIN, "--listen", listen];
         let (server, line) = Server::start(&[&base_args, extra_args].concat(), ". Enter http://");
         (Self(server), line)
     }
 
-    /// Sends a request as a page of the allowed origin would.
+    /// Sends a request with the `Origin` header of the web page that the relay allows.
     fn send(&self, request_line: &str, extra_headers: &[(&str, &str)]) -> RawResponse {
-        let headers = [&[("Host", &*self.0.address), ("Origin", PAGE_ORIGIN)], extra_headers].concat();
+        let headers = [&[("Host", &*self.0.address), ("Origin", WEB_UI_ORIGIN)], extra_headers].concat();
         send_request(&self.0.address, request_line, &headers)
     }
 }
@@ -33,17 +36,17 @@ fn every_page_is_relayed_unchanged_with_only_the_allowed_headers() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
     for page in paths::all() {
-        let reply = relay.send(&format!("GET {}", page.path), &[("Accept", "application/json")]);
+        let response = relay.send(&format!("GET {}", page.path), &[("Accept", "application/json")]);
         assert_eq!(
-            (reply.status, &*reply.body, reply.allowed_origin()),
-            (200, RING_PAGE, Some(PAGE_ORIGIN)),
+            (response.status, &*response.body, response.allowed_origin()),
+            (200, RING_PAGE, Some(WEB_UI_ORIGIN)),
             "{}",
             page.path
         );
-        assert_eq!(reply.header("content-type"), Some("application/json"));
-        assert_eq!(reply.header("vary"), Some("Origin"));
+        assert_eq!(response.header("content-type"), Some("application/json"));
+        assert_eq!(response.header("vary"), Some("Origin"));
         assert_eq!(
-            reply.header_names(),
+            response.header_names(),
             [
                 "access-control-allow-origin",
                 "cache-control",
@@ -65,14 +68,14 @@ fn every_page_is_relayed_unchanged_with_only_the_allowed_headers() {
 fn only_accept_tenant_and_authorization_headers_reach_loki() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
-    let forwarded = [("Authorization", "Basic YTpi"), ("X-Scope-OrgID", "t"), ("Accept", "application/json")];
-    let dropped = [
+    let forwarded_headers = [("Authorization", "Basic YTpi"), ("X-Scope-OrgID", "t"), ("Accept", "application/json")];
+    let dropped_headers = [
         ("Cookie", "session=1"),
-        ("Referer", PAGE_ORIGIN),
+        ("Referer", WEB_UI_ORIGIN),
         ("X-Forwarded-For", "10.0.0.1"),
         ("If-None-Match", "a"),
     ];
-    relay.send("GET /ring", &[&forwarded[..], &dropped[..]].concat());
+    relay.send("GET /ring", &[&forwarded_headers[..], &dropped_headers[..]].concat());
     let request = upstream.requests().remove(0);
     let mut names: Vec<_> = request.lines().skip(1).map(|line| line.split(':').next().unwrap()).collect();
     names.sort_unstable();
@@ -84,14 +87,14 @@ fn only_accept_tenant_and_authorization_headers_reach_loki() {
 }
 
 #[test]
-fn lokis_own_errors_come_through_and_can_be_read() {
+fn lokis_errors_are_proxied_with_cors_headers() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
     for (tenant, status, body) in
         [("missing", 404, "value not found"), ("broken", 500, "too many unhealthy instances in the ring")]
     {
-        let reply = relay.send("GET /memberlist", &[("X-Scope-OrgID", tenant)]);
-        assert_eq!((reply.status, &*reply.body, reply.allowed_origin()), (status, body, Some(PAGE_ORIGIN)));
+        let response = relay.send("GET /memberlist", &[("X-Scope-OrgID", tenant)]);
+        assert_eq!((response.status, &*response.body, response.allowed_origin()), (status, body, Some(WEB_UI_ORIGIN)));
     }
 }
 
@@ -99,7 +102,7 @@ fn lokis_own_errors_come_through_and_can_be_read() {
 fn refused_requests_never_reach_loki() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
-    for (line, status) in [
+    for (request_line, status) in [
         ("POST /ring", 405),
         ("POST /memberlist", 405),
         ("PUT /ring", 405),
@@ -116,13 +119,13 @@ fn refused_requests_never_reach_loki() {
         ("GET /memberlist?deleteMessages=true", 400),
         ("GET /ring?tokens=true&forget=a", 400),
     ] {
-        let reply = relay.send(line, &[]);
-        assert_eq!((reply.status, reply.allowed_origin()), (status, Some(PAGE_ORIGIN)), "{line}");
-        assert!(reply.body.is_empty() || reply.body.starts_with("ringside relay: "), "{}", reply.body);
+        let response = relay.send(request_line, &[]);
+        assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{request_line}");
+        assert!(response.body.is_empty() || response.body.starts_with("ringside relay: "), "{}", response.body);
     }
     for target in HOSTILE_TARGETS {
-        let reply = relay.send(&format!("GET {target}"), &[]);
-        assert!(matches!(reply.status, 400 | 404), "{target}: {}", reply.status);
+        let response = relay.send(&format!("GET {target}"), &[]);
+        assert!(matches!(response.status, 400 | 404), "{target}: {}", response.status);
     }
     for host in FOREIGN_HOSTS {
         assert_eq!(send_request(&relay.0.address, "GET /ring", &[("Host", host)]).status, 403, "{host}");
@@ -132,15 +135,15 @@ fn refused_requests_never_reach_loki() {
         vec![own_host, ("Origin", "https://evil.example")],
         vec![own_host, ("Origin", "null")],
         vec![own_host, ("Sec-Fetch-Site", "cross-site")],
-        vec![("Host", "evil.example"), ("Origin", PAGE_ORIGIN)],
+        vec![("Host", "evil.example"), ("Origin", WEB_UI_ORIGIN)],
         vec![],
     ] {
-        let reply = send_request(&relay.0.address, "GET /ring", &headers);
-        assert!(matches!(reply.status, 400 | 403), "{headers:?}");
-        assert_eq!(reply.allowed_origin(), None, "{headers:?}");
+        let response = send_request(&relay.0.address, "GET /ring", &headers);
+        assert!(matches!(response.status, 400 | 403), "{headers:?}");
+        assert_eq!(response.allowed_origin(), None, "{headers:?}");
     }
-    let listed = relay.send("GET /config", &[]).body;
-    assert!(paths::all().all(|page| listed.contains(page.path)), "{listed}");
+    let not_found_body = relay.send("GET /config", &[]).body;
+    assert!(paths::all().all(|page| not_found_body.contains(page.path)), "{not_found_body}");
     assert_eq!(relay.send("POST /ring", &[]).header("allow"), Some("GET, OPTIONS"));
     assert_eq!(upstream.requests(), [""; 0]);
 }
@@ -167,21 +170,21 @@ fn the_upstreams_path_prefix_is_added_to_every_request() {
 fn stalled_clients_hold_at_most_four_responses() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &["--timeout", "3s"]);
-    // The response has the maximum size, which is more than the socket buffers hold; only the status line is
-    // read.
-    let open = || {
+    // The response has the maximum size, which is more than the socket buffers hold. The client only reads
+    // the status line, so the response stalls.
+    let open_stalled_request = || {
         let mut stream = TcpStream::connect(&relay.0.address).unwrap();
         stream.write_all(b"GET /ring HTTP/1.1\r\nHost: localhost\r\nX-Scope-OrgID: full\r\n\r\n").unwrap();
-        let mut start = [0; 12];
-        stream.read_exact(&mut start).unwrap();
-        (stream, String::from_utf8(start.to_vec()).unwrap())
+        let mut status_line = [0; 12];
+        stream.read_exact(&mut status_line).unwrap();
+        (stream, String::from_utf8(status_line.to_vec()).unwrap())
     };
-    let mut held: Vec<_> = (0..4).map(|_| open()).collect();
-    assert!(held.iter().all(|(_, start)| start == "HTTP/1.1 200"), "{held:?}");
-    assert_eq!(open().1, "HTTP/1.1 503");
+    let mut stalled_requests: Vec<_> = (0..4).map(|_| open_stalled_request()).collect();
+    assert!(stalled_requests.iter().all(|(_, status_line)| status_line == "HTTP/1.1 200"), "{stalled_requests:?}");
+    assert_eq!(open_stalled_request().1, "HTTP/1.1 503");
     assert_eq!(upstream.requests().len(), 4, "Loki isn't asked for what there is no room for");
-    held.pop();
-    assert_eq!(open().1, "HTTP/1.1 200", "a client that leaves makes room");
+    stalled_requests.pop();
+    assert_eq!(open_stalled_request().1, "HTTP/1.1 200", "a client that leaves makes room");
 }
 
 #[test]
@@ -192,16 +195,16 @@ fn preflights_are_answered_without_loki() {
         ("Access-Control-Request-Method", "GET"),
         ("Access-Control-Request-Headers", "authorization,x-scope-orgid"),
     ];
-    let reply = relay.send("OPTIONS /ring", &preflight_headers);
-    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
-    assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
-    assert_eq!(reply.header("access-control-allow-methods"), Some("GET"));
-    assert_eq!(reply.header("access-control-allow-private-network"), None);
-    let private = [&preflight_headers[..], &[("Access-Control-Request-Private-Network", "true")]].concat();
-    let reply = relay.send("OPTIONS /ring", &private);
-    assert_eq!(reply.header("access-control-allow-private-network"), Some("true"));
-    let foreign = [&private[..], &[("Host", &*relay.0.address), ("Origin", "https://evil.example")]].concat();
-    assert_eq!(send_request(&relay.0.address, "OPTIONS /ring", &foreign).status, 403);
+    let response = relay.send("OPTIONS /ring", &preflight_headers);
+    assert_eq!((response.status, response.allowed_origin()), (204, Some(WEB_UI_ORIGIN)));
+    assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
+    assert_eq!(response.header("access-control-allow-methods"), Some("GET"));
+    assert_eq!(response.header("access-control-allow-private-network"), None);
+    let private_network_headers = [&preflight_headers[..], &[("Access-Control-Request-Private-Network", "true")]].concat();
+    let response = relay.send("OPTIONS /ring", &private_network_headers);
+    assert_eq!(response.header("access-control-allow-private-network"), Some("true"));
+    let foreign_origin_headers = [&private_network_headers[..], &[("Host", &*relay.0.address), ("Origin", "https://evil.example")]].concat();
+    assert_eq!(send_request(&relay.0.address, "OPTIONS /ring", &foreign_origin_headers).status, 403);
     assert_eq!(relay.send("OPTIONS /ring", &[("Access-Control-Request-Method", "POST")]).status, 405);
     assert_eq!(upstream.requests(), [""; 0]);
 }
@@ -216,36 +219,36 @@ fn upstream_failures_are_reported_to_the_page() {
         ("silent", 504, "did not respond within 300ms"),
     ] {
         let relay = if tenant == "silent" { &relay } else { &Relay::start(&upstream.origin, &[]) };
-        let reply = relay.send("GET /ring", &[("X-Scope-OrgID", tenant)]);
+        let response = relay.send("GET /ring", &[("X-Scope-OrgID", tenant)]);
         assert_eq!(
-            (reply.status, reply.allowed_origin()),
-            (status, Some(PAGE_ORIGIN)),
+            (response.status, response.allowed_origin()),
+            (status, Some(WEB_UI_ORIGIN)),
             "{tenant}: {}",
-            reply.body
+            response.body
         );
-        assert!(reply.body.starts_with("ringside relay: http://127.0.0.1:"), "{}", reply.body);
-        assert!(reply.body.contains(message), "{}", reply.body);
-        assert_eq!(reply.header("location"), None);
+        assert!(response.body.starts_with("ringside relay: http://127.0.0.1:"), "{}", response.body);
+        assert!(response.body.contains(message), "{}", response.body);
+        assert_eq!(response.header("location"), None);
     }
     let closed_address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let reply = Relay::start(&format!("http://{closed_address}"), &[]).send("GET /ring", &[]);
-    assert_eq!((reply.status, reply.allowed_origin()), (502, Some(PAGE_ORIGIN)));
-    assert!(reply.body.contains("cannot reach"), "{}", reply.body);
+    let response = Relay::start(&format!("http://{closed_address}"), &[]).send("GET /ring", &[]);
+    assert_eq!((response.status, response.allowed_origin()), (502, Some(WEB_UI_ORIGIN)));
+    assert!(response.body.contains("cannot reach"), "{}", response.body);
 }
 
 #[test]
 fn a_relay_with_invalid_or_unsafe_arguments_does_not_start() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let used_address = listener.local_addr().unwrap().to_string();
-    let http = "http://127.0.0.1:3100";
+    let loki_url = "http://127.0.0.1:3100";
     for (arguments, message) in [
-        (["--to", "https://loki.example", "--allow-origin", PAGE_ORIGIN], "kubectl proxy"),
-        (["--to", "http://loki.example/loki/ring", "--allow-origin", PAGE_ORIGIN], "--to: remove /ring"),
+        (["--to", "https://loki.example", "--allow-origin", WEB_UI_ORIGIN], "kubectl proxy"),
+        (["--to", "http://loki.example/loki/ring", "--allow-origin", WEB_UI_ORIGIN], "--to: remove /ring"),
         (
-            ["--to", http, "--allow-origin", "docs.example"],
+            ["--to", loki_url, "--allow-origin", "docs.example"],
             "--allow-origin: an origin starts with http:// or https://",
         ),
-        (["--to", http, "--allow-origin", PAGE_ORIGIN], "choose another address"),
+        (["--to", loki_url, "--allow-origin", WEB_UI_ORIGIN], "choose another address"),
     ] {
         assert_refuses_to_start(
             &[&["relay"], &arguments[..], &["--listen", &used_address]].concat(),
@@ -253,19 +256,19 @@ fn a_relay_with_invalid_or_unsafe_arguments_does_not_start() {
         );
     }
     assert_refuses_to_start(
-        &["relay", "--to", http, "--allow-origin", PAGE_ORIGIN, "--listen", "0.0.0.0:0"],
+        &["relay", "--to", loki_url, "--allow-origin", WEB_UI_ORIGIN, "--listen", "0.0.0.0:0"],
         "add --expose",
     );
-    assert_refuses_to_start(&["relay", "--to", http], "--allow-origin");
+    assert_refuses_to_start(&["relay", "--to", loki_url], "--allow-origin");
 }
 
 #[test]
-fn a_relay_for_all_origins_says_so_and_still_refuses_foreign_names() {
+fn exposed_relay_prints_a_warning_and_still_refuses_foreign_hosts() {
     let upstream = FakeLoki::start();
-    let (relay, line) = Relay::listen("0.0.0.0:0", &upstream.origin, &["--expose"]);
+    let (relay, line) = Relay::start_at("0.0.0.0:0", &upstream.origin, &["--expose"]);
     assert!(line.contains("Enter http://127.0.0.1:") && line.contains("Anyone who can reach"), "{line}");
     assert_eq!(relay.send("GET /ring", &[]).status, 200);
     assert_eq!(send_request(&relay.0.address, "GET /ring", &[("Host", "10.0.0.1:3101")]).status, 200);
     assert_eq!(send_request(&relay.0.address, "GET /ring", &[("Host", "evil.example")]).status, 403);
-    assert!(!Relay::listen("127.0.0.1:0", &upstream.origin, &[]).1.contains("Anyone who can reach"));
+    assert!(!Relay::start_at("127.0.0.1:0", &upstream.origin, &[]).1.contains("Anyone who can reach"));
 }

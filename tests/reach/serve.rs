@@ -1,3 +1,5 @@
+//! Tests `ringside serve`: how it serves the site's files, and how it proxies requests to Loki.
+
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -8,10 +10,10 @@ use ringside::base::query;
 
 use super::server::{Server, assert_refuses_to_start};
 use super::upstream::{FakeLoki, RING_PAGE, send_request};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// The files of a minimal built site.
-const FILES: [(&str, &str); 5] = [
+const SITE_FILES: [(&str, &str); 5] = [
     ("index.html", "<h1>Home</h1>"),
     ("learn/index.html", "<h1>Learn</h1>"),
     ("main-c8d2a5bb4b96984d.css", "a { color: red }"),
@@ -22,20 +24,20 @@ const FILES: [(&str, &str); 5] = [
 /// Writes the site as a directory, and as an archive like that of a release. Returns both paths.
 fn write_sites(name: &str) -> [String; 2] {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    for (file, text) in FILES {
+    for (file, text) in SITE_FILES {
         let file = folder.join(file);
         fs::create_dir_all(file.parent().unwrap()).unwrap();
         fs::write(file, text).unwrap();
     }
-    let file = PathBuf::from(format!("{}.tar.gz", folder.display()));
+    let archive_path = PathBuf::from(format!("{}.tar.gz", folder.display()));
     let mut archive =
-        tar::Builder::new(GzEncoder::new(fs::File::create(&file).unwrap(), Compression::fast()));
+        tar::Builder::new(GzEncoder::new(fs::File::create(&archive_path).unwrap(), Compression::fast()));
     archive.append_dir_all(".", &folder).unwrap();
     archive.into_inner().unwrap().finish().unwrap();
-    [folder, file].map(|path| path.display().to_string())
+    [folder, archive_path].map(|path| path.display().to_string())
 }
 
-fn serve(site: &str, extra_args: &[&str]) -> Server {
+fn start_server(site: &str, extra_args: &[&str]) -> Server {
     Server::start(
         &[&["serve", "--listen", "127.0.0.1:0", "--site", site], extra_args].concat(),
         "Ringside is at http://",
@@ -46,7 +48,7 @@ fn serve(site: &str, extra_args: &[&str]) -> Server {
 #[test]
 fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires() {
     for site in write_sites("site") {
-        let server = serve(&site, &[]);
+        let server = start_server(&site, &[]);
         let get = |path: &str, extra_headers: &[(&str, &str)]| {
             send_request(
                 &server.address,
@@ -63,16 +65,16 @@ fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires(
             ("/../Cargo.toml", 404, "", false, ""),
             ("/cluster", 404, "", false, ""),
         ] {
-            let reply = get(path, &[]);
-            assert_eq!((reply.status, &*reply.body), (status, body), "{site} {path}");
-            assert!(reply.header("content-type").unwrap_or_default().starts_with(mime_type), "{site} {path}");
+            let response = get(path, &[]);
+            assert_eq!((response.status, &*response.body), (status, body), "{site} {path}");
+            assert!(response.header("content-type").unwrap_or_default().starts_with(mime_type), "{site} {path}");
             assert_eq!(
-                reply.header("cache-control").unwrap().contains("immutable"),
+                response.header("cache-control").unwrap().contains("immutable"),
                 is_immutable,
                 "{site} {path}"
             );
-            assert!(reply.header("content-security-policy").unwrap().contains("default-src 'none'"));
-            assert_eq!(reply.allowed_origin(), Some("*"), "other sites may load figures");
+            assert!(response.header("content-security-policy").unwrap().contains("default-src 'none'"));
+            assert_eq!(response.allowed_origin(), Some("*"), "other sites may load figures");
         }
         let compressed = get("/ringside.js", &[("Accept-Encoding", "gzip")]);
         assert_eq!((&*compressed.body, compressed.header("content-encoding")), ("small", Some("gzip")));
@@ -84,21 +86,21 @@ fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires(
 }
 
 #[test]
-fn the_page_finds_each_loki_on_its_own_server_and_reads_it_without_cors() {
+fn cluster_redirect_lists_each_loki_and_they_are_proxied_without_cors() {
     let upstreams = [FakeLoki::start(), FakeLoki::start()];
-    let prefixed = format!("{}/pods/loki-1:3100/proxy", upstreams[1].origin);
-    let server = serve(&write_sites("with-loki")[0], &[&upstreams[0].origin, &prefixed, &prefixed]);
+    let prefixed_upstream = format!("{}/pods/loki-1:3100/proxy", upstreams[1].origin);
+    let server = start_server(&write_sites("with-loki")[0], &[&upstreams[0].origin, &prefixed_upstream, &prefixed_upstream]);
     let host = ("Host", &*server.address);
-    let same_site = [host, ("Sec-Fetch-Site", "same-origin")];
-    let link = send_request(&server.address, "GET /cluster", &[host]);
-    let (page, pairs) = link.header("location").unwrap().split_once('?').unwrap();
-    assert_eq!((link.status, page), (307, "./#/cluster"));
-    let rings: Vec<_> = query::decode(pairs).map(|(_, ring)| ring.unwrap()).collect();
-    assert_eq!(rings.len(), 2, "{rings:?}");
-    for (ring, upstream) in rings.iter().zip(&upstreams) {
-        assert!(ringside::cluster::access::address::is_relayed(ring), "{ring}");
-        let reply = send_request(&server.address, &format!("GET {ring}"), &same_site);
-        assert_eq!((reply.status, &*reply.body, reply.allowed_origin()), (200, RING_PAGE, None));
+    let same_origin_headers = [host, ("Sec-Fetch-Site", "same-origin")];
+    let redirect = send_request(&server.address, "GET /cluster", &[host]);
+    let (route, query_string) = redirect.header("location").unwrap().split_once('?').unwrap();
+    assert_eq!((redirect.status, route), (307, "./#/cluster"));
+    let ring_urls: Vec<_> = query::decode(query_string).map(|(_, ring)| ring.unwrap()).collect();
+    assert_eq!(ring_urls.len(), 2, "{ring_urls:?}");
+    for (ring_url, upstream) in ring_urls.iter().zip(&upstreams) {
+        assert!(ringside::cluster::access::address::is_relayed(ring_url), "{ring_url}");
+        let response = send_request(&server.address, &format!("GET {ring_url}"), &same_origin_headers);
+        assert_eq!((response.status, &*response.body, response.allowed_origin()), (200, RING_PAGE, None));
         assert_eq!(upstream.requests().len(), 1);
     }
     assert!(upstreams[1].requests()[0].starts_with("GET /pods/loki-1:3100/proxy/ring\n"));
@@ -107,25 +109,25 @@ fn the_page_finds_each_loki_on_its_own_server_and_reads_it_without_cors() {
 #[test]
 fn serve_refuses_the_same_requests_as_the_relay() {
     let upstream = FakeLoki::start();
-    let server = serve(&write_sites("guarded")[0], &[&upstream.origin, "--host", "ringside.example"]);
+    let server = start_server(&write_sites("guarded")[0], &[&upstream.origin, "--host", "ringside.example"]);
     let relay_prefix = format!("/relay/{}", upstream.origin.trim_start_matches("http://"));
     let host = ("Host", &*server.address);
-    for (line, headers, status) in [
+    for (request_line, headers, status) in [
         ("POST /ring", vec![host], 405),
         ("GET /config", vec![host], 404),
         ("GET /memberlist?deleteMessages=true", vec![host], 400),
-        ("GET /ring", vec![host, ("Origin", PAGE_ORIGIN)], 403),
+        ("GET /ring", vec![host, ("Origin", WEB_UI_ORIGIN)], 403),
         ("GET /ring", vec![host, ("Sec-Fetch-Site", "cross-site")], 403),
     ] {
-        let (method, path) = line.split_once(' ').unwrap();
-        let reply = send_request(&server.address, &format!("{method} {relay_prefix}{path}"), &headers);
-        assert_eq!((reply.status, reply.allowed_origin()), (status, None), "{line}");
+        let (method, path) = request_line.split_once(' ').unwrap();
+        let response = send_request(&server.address, &format!("{method} {relay_prefix}{path}"), &headers);
+        assert_eq!((response.status, response.allowed_origin()), (status, None), "{request_line}");
     }
-    // Targets that start with `//` are skipped: here, the first slash belongs to the process's prefix, so
-    // they request the ring itself.
+    // Targets that start with `//` are skipped. Here, their first slash becomes part of the relay prefix, so
+    // they are valid requests for the ring.
     for target in HOSTILE_TARGETS.iter().filter(|target| !target.starts_with("//")) {
-        let reply = send_request(&server.address, &format!("GET {relay_prefix}{target}"), &[host]);
-        assert!(matches!(reply.status, 400 | 404), "{target}: {}", reply.status);
+        let response = send_request(&server.address, &format!("GET {relay_prefix}{target}"), &[host]);
+        assert!(matches!(response.status, 400 | 404), "{target}: {}", response.status);
     }
     for host in FOREIGN_HOSTS {
         assert_eq!(
@@ -135,9 +137,9 @@ fn serve_refuses_the_same_requests_as_the_relay() {
         );
     }
     assert_eq!(upstream.requests(), [""; 0]);
-    let named =
+    let allowed_host_response =
         send_request(&server.address, &format!("GET {relay_prefix}/ring"), &[("Host", "ringside.example")]);
-    assert_eq!(named.status, 200);
+    assert_eq!(allowed_host_response.status, 200);
 }
 
 #[test]
@@ -145,14 +147,14 @@ fn a_server_without_a_site_or_with_unsafe_arguments_does_not_start() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let used_address = listener.local_addr().unwrap().to_string();
     let [site, archive] = write_sites("refused");
-    let empty = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-site");
-    fs::create_dir_all(&empty).unwrap();
+    let empty_dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-site");
+    fs::create_dir_all(&empty_dir).unwrap();
     fs::write(format!("{archive}.half"), &fs::read(&archive).unwrap()[..200]).unwrap();
-    let loki = "http://127.0.0.1:3100";
+    let loki_url = "http://127.0.0.1:3100";
     for (arguments, message) in [
         (&[][..], "add --site"),
         (&["--site", "/no/such/folder"], "--site /no/such/folder: No such file"),
-        (&["--site", &empty.display().to_string()], "no index.html"),
+        (&["--site", &empty_dir.display().to_string()], "no index.html"),
         (&["--site", &format!("{archive}.half")], ".half: "),
         (&["--site", "Cargo.toml"], "Cargo.toml: "),
         (&["--site", &site], "choose another address"),
@@ -163,8 +165,8 @@ fn a_server_without_a_site_or_with_unsafe_arguments_does_not_start() {
     ] {
         assert_refuses_to_start(&[&["serve", "--listen", &used_address], arguments].concat(), message);
     }
-    assert_refuses_to_start(&["serve", "--site", &site, "--listen", "0.0.0.0:0", loki], "add --expose");
-    let many: Vec<_> = (0..17).map(|pod| format!("http://loki-{pod}:3100")).collect();
-    let many: Vec<_> = many.iter().map(String::as_str).collect();
-    assert_refuses_to_start(&[&["serve", "--site", &site], &many[..]].concat(), "17 are too many");
+    assert_refuses_to_start(&["serve", "--site", &site, "--listen", "0.0.0.0:0", loki_url], "add --expose");
+    let many_upstreams: Vec<_> = (0..17).map(|pod| format!("http://loki-{pod}:3100")).collect();
+    let many_upstreams: Vec<_> = many_upstreams.iter().map(String::as_str).collect();
+    assert_refuses_to_start(&[&["serve", "--site", &site], &many_upstreams[..]].concat(), "17 are too many");
 }

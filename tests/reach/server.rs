@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 /// A running server, which is killed on drop.
 pub(crate) struct Server {
     process: Child,
-    /// Without the scheme.
+    /// The server's `HOST:PORT`, without a scheme.
     pub(crate) address: String,
 }
 

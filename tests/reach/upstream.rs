@@ -21,13 +21,14 @@ pub(crate) const RING_PAGE: &str = "{\"shards\":null,\"now\":\"2026-08-22T10:11:
 pub(crate) struct FakeLoki {
     /// `http://127.0.0.1:PORT`.
     pub(crate) origin: String,
-    /// Method, path with query, headers and body of each request, as one text.
+    /// Each request as one string: its method, path with query, headers and body.
     requests: Arc<Mutex<Vec<String>>>,
 }
 
 /// An HTTP response, as received.
 pub(crate) struct RawResponse {
     pub(crate) status: u16,
+    /// The status line and the headers.
     head: String,
     pub(crate) body: String,
 }
@@ -38,7 +39,7 @@ impl FakeLoki {
     pub(crate) fn start() -> Self {
         let requests = Arc::new(Mutex::new(Vec::new()));
         let (sender, receiver) = mpsc::channel();
-        let log = Arc::clone(&requests);
+        let request_log = Arc::clone(&requests);
         thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(async {
@@ -48,7 +49,7 @@ impl FakeLoki {
                     let (head, body) = request.into_parts();
                     // A request whose body can't be read isn't recorded.
                     let Ok(body) = to_bytes(body, 1024).await else { return Response::default() };
-                    log.lock().unwrap().push(format_request(&head, &body));
+                    request_log.lock().unwrap().push(format_request(&head, &body));
                     respond(&head).await
                 });
                 axum::serve(listener, router).await.unwrap();
@@ -103,15 +104,15 @@ pub(crate) fn send_request(address: &str, request_line: &str, headers: &[(&str, 
         text.push_str(&format!("{name}: {value}\r\n"));
     }
     stream.write_all(format!("{text}\r\n").as_bytes()).unwrap();
-    let mut reply = Vec::new();
-    stream.read_to_end(&mut reply).unwrap();
-    let reply = String::from_utf8(reply).unwrap();
-    let (head, body) = reply.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {reply:?}"));
+    let mut response_bytes = Vec::new();
+    stream.read_to_end(&mut response_bytes).unwrap();
+    let response_text = String::from_utf8(response_bytes).unwrap();
+    let (head, body) = response_text.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {response_text:?}"));
     RawResponse { status: head[9..12].parse().unwrap(), head: head.to_owned(), body: body.to_owned() }
 }
 
 impl RawResponse {
-    /// A header's value; panics if it is there twice, which a browser would not accept.
+    /// Returns a header's value. Panics if the header appears twice, which a browser would not accept.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         let lines = self.head.lines().skip(1).filter_map(|line| line.split_once(": "));
         let mut values =

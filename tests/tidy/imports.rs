@@ -9,9 +9,10 @@ use crate::lexer::{Token, tokenize};
 pub(crate) type ModulePath<'a> = Vec<&'a str>;
 
 /// The modules that each module depends on.
-pub(crate) type Graph<'a> = BTreeMap<ModulePath<'a>, BTreeSet<ModulePath<'a>>>;
+pub(crate) type DependencyGraph<'a> = BTreeMap<ModulePath<'a>, BTreeSet<ModulePath<'a>>>;
 
-/// A function that is named like its module looks like a re-export of itself, so following re-exports needs a limit.
+/// The maximum length of a chain of re-exports. A limit is needed because a function that is named like its
+/// module looks like a re-export of itself.
 const MAX_REEXPORT_DEPTH: usize = 4;
 
 pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
@@ -19,16 +20,17 @@ pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
     path.trim_end_matches("/mod").trim_end_matches("/main").split('/').collect()
 }
 
-/// Every path that starts with `crate`, `super` or `self`, with its line.
+/// Every path that starts with `crate`, `super` or `self`, resolved from the crate's root, with its line
+/// number.
 pub(crate) fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, ModulePath<'a>)> {
     find_paths(tokens, module, |[_, previous, first]| {
         previous != "::" && matches!(first, "crate" | "super" | "self")
     })
 }
 
-/// The dependencies between the files of `src/`, without those of unit tests. A re-exported item counts for the file
-/// that defines it.
-pub(crate) fn file_graph(files: &Files) -> Graph<'_> {
+/// The dependencies between the files of `src/`, without those of unit tests. A use of a re-exported item
+/// counts as a dependency on the file that defines the item.
+pub(crate) fn file_graph(files: &Files) -> DependencyGraph<'_> {
     let modules: BTreeMap<_, _> = files
         .iter()
         .filter(|(path, _)| path.starts_with("src/") && !path.starts_with("src/compat/"))
@@ -42,7 +44,7 @@ pub(crate) fn file_graph(files: &Files) -> Graph<'_> {
             reexports.insert([module, &target[target.len() - 1..]].concat(), target);
         }
     }
-    let mut graph = Graph::new();
+    let mut graph = DependencyGraph::new();
     for (module, tokens) in &modules {
         let targets = crate_paths(tokens, module).into_iter().filter_map(|(_, path)| {
             let path = follow_reexports(path, &reexports);
@@ -65,34 +67,36 @@ fn follow_reexports<'a>(
     path
 }
 
-/// `starts_path` gets the two tokens before a candidate, and the candidate.
+/// Finds the paths in `tokens` and resolves them relative to `module`. `is_path_start` receives the two
+/// tokens before a candidate and the candidate itself, and decides whether a path starts there.
 fn find_paths<'a>(
     tokens: &[Token<'a>],
     module: &[&'a str],
-    starts_path: impl Fn([&str; 3]) -> bool,
+    is_path_start: impl Fn([&str; 3]) -> bool,
 ) -> Vec<(usize, ModulePath<'a>)> {
     let mut paths = Vec::new();
     let mut index = 0;
     while index < tokens.len() {
-        if starts_path([2, 1, 0].map(|back| text_at(tokens, index.wrapping_sub(back)))) {
+        if is_path_start([2, 1, 0].map(|back| text_at(tokens, index.wrapping_sub(back)))) {
             index = parse_use_tree(tokens, index, &[], &mut paths);
         }
         index += 1;
     }
     for (_, path) in &mut paths {
-        let supers = path.iter().take_while(|segment| **segment == "super").count();
-        let (base, skipped) = match path[0] {
+        let super_count = path.iter().take_while(|segment| **segment == "super").count();
+        let (base, prefix_len) = match path[0] {
             "crate" if module[0] == "bin" => (&module[..2], 1),
             "crate" => (&module[..0], 1),
             "self" => (module, 1),
-            _ => (&module[..module.len().saturating_sub(supers)], supers),
+            _ => (&module[..module.len().saturating_sub(super_count)], super_count),
         };
-        *path = [base, &path[skipped..]].concat();
+        *path = [base, &path[prefix_len..]].concat();
     }
     paths
 }
 
-/// Adds a path, or each path of a tree in braces, to `paths`. Returns the index of the token after it.
+/// Adds the path at `index`, or each path of a `use` tree in braces, to `paths`. Returns the index of the
+/// first token that wasn't consumed.
 fn parse_use_tree<'a>(
     tokens: &[Token<'a>],
     mut index: usize,

@@ -1,12 +1,12 @@
-//! Which module may use which, and that there are no cycles.
+//! Checks that each module only uses the layers below it, and that there are no dependency cycles.
 
 use std::collections::BTreeSet;
 
-use crate::imports::{Graph, ModulePath, crate_paths, file_graph, module_of};
+use crate::imports::{DependencyGraph, ModulePath, crate_paths, file_graph, module_of};
 use crate::lexer::tokenize;
-use crate::{Files, assert_none, fake_files, rust_files};
+use crate::{Files, assert_no_violations, fake_files, rust_files};
 
-/// Each top-level module with the ones that it builds on. It may also use what those build on.
+/// Each top-level module with its direct dependencies. A module may also use its transitive dependencies.
 const LAYERS: [(&str, &[&str]); 13] = [
     ("base", &[]),
     ("dskit", &["base"]),
@@ -23,17 +23,17 @@ const LAYERS: [(&str, &[&str]); 13] = [
     ("web", &["figure", "drill", "whatif"]),
 ];
 
-/// In these modules, whole folders may not form a cycle either.
-const ACYCLIC_FOLDERS: [&str; 3] = ["doctor", "simulator", "web"];
+/// The top-level modules in which not only files, but also subfolders, must be free of dependency cycles.
+const MODULES_WITH_ACYCLIC_FOLDERS: [&str; 3] = ["doctor", "simulator", "web"];
 
 #[test]
 fn a_module_uses_only_the_layers_below_it() {
-    assert_none(rust_files().iter().flat_map(|(path, text)| layer_violations(path, text)));
+    assert_no_violations(rust_files().iter().flat_map(|(path, text)| layer_violations(path, text)));
 }
 
 #[test]
 fn no_files_or_folders_form_a_cycle() {
-    assert_none(cycles(&rust_files()));
+    assert_no_violations(find_cycles(&rust_files()));
 }
 
 #[test]
@@ -65,25 +65,25 @@ fn a_path_to_the_same_layer_or_a_lower_one_is_allowed() {
         ("src/web/app.rs", "use crate::doctor::case; use leptos::prelude::*;"),
         ("src/bin/cli/main.rs", "use crate::web::RingCommand;"),
     ] {
-        assert_none(layer_violations(path, text));
+        assert_no_violations(layer_violations(path, text));
     }
 }
 
 #[test]
 fn a_cycle_of_files_is_caught_even_through_a_reexport() {
-    let cycles_with = |a, b| {
-        cycles(&fake_files(&[
+    let cycles_with = |source_a, source_b| {
+        find_cycles(&fake_files(&[
             ("src/x/mod.rs", "pub use b::{self, B};"),
-            ("src/x/a.rs", a),
-            ("src/x/b.rs", b),
+            ("src/x/a.rs", source_a),
+            ("src/x/b.rs", source_b),
         ]))
     };
     assert_eq!(
         cycles_with("use super::B;", "fn f() { super::a::g() }"),
         ["x::a uses x::b, which leads back to it", "x::b uses x::a, which leads back to it"]
     );
-    assert_none(cycles_with("use super::B;", "\nmod tests { use crate::x::a; }"));
-    assert_none(cycles_with("use crate::x::{b::{B, C}};", "use super::Own;"));
+    assert_no_violations(cycles_with("use super::B;", "\nmod tests { use crate::x::a; }"));
+    assert_no_violations(cycles_with("use crate::x::{b::{B, C}};", "use super::Own;"));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
         ("src/web/b/mod.rs", "use crate::web::a::text::wrap;"),
     ]);
     assert_eq!(
-        cycles(&files),
+        find_cycles(&files),
         ["web::a uses web::b, which leads back to it", "web::b uses web::a, which leads back to it"]
     );
 }
@@ -105,40 +105,40 @@ fn layer_violations(file: &str, text: &str) -> Vec<String> {
     if !file.starts_with("src/") || matches!(module[0], "bin" | "compat" | "lib" | "main") {
         return Vec::new();
     }
-    // A product's UI is held to the rules of that product.
+    // The UI of a product, such as `web::doctor`, may only use the layers that the product itself may use.
     let layer = match module[..] {
         ["web", product @ ("simulator" | "figure" | "drill" | "doctor"), ..] => product,
         _ => module[0],
     };
     let is_allowed = |path: &ModulePath| match path[..] {
-        ["compat", old_names, ..] => old_names.starts_with("in_"),
-        [target, ..] => target == module[0] || builds_on(layer, target),
+        ["compat", compat_module, ..] => compat_module.starts_with("in_"),
+        [target, ..] => target == module[0] || may_depend_on(layer, target),
         [] => true,
     };
     let forbidden = crate_paths(&tokenize(text), &module).into_iter().filter(|(_, path)| !is_allowed(path));
     forbidden.map(|(line, path)| format!("{file}:{line}: `{layer}` may not use `{}`", path[0])).collect()
 }
 
-fn builds_on(layer: &str, target: &str) -> bool {
-    let (_, lower) =
+fn may_depend_on(layer: &str, target: &str) -> bool {
+    let (_, dependencies) =
         LAYERS.iter().find(|(name, _)| *name == layer).unwrap_or_else(|| panic!("add `{layer}` to LAYERS"));
-    layer == target || lower.iter().any(|lower| builds_on(lower, target))
+    layer == target || dependencies.iter().any(|dependency| may_depend_on(dependency, target))
 }
 
-fn cycles(files: &Files) -> Vec<String> {
-    let files = file_graph(files);
-    let mut folders = Graph::new();
-    for (module, targets) in &files {
-        if ACYCLIC_FOLDERS.contains(&module[0]) && !module.contains(&"tests") {
-            let folder_of = |path: &ModulePath<'_>| path.len().min(2);
-            let target_folders = targets.iter().map(|target| target[..folder_of(target)].to_vec());
-            folders.entry(module[..folder_of(module)].to_vec()).or_default().extend(target_folders);
+fn find_cycles(files: &Files) -> Vec<String> {
+    let graph_of_files = file_graph(files);
+    let mut graph_of_folders = DependencyGraph::new();
+    for (module, targets) in &graph_of_files {
+        if MODULES_WITH_ACYCLIC_FOLDERS.contains(&module[0]) && !module.contains(&"tests") {
+            let folder_depth = |path: &ModulePath<'_>| path.len().min(2);
+            let target_folders = targets.iter().map(|target| target[..folder_depth(target)].to_vec());
+            graph_of_folders.entry(module[..folder_depth(module)].to_vec()).or_default().extend(target_folders);
         }
     }
-    [files, folders].into_iter().flat_map(edges_in_cycles).collect()
+    [graph_of_files, graph_of_folders].into_iter().flat_map(edges_in_cycles).collect()
 }
 
-fn edges_in_cycles(mut graph: Graph) -> Vec<String> {
+fn edges_in_cycles(mut graph: DependencyGraph) -> Vec<String> {
     // A `mod.rs` and the files below it are one unit, and may use each other.
     for (module, targets) in &mut graph {
         targets.retain(|target| !target.starts_with(module) && !module.starts_with(target));
@@ -152,7 +152,7 @@ fn edges_in_cycles(mut graph: Graph) -> Vec<String> {
         .collect()
 }
 
-fn is_reachable<'a>(graph: &Graph<'a>, from: &ModulePath<'a>, to: &ModulePath<'a>) -> bool {
+fn is_reachable<'a>(graph: &DependencyGraph<'a>, from: &ModulePath<'a>, to: &ModulePath<'a>) -> bool {
     let (mut stack, mut visited) = (vec![from], BTreeSet::new());
     while let Some(module) = stack.pop() {
         stack.extend(graph.get(module).into_iter().flatten().filter(|target| visited.insert(*target)));

@@ -8,31 +8,31 @@ pub(crate) struct Token<'a> {
 
 pub(crate) fn tokenize(source: &str) -> Vec<Token<'_>> {
     let mut tokens = Vec::new();
-    let (mut rest, mut line) = (source, 1);
-    while let Some(first) = rest.chars().next() {
+    let (mut rest, mut line_number) = (source, 1);
+    while let Some(first_char) = rest.chars().next() {
         let (len, is_code) = match comment_or_literal_len(rest) {
             Some(len) => (len, false),
             None if rest.starts_with("::") => (2, true),
-            None if is_identifier(first) => (rest.find(|c| !is_identifier(c)).unwrap_or(rest.len()), true),
-            None => (first.len_utf8(), !first.is_whitespace()),
+            None if is_identifier_char(first_char) => (rest.find(|c| !is_identifier_char(c)).unwrap_or(rest.len()), true),
+            None => (first_char.len_utf8(), !first_char.is_whitespace()),
         };
         let (text, after) = rest.split_at(len);
         if is_code {
-            tokens.push(Token { line, text });
+            tokens.push(Token { line: line_number, text });
         }
-        line += text.matches('\n').count();
+        line_number += text.matches('\n').count();
         rest = after;
     }
     tokens
 }
 
-pub(crate) fn is_identifier(c: char) -> bool {
+pub(crate) fn is_identifier_char(c: char) -> bool {
     c.is_alphanumeric() || c == '_'
 }
 
 /// The length of the comment or literal that `text` starts with.
 fn comment_or_literal_len(text: &str) -> Option<usize> {
-    let raw = text.trim_start_matches(['b', 'c']).strip_prefix('r').map(|rest| rest.trim_start_matches('#'));
+    let after_raw_prefix = text.trim_start_matches(['b', 'c']).strip_prefix('r').map(|rest| rest.trim_start_matches('#'));
     if text.starts_with("//") {
         Some(text.find('\n').unwrap_or(text.len()))
     } else if text.starts_with("/*") {
@@ -42,7 +42,7 @@ fn comment_or_literal_len(text: &str) -> Option<usize> {
             (depth == 0).then_some(offset + 2)
         });
         Some(end.unwrap_or(text.len()))
-    } else if let Some(body) = raw.filter(|body| body.starts_with('"')) {
+    } else if let Some(body) = after_raw_prefix.filter(|body| body.starts_with('"')) {
         let start = text.len() - body.len();
         let delimiter = ["\"", &"#".repeat(text[..start].matches('#').count())].concat();
         Some(body[1..].find(&delimiter).map_or(text.len(), |offset| start + 1 + offset + delimiter.len()))
@@ -55,6 +55,7 @@ fn comment_or_literal_len(text: &str) -> Option<usize> {
     }
 }
 
+/// The length of the quoted literal that `text` starts with, including both quotes.
 fn quoted_len(text: &str, quote: char) -> usize {
     let mut is_escaped = false;
     let end = text.char_indices().skip(1).find(|(_, c)| {

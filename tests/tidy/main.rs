@@ -24,10 +24,10 @@ fn rust_files() -> Files {
 
 /// Every text file that git doesn't ignore.
 fn text_files() -> Files {
-    let gitignore = fs::read_to_string(root().join(".gitignore")).unwrap();
+    let gitignore = fs::read_to_string(repository_root().join(".gitignore")).unwrap();
     let ignored = gitignore.lines().map(|line| line.trim_start_matches('/')).chain([".git"]).collect();
     let mut files = Files::new();
-    read_folder(root(), &ignored, &mut files);
+    read_folder(repository_root(), &ignored, &mut files);
     assert!(files.contains_key("src/lib.rs"), "the walk must reach the source");
     files
 }
@@ -35,7 +35,7 @@ fn text_files() -> Files {
 fn read_folder(folder: &Path, ignored: &BTreeSet<&str>, files: &mut Files) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
-        let name = path.strip_prefix(root()).unwrap().to_str().unwrap().replace('\\', "/");
+        let name = path.strip_prefix(repository_root()).unwrap().to_str().unwrap().replace('\\', "/");
         if ignored.contains(name.as_str()) {
             continue;
         }
@@ -47,7 +47,7 @@ fn read_folder(folder: &Path, ignored: &BTreeSet<&str>, files: &mut Files) {
     }
 }
 
-fn root() -> &'static Path {
+fn repository_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
@@ -56,7 +56,7 @@ fn fake_files(files: &[(&str, &str)]) -> Files {
 }
 
 #[track_caller]
-fn assert_none(violations: impl IntoIterator<Item = String>) {
+fn assert_no_violations(violations: impl IntoIterator<Item = String>) {
     let violations: Vec<_> = violations.into_iter().collect();
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }

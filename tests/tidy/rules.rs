@@ -1,8 +1,9 @@
-//! Rules for single files: no browser crates or inexact floats in the engine, nothing unfinished, nothing unused.
+//! Rules for single files: no browser crates or inexact float functions in the engine, no markers of
+//! unfinished work, no machine-specific paths, and no files that are never compiled.
 
 use crate::imports::module_of;
-use crate::lexer::{is_identifier, tokenize};
-use crate::{Files, assert_none, fake_files, rust_files, text_files};
+use crate::lexer::{is_identifier_char, tokenize};
+use crate::{Files, assert_no_violations, fake_files, rust_files, text_files};
 
 /// Prefixes of the names of crates that need a browser.
 const BROWSER_CRATES: [&str; 5] = ["gloo", "js_sys", "leptos", "wasm_bindgen", "web_sys"];
@@ -16,65 +17,65 @@ const INEXACT_FUNCTIONS: [&str; 26] = [
 
 #[test]
 fn only_the_web_ui_uses_browser_crates() {
-    assert_none(rust_files().iter().flat_map(|(path, text)| browser_crates(path, text)));
+    assert_no_violations(rust_files().iter().flat_map(|(path, text)| find_browser_crates(path, text)));
 }
 
 #[test]
-fn only_pictures_use_inexact_float_functions() {
-    assert_none(rust_files().iter().flat_map(|(path, text)| inexact_floats(path, text)));
+fn only_drawing_code_uses_inexact_float_functions() {
+    assert_no_violations(rust_files().iter().flat_map(|(path, text)| find_inexact_floats(path, text)));
 }
 
 #[test]
 fn no_source_file_has_a_note_of_unfinished_work() {
-    assert_none(rust_files().iter().flat_map(|(path, text)| unfinished_work(path, text)));
+    assert_no_violations(rust_files().iter().flat_map(|(path, text)| find_unfinished_work(path, text)));
 }
 
 #[test]
 fn every_source_file_is_part_of_a_crate() {
-    assert_none(orphans(&rust_files(), include_str!("../../Cargo.toml")));
+    assert_no_violations(find_uncompiled_files(&rust_files(), include_str!("../../Cargo.toml")));
 }
 
 #[test]
-fn no_file_names_a_path_of_one_machine() {
-    assert_none(text_files().iter().flat_map(|(path, text)| machine_paths(path, text)));
+fn no_file_contains_a_machine_specific_path() {
+    assert_no_violations(text_files().iter().flat_map(|(path, text)| find_machine_paths(path, text)));
 }
 
 #[test]
 fn a_browser_crate_is_caught_outside_the_web_ui() {
-    assert_eq!(browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(), 2);
-    assert_none(browser_crates("src/main.rs", "use wasm_bindgen::prelude::*;"));
+    assert_eq!(find_browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(), 2);
+    assert_no_violations(find_browser_crates("src/main.rs", "use wasm_bindgen::prelude::*;"));
 }
 
 #[test]
-fn an_inexact_float_is_caught_outside_pictures_and_an_integer_is_not() {
+fn inexact_float_is_caught_outside_drawing_code_and_an_integer_is_not() {
     let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
-    assert_eq!(inexact_floats("src/dskit/ring/desc.rs", text).len(), 2);
-    assert_none(inexact_floats("src/draw/band.rs", text));
+    assert_eq!(find_inexact_floats("src/dskit/ring/desc.rs", text).len(), 2);
+    assert_no_violations(find_inexact_floats("src/draw/band.rs", text));
 }
 
 #[test]
 fn unfinished_work_is_caught() {
     let text = ["//! Tests.\n// TO", "DO: later"].concat();
-    assert!(unfinished_work("tests/web.rs", &text)[0].starts_with("tests/web.rs:2: "));
+    assert!(find_unfinished_work("tests/web.rs", &text)[0].starts_with("tests/web.rs:2: "));
 }
 
 #[test]
 fn a_file_that_is_never_compiled_is_caught() {
     let declared =
         [("src/lib.rs", "pub mod ring;"), ("src/ring/mod.rs", "mod desc;"), ("src/ring/desc.rs", "")];
-    assert_none(orphans(&fake_files(&declared), ""));
+    assert_no_violations(find_uncompiled_files(&fake_files(&declared), ""));
     let undeclared =
         [declared[0], ("src/ring/mod.rs", "// mod desc;"), declared[2], ("src/bin/x/main.rs", "")];
-    assert_eq!(orphans(&fake_files(&undeclared), "path = \"src/bin/y/main.rs\"").len(), 2);
+    assert_eq!(find_uncompiled_files(&fake_files(&undeclared), "path = \"src/bin/y/main.rs\"").len(), 2);
 }
 
 #[test]
-fn a_path_of_one_machine_is_caught() {
+fn machine_specific_path_is_caught() {
     let text = ["fine\nsee /ro", "ot/notes"].concat();
-    assert!(machine_paths("README.md", &text)[0].starts_with("README.md:2: "));
+    assert!(find_machine_paths("README.md", &text)[0].starts_with("README.md:2: "));
 }
 
-fn browser_crates(path: &str, text: &str) -> Vec<String> {
+fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
     if !path.starts_with("src/") || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure"]) {
         return Vec::new();
     }
@@ -85,7 +86,7 @@ fn browser_crates(path: &str, text: &str) -> Vec<String> {
         .collect()
 }
 
-fn inexact_floats(path: &str, text: &str) -> Vec<String> {
+fn find_inexact_floats(path: &str, text: &str) -> Vec<String> {
     if !path.starts_with("src/") || matches!(module_of(path)[0], "draw" | "web") {
         return Vec::new();
     }
@@ -99,20 +100,20 @@ fn inexact_floats(path: &str, text: &str) -> Vec<String> {
         .collect()
 }
 
-fn unfinished_work(path: &str, text: &str) -> Vec<String> {
-    // In halves, so that this file passes.
+fn find_unfinished_work(path: &str, text: &str) -> Vec<String> {
+    // The markers are split in two, so that this file doesn't violate the rule itself.
     let markers = [["TO", "DO"], ["FIX", "ME"], ["XX", "X"]].map(|halves| halves.concat());
     (1..)
         .zip(text.lines())
         .filter(|(_, line)| {
-            line.split(|c| !is_identifier(c)).any(|word| markers.iter().any(|marker| marker == word))
+            line.split(|c| !is_identifier_char(c)).any(|word| markers.iter().any(|marker| marker == word))
         })
         .map(|(number, line)| format!("{path}:{number}: finish it, or leave it out: {}", line.trim()))
         .collect()
 }
 
-fn machine_paths(path: &str, text: &str) -> Vec<String> {
-    // In halves, so that this file passes.
+fn find_machine_paths(path: &str, text: &str) -> Vec<String> {
+    // The prefixes are split in two, so that this file doesn't violate the rule itself.
     let prefixes = [["/ro", "ot/"], ["/wo", "rk/"], ["/tmp", "/s/"]].map(|halves| halves.concat());
     (1..)
         .zip(text.lines())
@@ -121,7 +122,7 @@ fn machine_paths(path: &str, text: &str) -> Vec<String> {
         .collect()
 }
 
-fn orphans(files: &Files, manifest: &str) -> Vec<String> {
+fn find_uncompiled_files(files: &Files, manifest: &str) -> Vec<String> {
     files
         .keys()
         .filter(|path| !is_compiled(path, files, manifest))

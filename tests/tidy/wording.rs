@@ -1,10 +1,11 @@
 //! Checks that the project's prose avoids phrases that sound translated. Texts should read like a note from
 //! one engineer to another.
 
-use crate::{assert_none, text_files};
+use crate::{assert_no_violations, text_files};
 
-/// Phrases, each with what to write instead. Case doesn't matter; a phrase that begins or ends with a letter
-/// only matches whole words. Hyphens count as part of a word, so hyphenated keys don't match.
+/// Groups of banned phrases, each with a suggestion for what to write instead. Case doesn't matter; a phrase
+/// that begins or ends with a letter only matches whole words. Hyphens count as part of a word, so hyphenated
+/// keys don't match.
 const BANNED_PHRASES: [(&[&str], &str); 7] = [
     (
         &["nobody", "somebody", "everybody", "anybody", "whoever"],
@@ -22,14 +23,14 @@ const BANNED_PHRASES: [(&[&str], &str); 7] = [
 ];
 
 #[test]
-fn no_text_reads_as_translated() {
+fn no_text_contains_a_banned_phrase() {
     let is_checked = |path: &str| {
-        let is_ours = ["src/", "docs/", "content/", "public/"].iter().any(|folder| path.starts_with(folder));
+        let is_in_checked_folder = ["src/", "docs/", "content/", "public/"].iter().any(|folder| path.starts_with(folder));
         let is_test = path.contains("/tests") || path.ends_with("_tests.rs") || path.contains("/samples/");
-        !is_test && (is_ours || path == "index.html" || path.ends_with(".md") && !path.contains('/'))
+        !is_test && (is_in_checked_folder || path == "index.html" || path.ends_with(".md") && !path.contains('/'))
     };
     let files = text_files().into_iter().filter(|(path, _)| is_checked(path));
-    assert_none(files.flat_map(|(path, text)| find_violations(&path, &text)));
+    assert_no_violations(files.flat_map(|(path, text)| find_violations(&path, &text)));
 }
 
 #[test]
@@ -42,9 +43,9 @@ fn a_phrase_is_found_in_any_case_and_as_whole_words_only() {
 fn find_violations(path: &str, text: &str) -> Vec<String> {
     let mut violations = Vec::new();
     for (index, line) in text.lines().enumerate() {
-        let lower = line.to_lowercase();
+        let lowercase_line = line.to_lowercase();
         for (phrases, suggestion) in &BANNED_PHRASES {
-            for phrase in phrases.iter().filter(|phrase| contains_phrase(&lower, &phrase.to_lowercase())) {
+            for phrase in phrases.iter().filter(|phrase| contains_phrase(&lowercase_line, &phrase.to_lowercase())) {
                 violations.push(format!(
                     "{path}:{}: \"{phrase}\" ({suggestion}): {}",
                     index + 1,

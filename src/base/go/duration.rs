@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 const NANOS_PER_SECOND: u128 = 1_000_000_000;
+/// Each unit's suffix and its length in nanoseconds.
 const UNITS: [(&str, u128); 8] = [
     ("ns", 1),
     ("us", 1_000),
@@ -65,7 +66,7 @@ fn parse_scaled(digits: &str, scale: u128) -> Option<u128> {
     Some(nanos)
 }
 
-/// `Duration.String`: `0s`, `1.5ms`, `1m0s`, `26h3m0.25s`.
+/// Formats like Go's `Duration.String`: `0s`, `1.5ms`, `1m0s`, `26h3m0.25s`.
 pub fn format(duration: Duration) -> String {
     let nanos = duration.as_nanos();
     let (scale, unit_name) = match nanos {
@@ -76,11 +77,11 @@ pub fn format(duration: Duration) -> String {
         _ => (NANOS_PER_SECOND, "s"),
     };
     let minutes = nanos / (60 * NANOS_PER_SECOND);
-    let below_minute = format_decimal(nanos % (60 * NANOS_PER_SECOND), scale);
+    let sub_minute_text = format_decimal(nanos % (60 * NANOS_PER_SECOND), scale);
     match (minutes / 60, minutes % 60) {
-        (0, 0) => format!("{below_minute}{unit_name}"),
-        (0, minutes) => format!("{minutes}m{below_minute}{unit_name}"),
-        (hours, minutes) => format!("{hours}h{minutes}m{below_minute}{unit_name}"),
+        (0, 0) => format!("{sub_minute_text}{unit_name}"),
+        (0, minutes) => format!("{minutes}m{sub_minute_text}{unit_name}"),
+        (hours, minutes) => format!("{hours}h{minutes}m{sub_minute_text}{unit_name}"),
     }
 }
 

@@ -6,8 +6,11 @@
 
 use std::sync::OnceLock;
 
+/// The number of words in the generator's state (Go's `rngLen`).
 const LENGTH: usize = 607;
+/// The distance between the two words that each step adds (Go's `rngTap`).
 const TAP: usize = 273;
+/// The initial value of `GoRand::feed`.
 const FEED: usize = LENGTH - TAP;
 const INT31_MAX: i64 = (1 << 31) - 1;
 
@@ -18,7 +21,9 @@ const START_TABLE_STEPS: u64 = 7_800_000_000_000;
 #[derive(Clone)]
 pub struct GoRand {
     words: [u64; LENGTH],
+    /// The index of the word that the last step added to the word at `feed`.
     tap: usize,
+    /// The index of the word that the last step wrote.
     feed: usize,
 }
 
@@ -77,6 +82,7 @@ impl Lcg {
         self.0 as u64
     }
 
+    /// Combines three steps into one word, shifting the first two left by these amounts.
     fn next_word(&mut self, high_shift: u32, middle_shift: u32) -> u64 {
         let (high, middle, low) = (self.step(), self.step(), self.step());
         (high << high_shift) ^ (middle << middle_shift) ^ low

@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-/// `strconv.AppendQuote`: `bytes` between double quotes. Characters that Go considers unprintable are escaped,
-/// invalid UTF-8 becomes `\xNN`.
+/// Appends `bytes` between double quotes (`strconv.AppendQuote`). Characters that Go considers unprintable
+/// are escaped, and invalid UTF-8 becomes `\xNN`.
 pub fn append_quote(out: &mut String, bytes: &[u8]) {
     out.push('"');
     for chunk in bytes.utf8_chunks() {

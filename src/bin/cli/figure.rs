@@ -68,11 +68,11 @@ impl FigureCommand {
         if let Some(target_count) = self.heard {
             figure.set_playing(true);
             let received_count = |figure: &Figure| {
-                figure.view().followed.as_ref().map_or(usize::MAX, |followed| followed.received_count())
+                figure.ring_view().followed.as_ref().map_or(usize::MAX, |followed| followed.received_count())
             };
             let deadline = at + Duration::from_secs(60);
             while received_count(&figure) < target_count && figure.now() < deadline {
-                figure.frame(Duration::from_millis(10), || true);
+                figure.advance_frame(Duration::from_millis(10), || true);
             }
         }
         let size = Size { width: f64::from(self.width), height: f64::from(self.height) };

@@ -91,7 +91,7 @@ impl RingInput {
             wrong_command_or(path, text, Ok(InputKind::Page), error)
         })?;
         let now = self.settings.now.or(page.now).unwrap_or_else(system_now);
-        Ok((Ring::new(&page.desc, self.settings.with_overrides(RingAssumptions::default()).ring), now))
+        Ok((Ring::new(&page.desc, self.settings.override_assumptions(RingAssumptions::default()).ring), now))
     }
 
     /// The name of this input in error messages.
@@ -106,9 +106,9 @@ impl RingInput {
 
 impl RingSettingsArgs {
     /// Overrides the assumptions with the settings from the command line.
-    pub(crate) fn with_overrides(&self, mut assumptions: RingAssumptions) -> RingAssumptions {
-        if let Some(factor) = self.rf {
-            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (factor.into(), true);
+    pub(crate) fn override_assumptions(&self, mut assumptions: RingAssumptions) -> RingAssumptions {
+        if let Some(replication_factor) = self.rf {
+            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (replication_factor.into(), true);
         }
         if self.zone_aware {
             (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (true, true);
@@ -119,12 +119,12 @@ impl RingSettingsArgs {
         assumptions
     }
 
-    /// Sets the time at which the pages are evaluated. `--now` takes precedence, then the time in the pages,
-    /// then the system clock.
+    /// Sets the time at which the responses are evaluated. `--now` takes precedence, then the time in the
+    /// responses, then the system clock.
     pub(crate) fn set_evaluation_time(&self, pages: &mut ProcessPages) {
         pages.at.get_or_insert_with(system_now);
         if let Some(now) = self.now {
-            pages.evaluate_at(now, self.with_overrides(RingAssumptions::default()).ring.heartbeat_timeout);
+            pages.evaluate_at(now, self.override_assumptions(RingAssumptions::default()).ring.heartbeat_timeout);
         }
     }
 }
@@ -155,8 +155,8 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     Ok(files)
 }
 
-/// Reads a file, or standard input for `-`, as text. Reads one byte more than `max_bytes`, so that the parser
-/// reports an error if the input is too large.
+/// Reads a file, or standard input for `-`, as text. Reads up to one byte more than `max_bytes`, so that the
+/// caller's parser can detect that the input is too large.
 pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
     let mut bytes = Vec::new();
     let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
@@ -171,8 +171,8 @@ pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> 
     }
 }
 
-/// If `text` is input for another command, returns an error that says so, and otherwise `error`. `expected`
-/// is the kind of input that this command reads.
+/// Returns `InputError::WrongCommand` if `text` is input for another command, and `error` otherwise.
+/// `expected` is the kind of input that this command reads.
 pub(crate) fn wrong_command_or(
     path: &Path,
     text: &str,

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use tokio::net::TcpListener;
 
-/// Printed after the address when other machines can reach the ring pages.
+/// The warning that is printed after the listen address if other machines can reach it.
 pub(crate) const EXPOSED_WARNING: &str = " Anyone who can reach this machine can read it!";
 
 /// Why a server can't listen.
@@ -31,8 +31,9 @@ pub(crate) async fn bind(address: SocketAddr) -> Result<TcpListener, ListenError
     TcpListener::bind(address).await.map_err(|source| ListenError::Bind { address, source })
 }
 
-/// The address at which this machine reaches a server: loopback, if the server listens on all interfaces.
-pub(crate) fn local_address(mut address: SocketAddr) -> SocketAddr {
+/// The address that a client on this machine should use for a server that listens on `address`. `0.0.0.0` and
+/// `::` are replaced by loopback.
+pub(crate) fn local_client_address(mut address: SocketAddr) -> SocketAddr {
     if address.ip().is_unspecified() {
         address.set_ip(if address.is_ipv4() {
             Ipv4Addr::LOCALHOST.into()

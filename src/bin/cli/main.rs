@@ -108,7 +108,7 @@ fn main() -> ExitCode {
         Command::Swarm(swarm) => swarm.run(),
         Command::Whatif(whatif) => whatif.run(),
     };
-    let (text, code) = match result {
+    let (text, exit_code) = match result {
         Ok((text, CommandOutcome::Healthy)) => (text, 0),
         Ok((text, CommandOutcome::Unhealthy)) => (text, 1),
         Ok((text, CommandOutcome::Unknown)) => (text, 3),
@@ -119,5 +119,5 @@ fn main() -> ExitCode {
     };
     // The other end of a pipe, such as `head`, may have exited, which is not an error.
     let _ = terminal::print_stdout(&text);
-    ExitCode::from(code)
+    ExitCode::from(exit_code)
 }

@@ -73,7 +73,8 @@ impl PlanCommand {
         Ok((text, outcome))
     }
 
-    /// Replaces the field name at the start of `error` with the name of the file that it refers to.
+    /// Replaces the `PlanRequest` field name (`old`, `new` or `ring`) at the start of `error` with the name
+    /// of the corresponding file.
     fn with_file_name(&self, error: &str) -> String {
         let files = [
             ("old", Some(&self.old)),

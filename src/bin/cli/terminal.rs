@@ -1,4 +1,4 @@
-//! All output to the terminal goes through this module.
+//! Writes the CLI's output. Everything that is printed goes through this module.
 //!
 //! The output includes names from untrusted rings, logs, configurations and files, so control characters are
 //! escaped and passwords in addresses are redacted.

@@ -117,7 +117,8 @@ impl WhatifCommand {
         })
     }
 
-    /// Executes all runs of all points on a pool of threads. The samples are ordered by point and run.
+    /// Executes every simulation run of the query on a pool of threads. Returns one `Samples` per data point,
+    /// each in the order of its runs.
     fn run_all(&self, query: &WhatIfQuery) -> Result<Vec<Samples>, WhatifError> {
         let jobs = query.jobs()?;
         let runs_per_job = query.runs as usize;
@@ -131,9 +132,9 @@ impl WhatifCommand {
                 let Some(job) = jobs.get(index / runs_per_job.max(1)).filter(|_| index < total_runs) else {
                     return Ok(());
                 };
-                let run = (index % runs_per_job) as u32;
-                let sample = job.run(query.seed, run..run + 1)?.pop().unwrap_or_default();
-                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run as usize] =
+                let run_index = (index % runs_per_job) as u32;
+                let sample = job.run(query.seed, run_index..run_index + 1)?.pop().unwrap_or_default();
+                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run_index as usize] =
                     sample;
                 if shows_progress {
                     // Failing to write the progress must not stop the computation.

@@ -25,7 +25,7 @@ pub struct Figure(figure::Figure);
 
 #[wasm_bindgen]
 impl Figure {
-    /// Starts the figure: see [`figure::Figure::start`].
+    /// Creates and starts the figure; see [`figure::Figure::start`].
     #[wasm_bindgen(constructor)]
     pub fn new(
         host: HtmlElement,
@@ -47,14 +47,15 @@ impl Figure {
         self.0.restyle(is_on_dark);
     }
 
-    /// Updates the colours from CSS. `read` returns the value of an element's CSS property, as #rrggbb.
+    /// Updates the colours from CSS. The callback `read` returns the value of an element's CSS property, as
+    /// #rrggbb.
     pub fn recolour(&self, read: &js_sys::Function) {
         self.0.recolour(read);
     }
 
-    /// Starts or pauses playback.
+    /// Starts playback if `plays` is true, and pauses it otherwise.
     pub fn play(&self, plays: bool) {
-        self.0.play(plays);
+        self.0.set_playing(plays);
     }
 
     pub fn seek(&self, seconds: f64) {
@@ -84,7 +85,7 @@ impl Figure {
 
     /// Traces a stream to its ingesters. `labels` is a label string in Loki's format: `{app="blog"}`.
     pub fn trace(&self, labels: &str) -> Result<(), JsError> {
-        self.0.trace(Labels::parse(labels)?);
+        self.0.trace_stream(Labels::parse(labels)?);
         Ok(())
     }
 

@@ -1,6 +1,7 @@
-//! Adds a content hash to the names of the files that a figure loads. Other sites load `ringside.js` and
-//! `embed.html`, whose names never change and which refer to the hashed files. A cached page therefore always
-//! gets files from the same release.
+//! Adds a content hash to the names of the files that an embedded figure loads.
+//!
+//! Other sites load `ringside.js` and `embed.html`, whose names never change and which refer to the hashed
+//! files. A cached copy of either therefore always loads files from its own release.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +11,8 @@ use xxhash_rust::xxh64::xxh64;
 use crate::hashed::is_hashed;
 use crate::pack::{self, PackError};
 
-/// The files to rename, in this order: each may refer to those before it.
+/// The files to rename. The order matters: a file may only refer to the files before it, so that its content
+/// is final when it is hashed.
 const HASHED_FILES: [&str; 3] = ["ringside-figure_bg.wasm", "ringside-figure.js", "embed.js"];
 /// The entry points, which refer to the hashed files and keep their own names.
 const STABLE_FILES: [&str; 2] = ["ringside.js", "embed.html"];
@@ -26,7 +28,8 @@ pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {
         let new_name = hashed_name(file, xxh64(&content, 0));
         fs::rename(&path, dist.join(&new_name)).map_err(|source| PackError::Write { path, source })?;
         for referrer in HASHED_FILES.iter().chain(&STABLE_FILES).map(|referrer| dist.join(referrer)) {
-            // The earlier files have already been renamed, and none of them refers to this one.
+            // Reading fails for files that have already been renamed. None of them refers to this file, so
+            // they can be skipped.
             let Ok(text) = fs::read_to_string(&referrer) else { continue };
             let text = text.replace(file, &new_name);
             pack::write(&referrer, text)?;
@@ -35,7 +38,7 @@ pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {
     Ok(())
 }
 
-/// `a_bg.wasm` becomes `a-0123456789abcdef_bg.wasm`, as Trunk writes it.
+/// Inserts the hash into a file name in Trunk's format: `a_bg.wasm` becomes `a-0123456789abcdef_bg.wasm`.
 fn hashed_name(file: &str, hash: u64) -> String {
     let stem_end = file.find("_bg").or_else(|| file.find('.')).unwrap_or(file.len());
     format!("{}-{hash:016x}{}", &file[..stem_end], &file[stem_end..])
@@ -43,7 +46,7 @@ fn hashed_name(file: &str, hash: u64) -> String {
 
 /// Copies the hashed files that only the previous release has, so that pages that were open or cached during
 /// the update keep working.
-pub(crate) fn keep_previous_release(dist: &Path, previous_dist: &Path) -> Result<(), PackError> {
+pub(crate) fn copy_previous_hashed_files(dist: &Path, previous_dist: &Path) -> Result<(), PackError> {
     for old_path in pack::list_files(previous_dist)? {
         let Ok(relative) = old_path.strip_prefix(previous_dist) else { continue };
         let new_path = dist.join(relative);
@@ -92,7 +95,7 @@ mod tests {
             old_names.iter().all(|name| !new_names.contains(name)),
             "other content, other names: {old_names:?}, {new_names:?}"
         );
-        keep_previous_release(&new_dist, &old_dist).unwrap();
+        copy_previous_hashed_files(&new_dist, &old_dist).unwrap();
         assert!(
             old_names.iter().all(|name| new_dist.join(name).exists()),
             "an open old page still finds its files"

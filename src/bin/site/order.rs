@@ -1,8 +1,8 @@
 //! Reorders the functions of a WASM module so that similar ones are adjacent, which makes the compressed file
 //! 4 % smaller.
 //!
-//! wasm-bindgen sorts functions by size. But generic code appears in a module many times, and the nearer an
-//! earlier copy is, the fewer bits a back-reference to it takes.
+//! wasm-bindgen sorts functions by size, which scatters the many near-identical copies of generic code. The
+//! closer an earlier copy is, the fewer bits the compressor needs to refer back to it.
 
 use std::convert::Infallible;
 use std::fs;
@@ -19,7 +19,7 @@ use crate::pack::{self, PackError};
 const NGRAM_LEN: usize = 6;
 /// An n-gram that occurs in more functions than this says little about their similarity.
 const MAX_NGRAM_FUNCTIONS: usize = 1_000;
-/// How fast an n-gram's weight decays with each following function of `TYPICAL_BODY_BYTES`.
+/// How fast an n-gram's weight decays with each following function of typical size (`TYPICAL_BODY_BYTES`).
 const DECAY_RATE: f32 = 0.105;
 const TYPICAL_BODY_BYTES: f32 = 180.0;
 
@@ -61,8 +61,8 @@ fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
     Ok(module.finish())
 }
 
-/// Orders the functions greedily: each next function is the one that shares the most n-grams with the last
-/// few. Returns indices into `bodies`.
+/// Orders the functions greedily: the next function is always the one that shares the most n-grams with the
+/// functions placed most recently. Returns indices into `bodies`.
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let mut ngrams = Vec::new();
     for (function, body) in bodies.iter().enumerate() {
@@ -84,19 +84,19 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let weights: Vec<_> = bodies.iter().map(|body| inverse_power(body.len(), 29)).collect();
     let (mut scores, mut remaining) = (vec![0.0; bodies.len()], (0..bodies.len()).collect::<Vec<_>>());
     let (mut order, mut best_index) = (Vec::new(), 0);
-    let (mut position, mut last_seen) = (0.0, vec![f32::MIN; shared_ngrams.len()]);
+    let (mut position, mut last_position_by_ngram) = (0.0, vec![f32::MIN; shared_ngrams.len()]);
     while best_index < remaining.len() {
-        let next = remaining.remove(best_index);
-        order.push(next);
-        let length = (bodies[next].len() as f32 / TYPICAL_BODY_BYTES).sqrt();
-        position += length;
-        let decay = weight_after(length);
+        let next_function = remaining.remove(best_index);
+        order.push(next_function);
+        let relative_length = (bodies[next_function].len() as f32 / TYPICAL_BODY_BYTES).sqrt();
+        position += relative_length;
+        let decay = weight_after(relative_length);
         scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * decay } else { 0.0 });
-        for &ngram in &ngrams_by_function[next] {
+        for &ngram in &ngrams_by_function[next_function] {
             // Each n-gram counts once, from its latest occurrence, so only the weight that it has lost since
             // then is added. Rare n-grams count more.
             let lost_weight =
-                1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
+                1.0 - weight_after(position - std::mem::replace(&mut last_position_by_ngram[ngram], position));
             let gain = lost_weight * inverse_power(shared_ngrams[ngram].len(), 10);
             shared_ngrams[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }
@@ -121,8 +121,9 @@ fn weight_after(distance: f32) -> f32 {
     (0..4).fold(1.0 / (1.0 + distance * DECAY_RATE / 16.0), |fraction, _| fraction * fraction)
 }
 
-/// Re-encodes a module with its non-imported functions in this `order`.
+/// Re-encodes a module with its functions in a new order.
 struct FunctionReorderer {
+    /// The non-imported functions in their new order, as indices into the old code section.
     order: Vec<usize>,
     /// The new index of each function, including imported ones.
     new_indices: Vec<u32>,

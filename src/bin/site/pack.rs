@@ -1,5 +1,5 @@
-//! Precompresses the site's files, so that a server does not have to. Also has the file helpers of
-//! `ringside-site`.
+//! Precompresses the site's files, so that a server does not have to. Also has the file system helpers that
+//! the rest of `ringside-site` uses.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -24,20 +24,20 @@ pub(crate) enum PackError {
     Reorder { path: PathBuf, source: wasm_encoder::reencode::Error },
 }
 
-/// `index.html` is compressed last, so the existence of its compressed copies shows that the folder is
-/// complete.
+/// Writes a gzip and a Brotli copy of every compressible file in `dist`. `index.html` is compressed last, so
+/// the existence of its copies shows that the folder is complete.
 pub(crate) fn precompress(dist: &Path) -> Result<(), PackError> {
-    let index = dist.join("index.html");
+    let index_path = dist.join("index.html");
     let files = list_files(dist)?;
     thread::scope(|scope| {
-        let others = files.iter().filter(|file| is_compressible(file) && **file != index);
+        let others = files.iter().filter(|file| is_compressible(file) && **file != index_path);
         let threads: Vec<_> = others.map(|file| scope.spawn(|| compress(file))).collect();
         threads.into_iter().try_for_each(|thread| match thread.join() {
             Ok(result) => result,
             Err(panic) => std::panic::resume_unwind(panic),
         })
     })?;
-    compress(&index)
+    compress(&index_path)
 }
 
 /// Every file below `folder`, sorted by path.
@@ -68,7 +68,7 @@ pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), PackEr
         .map_err(|source| PackError::Write { path: path.to_owned(), source })
 }
 
-/// `file` with a second extension: `page.js` and `br` give `page.js.br`.
+/// Appends a second extension to `file`: `page.js` and `br` give `page.js.br`.
 pub(crate) fn append_extension(file: &Path, extension: &str) -> PathBuf {
     let mut name = file.as_os_str().to_owned();
     name.push(".");
@@ -103,7 +103,7 @@ fn brotli(content: &[u8]) -> io::Result<Vec<u8>> {
     let mut compressed = Vec::new();
     let mut params = BrotliEncoderParams { quality: 11, size_hint: content.len(), ..Default::default() };
     if content.starts_with(b"\0asm") {
-        // Otherwise Brotli predicts bytes as it would in a text.
+        // Brotli's default context model is tuned for text, not for WASM.
         params.mode = BrotliEncoderMode::BROTLI_FORCE_MSB_PRIOR;
     }
     brotli::BrotliCompress(&mut &content[..], &mut compressed, &params)?;

@@ -13,13 +13,16 @@ use crate::pack::{self, PackError};
 use crate::single_file;
 
 /// The template of `package.json`. The order of its export conditions matters, because a tool takes the first
-/// one that it supports. Vite and webpack set `production` when they build. In development, Vite 7 serves
-/// scripts from another folder than their sibling files.
+/// one that it supports.
+///
+/// Vite and webpack set the `production` condition when they build. Development needs a different export,
+/// because Vite 7 then serves scripts from a different folder than their sibling files.
 const MANIFEST: &str = include_str!("package/package.json");
 /// The scripts that users import. The first defines the custom element; the second turns fenced code blocks
 /// into figures.
 const ENTRY_SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
-/// The script of the custom element that embeds a "What if" answer. It needs no WASM module, only the site.
+/// The script of the custom element that embeds a "What if" answer. It loads the answer from the site, and
+/// needs no WASM module.
 const ANSWER_SCRIPT: &str = "answer.js";
 /// The files that the scripts load from their own folder, under names that never change.
 const SUPPORT_FILES: [&str; 2] = ["predict.js", "messages.json"];

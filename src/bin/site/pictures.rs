@@ -38,7 +38,7 @@ pub(crate) fn draw_themed(figure: &mut Figure, size: Size) -> [String; 2] {
 
 /// Draws a cluster's thumbnail in both themes, with an optional quote below it.
 fn draw_thumbnail(figure: &mut Figure, quote: Option<&str>) -> [String; 2] {
-    /// The width of a monospace character. All three constants are in pixels.
+    /// The width of a monospace character. This and the next two constants are in pixels.
     const CHAR_WIDTH: f64 = 6.1;
     const LINE_HEIGHT: f64 = 14.0;
     const MARGIN: f64 = 12.0;
@@ -51,7 +51,7 @@ fn draw_thumbnail(figure: &mut Figure, quote: Option<&str>) -> [String; 2] {
     figure.paint(Size { height: THUMBNAIL_SIZE.height - quote_height, ..THUMBNAIL_SIZE }, &mut scene);
     for (index, line) in lines.iter().enumerate() {
         let y = THUMBNAIL_SIZE.height - quote_height + LINE_HEIGHT * (index as f64 + 0.5);
-        let label = scene.label(Point::new(MARGIN, y), Role::Ink, Anchor::Start, format_args!("{line}"));
+        let label = scene.add_label(Point::new(MARGIN, y), Role::Ink, Anchor::Start, format_args!("{line}"));
         (label.size, label.mono) = (10.0, true);
     }
     render_both_themes(&scene, THUMBNAIL_SIZE, &figure.narration())
@@ -62,7 +62,7 @@ fn render_both_themes(scene: &Scene, size: Size, title: &str) -> [String; 2] {
         .map(|dark| svg::render_svg(scene, size, title, SvgColours::Table(&palette::theme_colours(dark))))
 }
 
-/// Wraps `text` into lines of `max_chars` characters, and keeps the first three.
+/// Wraps `text` into lines of at most `max_chars` characters, and keeps the first three lines.
 fn wrap(text: &str, max_chars: usize) -> Vec<String> {
     const MAX_LINES: usize = 3;
 
@@ -84,20 +84,20 @@ fn wrap(text: &str, max_chars: usize) -> Vec<String> {
 /// Returns the latest message that contains `search_text`. Errors returned to clients are searched first,
 /// then log lines, then milestones.
 fn find_quote(figure: &Figure, search_text: &str) -> Option<String> {
-    let entries = figure.simulation().world.journal.entries().rev();
-    let client_errors = entries.filter_map(|entry| match &entry.what {
+    let journal_entries = figure.simulation().world.journal.entries().rev();
+    let client_errors = journal_entries.filter_map(|entry| match &entry.what {
         JournalEvent::Push { error, .. } | JournalEvent::Query { error, .. } => error.clone(),
         _ => None,
     });
     let record = figure.branch().record();
     let mut log = record.log.clone();
     let log = log.view(&LogFilter { text: search_text.to_owned(), ..LogFilter::default() });
-    let lines = (0..log.len()).rev().filter_map(|row| log.line(row)).flat_map(|line| {
+    let log_texts = (0..log.len()).rev().filter_map(|row| log.line(row)).flat_map(|line| {
         let values = line.line.fields.iter().map(|(_, value)| value);
         iter::once(&line.line.message).chain(values).map(ToString::to_string).collect::<Vec<_>>()
     });
-    let milestones = record.history.milestones.iter().rev().map(|milestone| milestone.text.to_string());
-    client_errors.chain(lines).chain(milestones).find(|text| text.contains(search_text))
+    let milestone_texts = record.history.milestones.iter().rev().map(|milestone| milestone.text.to_string());
+    client_errors.chain(log_texts).chain(milestone_texts).find(|text| text.contains(search_text))
 }
 
 /// The `<img>` tags for a thumbnail in both themes. The style sheet shows the one for the current theme.
@@ -109,7 +109,7 @@ pub(crate) fn thumbnail_html(name: &str) -> Markup {
     }
 }
 
-/// Specifies the preview image of a scenario: which time and whose view of the ring it shows.
+/// The specification of a scenario's preview image: the time that it shows, and which pod's view of the ring.
 #[derive(Debug, Clone)]
 pub(crate) struct ScenarioPreview {
     pub(crate) scenario: String,

@@ -10,15 +10,15 @@ use crate::whatif::WasmPaths;
 
 /// The name of this page in the list of "What if" questions, and its file stem.
 pub(crate) const NAME: &str = "plan";
-/// The text after "What if".
+/// The page's title, without the leading "What if".
 pub(crate) const TITLE: &str = "I merge this change?";
 
-/// The current Helm values in the example. Its new values differ only in the image tag.
+/// The current Helm values of the example. The example's new values differ only in the image tag.
 const EXAMPLE_VALUES: &str = include_str!("../../../content/values.yaml");
+/// The image tag in the example's current values and in its new values.
 const IMAGE_TAGS: [&str; 2] = ["tag: 3.7.2", "tag: 3.7.6"];
 
-/// Returns the HTML of the page, and the headline of the example's answer. `wasm_attrs` are the HTML
-/// attributes that locate the WASM module.
+/// Returns the HTML of the page, and the headline of the example's answer.
 pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(String, String), PlanError> {
     let request = PlanRequest {
         old: EXAMPLE_VALUES.to_owned(),
@@ -26,11 +26,11 @@ pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(Strin
         ..PlanRequest::default()
     };
     let plan = request.plan()?;
-    let fragments = plan.to_html(SITE_PLACEHOLDER);
-    let main = html! {
+    let plan_html = plan.to_html(SITE_PLACEHOLDER);
+    let main_html = html! {
         main class="upgrade" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-js=[&wasm.glue] data-wasm=[&wasm.module] {
-            (files_section(&request, &fragments))
-            (answer_section(&fragments))
+            (files_section(&request, &plan_html))
+            (answer_section(&plan_html))
         }
     };
     let head = PageHead {
@@ -39,16 +39,16 @@ pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(Strin
         description: "Paste two values files of Loki's Helm chart: does anything fail while the change rolls out, and is the cluster stronger or weaker afterwards?",
         scripts: &["upgrade.js"],
     };
-    Ok((layout.render_page(&head, &main), format!("For example: “{}”", plan.headline)))
+    Ok((layout.render_page(&head, &main_html), format!("For example: “{}”", plan.headline)))
 }
 
-fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
+fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     let old = FileField {
         name: "old",
         label: "Now",
         placeholder: "Paste the values file that your cluster runs with",
         text: &request.old,
-        summary: Some(&plan.old_summary),
+        summary: Some(&plan_html.old_summary),
         changes: None,
     };
     let new = FileField {
@@ -56,8 +56,8 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
         label: "After",
         placeholder: "Paste what it is to become, or a diff",
         text: &request.new,
-        summary: Some(&plan.new_summary),
-        changes: Some(&plan.changes),
+        summary: Some(&plan_html.new_summary),
+        changes: Some(&plan_html.changes),
     };
     let ring = FileField {
         name: "ring",
@@ -72,7 +72,7 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
             (old)
             (new)
             div class="part" {
-                p class="assumed" id="assumed" { (plan.assumptions) }
+                p class="assumed" id="assumed" { (plan_html.assumptions) }
                 p class="error" role="alert" {}
             }
             details id="its-ring" { summary { "Add its ring" } (ring) }
@@ -81,23 +81,23 @@ fn files_section(request: &PlanRequest, plan: &PlanHtml) -> Markup {
     }
 }
 
-fn answer_section(plan: &PlanHtml) -> Markup {
+fn answer_section(plan_html: &PlanHtml) -> Markup {
     html! {
         section class="answered" aria-label="Answer" {
             p class="note" {
                 span id="example" { "This is an example." } " "
                 button type="button" id="clear" { "Use your own files" }
             }
-            h1 id="headline" aria-live="polite" { (plan.headline) }
-            p class="lead" id="reason" { (plan.reason) }
+            h1 id="headline" aria-live="polite" { (plan_html.headline) }
+            p class="lead" id="reason" { (plan_html.reason) }
             p class="note" role="status" id="progress" {}
             p class="error" role="alert" id="refused" {}
-            div id="found" { (plan.findings) }
+            div id="found" { (plan_html.findings) }
         }
     }
 }
 
-/// Renders a form field that accepts pasted text, a dropped file or a file from the file picker.
+/// A form field that accepts pasted text, a dropped file or a file from the file picker.
 #[derive(Default)]
 struct FileField<'f> {
     name: &'f str,
@@ -120,7 +120,8 @@ impl Render for FileField<'_> {
                     input type="file" class="unseen" id={ (name) "-file" };
                 }
                 @if let Some(changes) = changes { ul id="changes" { (changes) } }
-                // Browsers drop a line break at the start, which must not be the text’s own.
+                // Browsers drop a newline at the start of a `<textarea>`, so add one to preserve any that the
+                // text begins with.
                 textarea id=(name) name=(name) wrap="off" spellcheck="false" placeholder=(hint) { "\n" (text) }
                 p class="error" role="alert" {}
             }

@@ -8,7 +8,7 @@ use ringside::whatif::QUESTIONS;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::plan;
 
-/// The groups, each with the names of its questions.
+/// The heading of each group, and the names of its questions.
 const GROUPS: [(&str, &[&str]); 4] = [
     ("Before you merge", &[plan::NAME, "restart"]),
     ("Something is down", &["lose-ingesters", "lose-a-zone", "store"]),
@@ -21,7 +21,7 @@ pub(crate) fn names() -> impl Iterator<Item = &'static str> {
     GROUPS.iter().flat_map(|(_, names)| names.iter().copied())
 }
 
-/// The text after "What if".
+/// The title of the question called `name`, without the leading "What if".
 pub(crate) fn title(name: &str) -> &'static str {
     QUESTIONS.iter().find(|question| question.name == name).map_or(plan::TITLE, |question| question.title)
 }
@@ -35,8 +35,8 @@ pub(crate) fn render_sidebar_links(current: &str) -> Markup {
                     span { (group) }
                     ul {
                         @for name in names {
-                            @let current = (*name == current).then_some("page");
-                            li { a href={ (name) ".html" } aria-current=[current] { (title(name)) } }
+                            @let aria_current = (*name == current).then_some("page");
+                            li { a href={ (name) ".html" } aria-current=[aria_current] { (title(name)) } }
                         }
                     }
                 }
@@ -47,7 +47,7 @@ pub(crate) fn render_sidebar_links(current: &str) -> Markup {
 
 /// Renders `whatif/index.html`, which lists each question with the headline of its default answer.
 pub(crate) fn render_index_page(layout: &PageLayout, headlines: &BTreeMap<&str, String>) -> String {
-    let main = html! {
+    let main_html = html! {
         main class="questions" id="main" tabindex="-1" {
             h1 { "What if…" }
             @for (group, names) in GROUPS {
@@ -71,7 +71,7 @@ pub(crate) fn render_index_page(layout: &PageLayout, headlines: &BTreeMap<&str, 
         description: "What a change to your Helm values breaks while it rolls out, what you can lose, and how the ring grows: answered in numbers.",
         scripts: &[],
     };
-    layout.render_page(&head, &main)
+    layout.render_page(&head, &main_html)
 }
 
 #[cfg(test)]

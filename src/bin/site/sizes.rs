@@ -1,4 +1,4 @@
-//! Measures the bytes that a first visit transfers.
+//! Measures how many bytes a browser downloads on its first visit to the site.
 
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
@@ -9,7 +9,7 @@ use crate::pack::{PackError, append_extension, list_files};
 const EXTENSIONS: [&str; 4] = ["wasm", "js", "css", "html"];
 
 /// The file sizes of a packed folder. `Display` prints them as a table with a total.
-pub(crate) struct Sizes(Vec<SizeRow>);
+pub(crate) struct DownloadSizes(Vec<SizeRow>);
 
 struct SizeRow {
     name: String,
@@ -17,7 +17,7 @@ struct SizeRow {
     bytes: [u64; 3],
 }
 
-impl Sizes {
+impl DownloadSizes {
     /// Measures the files of `dist` and the compressed copies that `pack` wrote next to them.
     pub(crate) fn measure(dist: &Path) -> Result<Self, PackError> {
         let files = list_files(dist)?;
@@ -44,7 +44,7 @@ impl Sizes {
     }
 }
 
-impl fmt::Display for Sizes {
+impl fmt::Display for DownloadSizes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let width = self.0.iter().map(|row| row.name.len()).max().unwrap_or(0).max("bytes".len());
         writeln!(f, "{:width$}  {:>9}  {:>9}  {:>9}", "bytes", "plain", "gzip 9", "brotli 11")?;
@@ -70,7 +70,7 @@ mod tests {
     #[test]
     fn the_table_ends_with_the_sum_of_its_rows() {
         let row = |name: &str, bytes| SizeRow { name: name.to_owned(), bytes };
-        let sizes = Sizes(vec![row("page.wasm", [1000, 400, 300]), row("page.js", [200, 90, 80])]);
+        let sizes = DownloadSizes(vec![row("page.wasm", [1000, 400, 300]), row("page.js", [200, 90, 80])]);
         let table = sizes.to_string();
         assert_eq!(
             table.lines().last().unwrap().split_whitespace().collect::<Vec<_>>(),

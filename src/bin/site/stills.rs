@@ -25,6 +25,7 @@ pub(crate) enum PrerenderError {
 }
 
 const OPEN_TAG: &str = "<ringside-figure";
+/// The end of an empty figure element: the `>` of its opening tag, followed directly by its closing tag.
 const EMPTY_CLOSE_TAG: &str = "></ringside-figure>";
 /// The size of a figure on a desktop screen, in CSS pixels.
 const FIGURE_SIZE: Size = Size { width: 640.0, height: 528.0 };
@@ -48,7 +49,7 @@ pub(crate) fn prerender_figures(html: &str) -> Result<String, PrerenderError> {
         output.push_str(before);
         output.push('>');
         let tag = before.rfind(OPEN_TAG).map(|start| &before[start + OPEN_TAG.len()..]);
-        // If the tag contains `>`, the match is the end of a child element, so the figure isn't empty.
+        // A `>` after the start of the opening tag means that the figure has children, so it is left alone.
         if let Some(tag) = tag.filter(|tag| !tag.contains('>')) {
             output.push_str(&render_static_svg(tag)?);
         }
@@ -59,9 +60,10 @@ pub(crate) fn prerender_figures(html: &str) -> Result<String, PrerenderError> {
     Ok(output)
 }
 
-fn render_static_svg(tag: &str) -> Result<String, PrerenderError> {
+/// Renders the SVG for a figure. `attributes_text` is the inside of its opening tag, after the tag name.
+fn render_static_svg(attributes_text: &str) -> Result<String, PrerenderError> {
     let attribute = |name: &str| {
-        let (_, value) = tag.split_once(&format!(" {name}=\""))?;
+        let (_, value) = attributes_text.split_once(&format!(" {name}=\""))?;
         let (value, _) = value.split_once('"')?;
         Some(value.replace("&quot;", "\"").replace("&lt;", "<").replace("&amp;", "&"))
     };

@@ -62,20 +62,21 @@ pub(crate) fn write(dist: &Path, base_url: Option<&str>) -> Result<(), WhatIfPag
     Ok(save("index", questions::render_index_page(&layout, &headlines))?)
 }
 
-/// Where the web UI’s WASM module and its JavaScript glue are, relative to `whatif/`.
+/// The paths of the web UI's WASM module and its JavaScript glue, relative to `whatif/`.
 pub(crate) struct WasmPaths {
     pub(crate) glue: Option<String>,
     pub(crate) module: Option<String>,
 }
 
 impl WasmPaths {
-    /// Only the `index.html` that Trunk built has the hashes in their names.
+    /// Reads the paths from the `index.html` that Trunk built, which is the only place that has the hashed
+    /// file names.
     fn from_index(index_html: &str) -> Self {
-        let path = |attribute: &str| {
+        let path_from_attribute = |attribute: &str| {
             let (_, value) = index_html.split_once(&format!("{attribute}=\""))?;
             Some(format!("../{}", value.split('"').next()?.trim_start_matches("./")))
         };
-        Self { glue: path("data-js"), module: path("data-wasm") }
+        Self { glue: path_from_attribute("data-js"), module: path_from_attribute("data-wasm") }
     }
 }
 
@@ -89,7 +90,7 @@ fn render_page(
     let answer = query.answer()?;
     let (file, title) = (format!("{}.html", question.name), format!("What if {}", question.title));
     let links = questions::render_sidebar_links(question.name);
-    let main = html! {
+    let main_html = html! {
         main class="whatif" id="main" tabindex="-1" data-question=(question.name) data-site=(SITE_PLACEHOLDER)
             data-js=[&wasm.glue] data-wasm=[&wasm.module]
         {
@@ -104,12 +105,12 @@ fn render_page(
     };
     let head =
         PageHead { file: &file, title: &title, description: &answer.headline, scripts: &["whatif.js"] };
-    Ok((layout.render_page(&head, &main), answer.headline))
+    Ok((layout.render_page(&head, &main_html), answer.headline))
 }
 
 fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Markup {
     let rows = answer.table_rows();
-    let watch_url = answer.watch_link().map(|link| format!("../#/simulate?{link}"));
+    let watch_url = answer.link_from_start().map(|link| format!("../#/simulate?{link}"));
     html! {
         section {
             h1 id="headline" aria-live="polite" { (answer.headline) }
@@ -119,8 +120,8 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
             div id="chart" tabindex="0" role="group" aria-describedby="group"
                 aria-label="Chart: arrow keys go from group to group"
             {
-                (PreEscaped(answer.svg(WIDE_CHART_WIDTH)))
-                (PreEscaped(answer.svg(NARROW_CHART_WIDTH)))
+                (PreEscaped(answer.to_svg(WIDE_CHART_WIDTH)))
+                (PreEscaped(answer.to_svg(NARROW_CHART_WIDTH)))
             }
             p class="note" id="group" aria-live="polite" {
                 @if let Some(row) = rows.get(answer.marked) { (row.tooltip) }
@@ -142,7 +143,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
                 p class="row" id="files" {
                     @for format in DOWNLOAD_FORMATS { button type="button" value=(format.to_lowercase()) { (format) } }
                 }
-                div class="scroller" tabindex="0" role="region" aria-label="Numbers" { (table(answer, &rows)) }
+                div class="scroller" tabindex="0" role="region" aria-label="Numbers" { (metrics_table(answer, &rows)) }
             }
         }
     }
@@ -195,32 +196,34 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
 }
 
 fn settings_form(query: &WhatIfQuery) -> Markup {
-    let (folded, shown): (Vec<_>, Vec<_>) =
+    let (advanced, basic): (Vec<_>, Vec<_>) =
         query.settings().partition(|(parameter, _)| is_advanced(parameter));
     html! {
         form id="knobs" class="knobs" {
-            @for (parameter, value) in shown { (field(parameter, value)) }
-            @if !folded.is_empty() {
+            @for (parameter, value) in basic { (parameter_field(parameter, value)) }
+            @if !advanced.is_empty() {
                 details class="more" {
                     summary { "More settings" }
-                    div { @for (parameter, value) in folded { (field(parameter, value)) } }
+                    div { @for (parameter, value) in advanced { (parameter_field(parameter, value)) } }
                 }
             }
         }
     }
 }
 
-/// Free-text settings that are empty by default are rarely needed, so they go under "More settings".
+/// Whether a setting goes under "More settings". Free-text settings that are empty by default are rarely
+/// needed.
 fn is_advanced(parameter: &Parameter) -> bool {
     matches!(parameter.choice, AllowedValues::Text { .. }) && parameter.default.is_empty()
 }
 
-/// A range with more steps gets a number field, because the steps of a slider would be too small to hit.
+/// The maximum number of steps on a slider. A larger range gets a number field, because its steps would be
+/// too small to hit.
 const MAX_SLIDER_STEPS: usize = 20;
 /// Each of these ingester counts gets a button. Other counts can be typed in.
 const INGESTER_PRESETS: [usize; 5] = [3, 6, 10, 30, 100];
 
-fn field(parameter: &Parameter, value: &str) -> Markup {
+fn parameter_field(parameter: &Parameter, value: &str) -> Markup {
     let Parameter { name, label, offered, .. } = *parameter;
     match parameter.choice {
         _ if !offered.is_empty() => radio_buttons(parameter, offered, value),
@@ -270,7 +273,7 @@ fn number_field(parameter: &Parameter, min: usize, max: usize, value: &str) -> M
     }
 }
 
-/// A drop-down list if there are suggestions.
+/// Renders a text input, or a drop-down list if there are suggestions.
 fn text_field(parameter: &Parameter, suggestions: &[SuggestedValue], value: &str) -> Markup {
     html! {
         label {
@@ -290,7 +293,7 @@ fn text_field(parameter: &Parameter, suggestions: &[SuggestedValue], value: &str
     }
 }
 
-fn table(answer: &WhatIfAnswer, rows: &[AnswerRow<'_>]) -> Markup {
+fn metrics_table(answer: &WhatIfAnswer, rows: &[AnswerRow<'_>]) -> Markup {
     // Some metrics only exist in rows where something failed, so the header comes from the row with the most
     // metrics.
     let columns = rows.iter().map(|row| row.metrics).max_by_key(|metrics| metrics.len()).unwrap_or_default();

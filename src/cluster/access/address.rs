@@ -7,8 +7,8 @@ use crate::cluster::endpoints::paths::RING_PATHS;
 pub enum EndpointError {
     #[error("enter the address of a ring page, such as http://loki:3100/ring")]
     Empty,
-    /// A user name and password precede the host. The error doesn't repeat the input, so that the password
-    /// can't leak.
+    /// The address has user info (a user name and password) before the host. The error doesn't repeat the
+    /// input, so that the password can't leak.
     #[error(
         "remove the user and password before the @: browsers refuse such an address, and they would end up in \
          links and recordings. In My cluster, enter them under “Options”"
@@ -35,8 +35,8 @@ pub fn complete_address(input: &str) -> Result<String, EndpointError> {
     if input.is_empty() {
         return Err(EndpointError::Empty);
     }
-    // No ring endpoint has an @ in its path, but a password may contain a slash, so the whole text is
-    // searched.
+    // Search the whole text for an @, because a password may contain a slash. No ring endpoint has an @ in
+    // its path.
     if input.contains('@') {
         return Err(EndpointError::User);
     }
@@ -62,7 +62,8 @@ pub fn complete_address(input: &str) -> Result<String, EndpointError> {
     Ok(format!("{scheme}://{host}{path}"))
 }
 
-/// Whether `text` can only be an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`.
+/// Whether `text` is clearly an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`, rather than other
+/// pasted text.
 pub fn looks_like_address(text: &str) -> bool {
     let text = text.trim();
     if text.starts_with("http://") || text.starts_with("https://") {
@@ -71,28 +72,29 @@ pub fn looks_like_address(text: &str) -> bool {
     let (host, path) = text.split_at(text.find('/').unwrap_or(text.len()));
     let is_host_char =
         |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | '_' | ':' | '[' | ']' | '@');
-    let port = host.rsplit_once(':').is_some_and(|(_, port)| {
+    let has_port = host.rsplit_once(':').is_some_and(|(_, port)| {
         !port.is_empty() && port.len() <= 5 && port.bytes().all(|digit| digit.is_ascii_digit())
     });
     let has_ring_suffix = path.ends_with("/ring") || path.ends_with("/partition-ring");
     let is_ring_path = has_ring_suffix && !path.contains(char::is_whitespace);
     host.chars().all(is_host_char)
-        && (port && (path.is_empty() || is_ring_path || path == "/") || is_ring_path)
+        && (has_port && (path.is_empty() || is_ring_path || path == "/") || is_ring_path)
 }
 
 /// The URL of another endpoint of the same process. For example, `/memberlist` next to
 /// `http://gateway/loki/compactor/ring` is `http://gateway/loki/memberlist`.
 pub fn sibling_endpoint(address: &str, endpoint_path: &str) -> String {
     let (origin, path) = split_origin(address);
-    let known = RING_PATHS.iter().filter_map(|known| path.strip_suffix(known.path));
-    // The longest known path leaves the shortest prefix.
-    let base = known.min_by_key(|base| base.len()).unwrap_or(path);
+    let candidate_bases = RING_PATHS.iter().filter_map(|known| path.strip_suffix(known.path));
+    // Strip the longest known ring path, which leaves the shortest base.
+    let base = candidate_bases.min_by_key(|base| base.len()).unwrap_or(path);
     format!("{origin}{base}{endpoint_path}")
 }
 
 /// The path prefix under which `ringside serve` proxies Loki's endpoints: `/relay/loki-0:3100/ring`.
 pub const RELAY_PREFIX: &str = "/relay/";
 
+/// The maximum number of addresses that a link to the web UI can contain.
 pub const MAX_ADDRESSES_IN_LINK: usize = 16;
 
 /// Whether an address is certain to be a ring endpoint that `ringside serve` proxies. Such a request goes to
@@ -101,8 +103,8 @@ pub fn is_relayed(address: &str) -> bool {
     let is_segment_char = |c: char| c.is_ascii_alphanumeric() || "-_.:[]".contains(c);
     let is_segment =
         |segment: &str| !matches!(segment, "" | "." | "..") && segment.chars().all(is_segment_char);
-    let is_ring = |path: &str| RING_PATHS.iter().any(|page| path.ends_with(page.path));
-    address.strip_prefix(RELAY_PREFIX).is_some_and(|path| path.split('/').all(is_segment) && is_ring(path))
+    let is_ring_path = |path: &str| RING_PATHS.iter().any(|ring_path| path.ends_with(ring_path.path));
+    address.strip_prefix(RELAY_PREFIX).is_some_and(|path| path.split('/').all(is_segment) && is_ring_path(path))
 }
 
 /// A display name for the process at `address`: its host, plus its path unless that is `/ring`. Behind
@@ -204,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn sibling_pages_share_the_base_path() {
+    fn sibling_endpoints_share_the_base_path() {
         for (ring, memberlist) in [
             ("http://loki:3100/ring", "http://loki:3100/memberlist"),
             ("http://gw/loki/compactor/ring?tokens=true", "http://gw/loki/memberlist"),
@@ -230,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn only_ring_pages_under_the_relay_prefix_count_as_relayed() {
+    fn only_ring_endpoints_under_the_relay_prefix_count_as_relayed() {
         for address in ["/relay/loki-0:3100/ring", "/relay/[::1]:3100/a/compactor/ring"] {
             assert!(is_relayed(address), "{address}");
         }
@@ -251,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_quotes_the_address() {
+    fn the_curl_command_quotes_the_address() {
         assert_eq!(
             curl_command("http://l:1/ring"),
             "curl -s -H 'Accept: application/json' 'http://l:1/ring'"

@@ -14,7 +14,7 @@
 use std::collections::BTreeSet;
 
 use super::origin::Origin;
-use crate::cluster::endpoints::paths::{RingPath, rings_and_memberlist};
+use crate::cluster::endpoints::paths::{EndpointPath, rings_and_memberlist};
 
 /// The request headers of the web UI that need a preflight.
 pub const ALLOWED_HEADERS: &str = "Authorization, X-Scope-OrgID";
@@ -123,7 +123,7 @@ pub fn caddy_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> Pro
         "http://:{port} {{\n\tbind 127.0.0.1\n\t@ring {{\n\t\thost {}\n\t\tmethod GET OPTIONS\n\t\t\
          vars_regexp {{http.request.uri}} {}\n\t}}\n",
         ALLOWED_HOSTS.join(" "),
-        target_regex()
+        request_target_regex()
     );
     text.push_str(&format!("\thandle @ring {{\n\t\theader Access-Control-Allow-Origin {origin}\n"));
     text.push_str("\t\t@preflight method OPTIONS\n\t\thandle @preflight {\n");
@@ -149,7 +149,7 @@ pub fn caddy_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> Pro
 /// A new router in Traefik's dynamic configuration, version 2 or 3.
 pub fn traefik_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let hosts = ALLOWED_HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
-    let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
+    let paths: Vec<_> = rings_and_memberlist().map(|endpoint| format!("Path(`{}`)", endpoint.path)).collect();
     let paths = paths.join(" ||\n        ");
     let headers = if with_auth {
         format!(
@@ -205,7 +205,8 @@ route_config:
         ));
     }
     text.push_str("      routes:\n");
-    // Envoy does not accept an expression as long as `target_regex()`, so each path has its own route.
+    // Envoy does not accept a regular expression as long as `request_target_regex()`, so each path has its
+    // own route.
     for (status, header, allowed_regex) in
         [(405, ":method", "GET|OPTIONS".to_owned()), (404, ":path", format!("[a-z/-]*{}", query_regex()))]
     {
@@ -220,10 +221,10 @@ route_config:
 "#
         ));
     }
-    for page in rings_and_memberlist() {
+    for endpoint in rings_and_memberlist() {
         text.push_str(&format!(
             "        - {{ match: {{ path: {} }}, route: {{ cluster: loki }} }}\n",
-            page.path
+            endpoint.path
         ));
     }
     ProxySnippet {
@@ -256,7 +257,7 @@ pub fn same_origin_snippet() -> ProxySnippet {
 fn nginx_maps(origin: &Origin, with_auth: bool) -> String {
     let mut text = format!(
         "map $request_uri $ringside_origin {{\n    default \"\";\n    \"~{}\" {origin};\n}}\n",
-        target_regex()
+        request_target_regex()
     );
     if with_auth {
         text.push_str(&format!(
@@ -282,17 +283,17 @@ fn nginx_headers(with_auth: bool) -> String {
     text
 }
 
-/// A regular expression for the allowed request targets: each path in its exact spelling, followed by
-/// `query_regex`.
-fn target_regex() -> String {
-    let paths = rings_and_memberlist().map(|page| page.path).collect::<Vec<_>>().join("|");
+/// A regular expression for the allowed request targets: one of the allowed paths, spelled exactly, followed
+/// by `query_regex`.
+fn request_target_regex() -> String {
+    let paths = rings_and_memberlist().map(|endpoint| endpoint.path).collect::<Vec<_>>().join("|");
     format!("^({paths}){}$", query_regex())
 }
 
 /// A regular expression for a query string that is empty or has only harmless parameters, which excludes
 /// `deleteMessages`. Nothing in the expression needs escaping inside quotes.
 fn query_regex() -> String {
-    let names: BTreeSet<_> = rings_and_memberlist().flat_map(RingPath::allowed_parameters).copied().collect();
+    let names: BTreeSet<_> = rings_and_memberlist().flat_map(EndpointPath::allowed_parameters).copied().collect();
     let names = names.into_iter().collect::<Vec<_>>().join("|");
     format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
 }
@@ -318,17 +319,17 @@ mod tests {
                 "{}",
                 snippet.text
             );
-            let mentions = snippet.text.matches("https://docs.example").count();
-            assert!(mentions <= rings_and_memberlist().count(), "{}", snippet.text);
-            assert_eq!(mentions == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
+            let origin_count = snippet.text.matches("https://docs.example").count();
+            assert!(origin_count <= rings_and_memberlist().count(), "{}", snippet.text);
+            assert_eq!(origin_count == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
         }
     }
 
     #[test]
-    fn proxy_configurations_list_exactly_the_ring_pages() {
+    fn proxy_configurations_list_exactly_the_ring_endpoints() {
         for snippet in &example_snippets(false)[1..6] {
-            for page in rings_and_memberlist() {
-                assert!(snippet.text.contains(page.path), "{}: {}", snippet.name, page.path);
+            for endpoint in rings_and_memberlist() {
+                assert!(snippet.text.contains(endpoint.path), "{}: {}", snippet.name, endpoint.path);
             }
             for path in ["/loki/api", "/metrics", "/ready", "/config"] {
                 assert!(!snippet.text.contains(path), "{}: {path}", snippet.name);
@@ -338,8 +339,8 @@ mod tests {
 
     #[test]
     fn headers_are_allowed_only_with_auth() {
-        for (plain, with_auth) in example_snippets(false)[1..6].iter().zip(&example_snippets(true)[1..6]) {
-            assert!(!plain.text.contains("Authorization"), "{}", plain.text);
+        for (without_auth, with_auth) in example_snippets(false)[1..6].iter().zip(&example_snippets(true)[1..6]) {
+            assert!(!without_auth.text.contains("Authorization"), "{}", without_auth.text);
             assert!(with_auth.text.contains(ALLOWED_HEADERS), "{}", with_auth.text);
         }
     }

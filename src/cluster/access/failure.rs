@@ -14,12 +14,13 @@ use crate::cluster::endpoints::ring::{MAX_PAGE_BYTES, PageError};
 /// The results of the probe requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ProbeResults {
-    /// Whether the server answered a `no-cors` request; `None` if that was not tried.
+    /// Whether the server responded to a `no-cors` request, whose response the browser doesn't let the web UI
+    /// read; `None` if that was not tried.
     pub answers_unread: Option<bool>,
     /// Whether the response can be read without the headers that need a preflight; `None` if that was not
     /// tried.
     pub answers_without_headers: Option<bool>,
-    /// The browser's permission for local networks.
+    /// The state of the browser's permission for the web UI to access local networks.
     pub local_network: BrowserPermission,
 }
 
@@ -40,7 +41,8 @@ pub struct FailedRequest {
     pub address: String,
     /// The origin of the web UI.
     pub page_origin: String,
-    /// Whether the request had a header that needs a preflight: `Authorization`, `X-Scope-OrgID`.
+    /// Whether the request needs a CORS preflight, because it has an `Authorization` or `X-Scope-OrgID`
+    /// header.
     pub needs_consent: bool,
 }
 
@@ -56,7 +58,7 @@ pub enum FetchFailure {
     PreflightRefused,
     /// The web UI uses https, and the address uses http.
     MixedContent,
-    /// The browser blocks public pages from local networks.
+    /// The browser doesn't let a public website access the local network.
     LocalNetwork,
     /// The server requires authentication: status 401 or 403.
     Login(u16),
@@ -66,7 +68,7 @@ pub enum FetchFailure {
     Server(u16),
     /// Any other status than 200.
     Status(u16),
-    /// The response is not a ring.
+    /// The response body could not be parsed as a ring.
     Page(PageError),
     /// The response is too large to be a ring.
     TooLarge,
@@ -102,9 +104,9 @@ impl FetchFailure {
         }
     }
 
-    /// Whether the process itself may be down. A CORS failure, a login prompt or a wrong response comes from
-    /// a running process, and a request that the browser blocked says nothing about the process.
-    pub const fn may_be_down(&self) -> bool {
+    /// Whether the Loki process may be down. A CORS failure, a login prompt or a wrong response comes from a
+    /// running process, and a request that the browser blocked says nothing about the process.
+    pub const fn process_may_be_down(&self) -> bool {
         matches!(self, Self::Unreachable | Self::Slow(_) | Self::BrokeOff | Self::Server(502..=504))
     }
 
@@ -278,8 +280,8 @@ pub fn host_of(address: &str) -> &str {
 /// Whether an address looks like this machine or a private network.
 pub fn is_local_address(address: &str) -> bool {
     let host = host_of(address);
-    let bare = host.trim_matches(['[', ']']);
-    match bare.parse::<std::net::IpAddr>() {
+    let unbracketed_host = host.trim_matches(['[', ']']);
+    match unbracketed_host.parse::<std::net::IpAddr>() {
         Ok(std::net::IpAddr::V4(ip)) => ip.is_loopback() || ip.is_private() || ip.is_link_local(),
         Ok(std::net::IpAddr::V6(ip)) => {
             let first_segment = ip.segments()[0];
@@ -316,10 +318,10 @@ mod tests {
 
     #[test]
     fn probes_distinguish_an_unreachable_server_from_missing_cors() {
-        let plain = failed_request("http://10.0.0.1:3100/ring", "http://docs", false);
-        assert_eq!(failure_key(&plain, Some(false), None), "unreachable");
-        assert_eq!(failure_key(&plain, Some(true), None), "cors");
-        let with_headers = FailedRequest { needs_consent: true, ..plain };
+        let without_headers = failed_request("http://10.0.0.1:3100/ring", "http://docs", false);
+        assert_eq!(failure_key(&without_headers, Some(false), None), "unreachable");
+        assert_eq!(failure_key(&without_headers, Some(true), None), "cors");
+        let with_headers = FailedRequest { needs_consent: true, ..without_headers };
         assert_eq!(failure_key(&with_headers, Some(true), Some(false)), "cors");
         assert_eq!(failure_key(&with_headers, Some(true), Some(true)), "preflight");
     }

@@ -25,7 +25,7 @@ pub enum OriginError {
     /// No scheme, or not HTTP.
     #[error("an origin starts with http:// or https://, this one with {0:?}")]
     Scheme(String),
-    /// A path, a query or anything else follows the port.
+    /// The text has a trailing part after the host and port, such as a path or a query.
     #[error("an origin ends after its host and port: remove {0:?}")]
     Tail(String),
     /// The text contains a user name or password.
@@ -51,14 +51,14 @@ impl Origin {
         if text.contains('@') {
             return Err(OriginError::User);
         }
-        let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate(text)))?;
+        let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate_for_error(text)))?;
         let is_https = match &*scheme.to_ascii_lowercase() {
             "http" => false,
             "https" => true,
-            _ => return Err(OriginError::Scheme(truncate(scheme))),
+            _ => return Err(OriginError::Scheme(truncate_for_error(scheme))),
         };
         if let Some(end) = rest.find(['/', '?', '#', '\\']) {
-            return Err(OriginError::Tail(truncate(&rest[end..])));
+            return Err(OriginError::Tail(truncate_for_error(&rest[end..])));
         }
         // The colons of an IPv6 address are inside its brackets.
         let search_start = rest.rfind(']').map_or(0, |bracket| bracket + 1);
@@ -66,15 +66,14 @@ impl Origin {
             Some(colon) => (&rest[..search_start + colon], Some(&rest[search_start + colon + 1..])),
             None => (rest, None),
         };
-        let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate(host)))?;
+        let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate_for_error(host)))?;
         let port =
-            port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate(port)))).transpose()?;
+            port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate_for_error(port)))).transpose()?;
         let default_port = if is_https { 443 } else { 80 };
         Ok(Self { is_https, host, port: port.filter(|&port| port != default_port) })
     }
 
-    /// Whether the scheme is https.
-    pub fn is_secure(&self) -> bool {
+    pub fn is_https(&self) -> bool {
         self.is_https
     }
 
@@ -129,7 +128,7 @@ fn parse_port(port: &str) -> Option<u16> {
     is_digits.then(|| port.parse().ok()).flatten().filter(|&port| port > 0)
 }
 
-fn truncate(text: &str) -> String {
+fn truncate_for_error(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
@@ -160,33 +159,33 @@ mod tests {
     #[test]
     fn invalid_origins_are_rejected() {
         use OriginError::{Empty, Host, Port, Scheme, Tail, User};
-        let text = |text: &str| text.to_owned();
+        let owned = |text: &str| text.to_owned();
         for (input, error) in [
             ("", Empty),
-            ("*", Scheme(text("*"))),
-            ("null", Scheme(text("null"))),
-            ("docs.example", Scheme(text("docs.example"))),
-            ("ftp://docs.example", Scheme(text("ftp"))),
-            ("https://docs.example/", Tail(text("/"))),
-            ("https://docs.example/ringside/", Tail(text("/ringside/"))),
-            ("https://docs.example?a", Tail(text("?a"))),
+            ("*", Scheme(owned("*"))),
+            ("null", Scheme(owned("null"))),
+            ("docs.example", Scheme(owned("docs.example"))),
+            ("ftp://docs.example", Scheme(owned("ftp"))),
+            ("https://docs.example/", Tail(owned("/"))),
+            ("https://docs.example/ringside/", Tail(owned("/ringside/"))),
+            ("https://docs.example?a", Tail(owned("?a"))),
             ("https://docs.example\\@evil.example", User),
             ("bob:secret@docs.example", User),
             ("https://bob:sec/ret@docs.example", User),
             ("https://docs.example@evil.example", User),
-            ("https://", Host(text(""))),
-            ("https://docs..example", Host(text("docs..example"))),
-            ("https://-docs.example", Host(text("-docs.example"))),
-            ("https://*.example", Host(text("*.example"))),
-            ("https://bücher.example", Host(text("bücher.example"))),
-            ("https://127.1", Host(text("127.1"))),
-            ("https://0x7f000001", Host(text("0x7f000001"))),
-            ("https://::1", Host(text(""))),
-            ("https://[::1", Host(text("["))),
-            ("https://a:", Port(text(""))),
-            ("https://a:0", Port(text("0"))),
-            ("https://a:65536", Port(text("65536"))),
-            ("https://a:+80", Port(text("+80"))),
+            ("https://", Host(owned(""))),
+            ("https://docs..example", Host(owned("docs..example"))),
+            ("https://-docs.example", Host(owned("-docs.example"))),
+            ("https://*.example", Host(owned("*.example"))),
+            ("https://bücher.example", Host(owned("bücher.example"))),
+            ("https://127.1", Host(owned("127.1"))),
+            ("https://0x7f000001", Host(owned("0x7f000001"))),
+            ("https://::1", Host(owned(""))),
+            ("https://[::1", Host(owned("["))),
+            ("https://a:", Port(owned(""))),
+            ("https://a:0", Port(owned("0"))),
+            ("https://a:65536", Port(owned("65536"))),
+            ("https://a:+80", Port(owned("+80"))),
         ] {
             assert_eq!(Origin::parse(input), Err(error), "{input}");
         }

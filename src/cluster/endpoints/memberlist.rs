@@ -14,17 +14,17 @@ use crate::base::time::WallTime;
 /// What a process knows about its gossip cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MemberlistPage {
-    /// The process's clock when it answered.
+    /// The process's clock at the time of the response.
     pub now: Option<WallTime>,
     /// Alive and suspect members including the process itself, sorted by name.
     pub members: Vec<Member>,
     /// The keys in the KV store, and how many times each has changed on this process.
     pub keys: BTreeMap<String, u64>,
-    /// The encoded size of each key in bytes, from Loki 3.7 on.
+    /// The encoded size of each key's value in bytes. Loki reports it from version 3.7 on.
     pub sizes: BTreeMap<String, u64>,
 }
 
-/// A member as another process sees it.
+/// A member of the gossip cluster, as listed in a `/memberlist` response.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct Member {
     /// The node name: by default the host name with a random suffix.
@@ -37,7 +37,8 @@ pub struct Member {
 }
 
 impl MemberlistPage {
-    /// The member that belongs to an instance: same name without the random suffix, or the IP address of `addr`.
+    /// Finds the member for a ring instance: the one whose name, without its random suffix, is `id`, or else
+    /// the one with the IP address in `addr`.
     pub fn member_of(&self, id: &str, addr: &str) -> Option<&Member> {
         let ip = addr.rsplit_once(':').map_or(addr, |(ip, _)| ip).trim_matches(['[', ']']);
         let has_matching_name = |member: &&Member| {
@@ -88,33 +89,33 @@ pub fn parse(text: &str) -> Option<MemberlistPage> {
     let page: PageJson = serde_json::from_str(text).ok()?;
     let mut members = page.sorted_members?;
     members.sort_by(|a, b| a.name.cmp(&b.name));
-    let keys = page.store.unwrap_or_default();
+    let store = page.store.unwrap_or_default();
     Some(MemberlistPage {
         now: page.now.and_then(|now| WallTime::parse_rfc3339(&now).ok()),
         members,
-        keys: keys.into_iter().map(|(key, value)| (key, value.version)).collect(),
+        keys: store.into_iter().map(|(key, value)| (key, value.version)).collect(),
         sizes: page.store_sizes.unwrap_or_default(),
     })
 }
 
-/// Parses the page's text as a browser shows it.
+/// Parses the text of the HTML page, as a browser shows it.
 fn parse_rendered(text: &str) -> Option<MemberlistPage> {
-    let (mut keys, _) = page_text::parse_table(text, "Key")?;
-    let (members, _) = page_text::parse_table(text, "Name")?;
+    let (mut key_rows, _) = page_text::parse_table(text, "Key")?;
+    let (member_rows, _) = page_text::parse_table(text, "Name")?;
     // The last row has the total size, not a key.
-    keys.retain(|row| row.get("Key").is_some_and(|key| *key != "Total:"));
+    key_rows.retain(|row| row.get("Key").is_some_and(|key| *key != "Total:"));
     let column_by_key = |column: &str| {
         let key_and_value = |row: &page_text::TableRow<'_>| {
             Some(((*row.get("Key")?).to_owned(), row.get(column)?.parse::<u64>().ok()?))
         };
-        keys.iter().filter_map(key_and_value).collect()
+        key_rows.iter().filter_map(key_and_value).collect()
     };
-    let member = |row: &page_text::TableRow<'_>| {
+    let parse_member = |row: &page_text::TableRow<'_>| {
         let (addr, port) = row.get("Address")?.rsplit_once(':')?;
         let addr = addr.trim_matches(['[', ']']).to_owned();
         Some(Member { name: (*row.get("Name")?).to_owned(), addr, port: port.parse().ok()? })
     };
-    let members = members.iter().filter_map(member).collect();
+    let members = member_rows.iter().filter_map(parse_member).collect();
     Some(MemberlistPage {
         now: page_text::parse_current_time(text),
         members,
@@ -127,7 +128,7 @@ fn parse_rendered(text: &str) -> Option<MemberlistPage> {
 mod tests {
     use super::*;
 
-    const PAGE: &str = r#"{"Now":"2026-11-22T10:11:36.605446287Z","Memberlist":{},"SortedMembers":[
+    const JSON: &str = r#"{"Now":"2026-11-22T10:11:36.605446287Z","Memberlist":{},"SortedMembers":[
         {"Name":"loki-2-1748e1f3","Addr":"127.0.0.22","Port":7946,"Meta":null,"State":0},
         {"Name":"loki-1-0259e398","Addr":"127.0.0.21","Port":7946,"Meta":null,"State":0}],
         "Store":{"collectors/ring":{"Version":12,"CodecID":"ringDesc","Deleted":false}},
@@ -135,8 +136,8 @@ mod tests {
         "ZoneAwareRouting":{"Enabled":false,"Zone":"","Role":"member"}}"#;
 
     #[test]
-    fn members_and_keys_are_read_and_members_sorted() {
-        let page = parse(PAGE).unwrap();
+    fn parses_keys_and_sorts_members() {
+        let page = parse(JSON).unwrap();
         assert_eq!(
             page.members.iter().map(|member| &*member.addr).collect::<Vec<_>>(),
             ["127.0.0.21", "127.0.0.22"]
@@ -156,23 +157,23 @@ mod tests {
             <h2>Memberlist Cluster Members</h2><table><thead><tr><th>Name</th><th>Address</th><th>State</th></tr></thead><tbody>
             <tr><td>loki-1-0259e398</td><td>127.0.0.21:7946</td><td>0</td></tr>
             <tr><td>loki-2-1748e1f3</td><td>127.0.0.22:7946</td><td>0</td></tr></tbody></table></body></html>";
-        assert_eq!(parse(html), parse(PAGE));
+        assert_eq!(parse(html), parse(JSON));
     }
 
     #[test]
     fn detects_a_process_without_memberlist() {
         assert!(
-            is_memberlist_unused("This instance doesn't use memberlist.\n") && !is_memberlist_unused(PAGE)
+            is_memberlist_unused("This instance doesn't use memberlist.\n") && !is_memberlist_unused(JSON)
         );
     }
 
     #[test]
     fn an_instance_is_found_by_its_name_or_else_its_address() {
-        let page = parse(PAGE).unwrap();
-        let name = |id, addr| page.member_of(id, addr).map(|member| &*member.name);
-        assert_eq!(name("loki-1", ""), Some("loki-1-0259e398"));
-        assert_eq!(name("ingester-9", "127.0.0.22:9095"), Some("loki-2-1748e1f3"));
-        assert_eq!(name("loki", "10.0.0.1:9095"), None, "loki-1-… is not loki's");
+        let page = parse(JSON).unwrap();
+        let member_name = |id, addr| page.member_of(id, addr).map(|member| &*member.name);
+        assert_eq!(member_name("loki-1", ""), Some("loki-1-0259e398"));
+        assert_eq!(member_name("ingester-9", "127.0.0.22:9095"), Some("loki-2-1748e1f3"));
+        assert_eq!(member_name("loki", "10.0.0.1:9095"), None, "loki-1-… is not loki's");
     }
 
     #[test]

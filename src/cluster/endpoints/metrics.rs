@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 /// The ring and gossip metrics from one process's `/metrics` response.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MetricsPage {
-    /// `ring_members` by ring and state, as counted by this process.
+    /// `ring_members`: the number of instances by ring name and state, as counted by this process.
     pub ring_members: BTreeMap<(String, String), u64>,
     /// `distributor_replication_factor`.
     pub replication_factor: Option<u64>,
     /// `memberlist_client_cluster_members_count`: the number of alive and suspect members, including this
     /// process.
     pub cluster_members: Option<u64>,
-    /// `memberlist_client_cluster_node_health_score`: 0 is healthy, up to 7.
+    /// `memberlist_client_cluster_node_health_score`: from 0 (healthy) to 7 (worst).
     pub health_score: Option<u64>,
     /// `memberlist_client_kv_store_value_tombstones` by key.
     pub tombstones: BTreeMap<String, u64>,
@@ -23,7 +23,7 @@ pub struct MetricsPage {
 
 const METRIC_PREFIXES: [&str; 3] = ["loki_", "cortex_", "tempo_"];
 
-/// The maximum length of a line that is parsed. None of the relevant metrics has longer lines.
+/// Lines with more bytes than this are skipped. None of the relevant metrics has such long lines.
 const MAX_LINE_LEN: usize = 4096;
 
 /// Parses a `/metrics` response. `None` if it has none of the relevant metrics.
@@ -32,12 +32,12 @@ pub fn parse(text: &str) -> Option<MetricsPage> {
     for line in text.lines().filter(|line| line.len() <= MAX_LINE_LEN && !line.starts_with('#')) {
         let Some((name, labels, value)) = parse_sample(line) else { continue };
         let name = METRIC_PREFIXES.iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(name);
-        let label = |wanted: &str| {
+        let label_value = |wanted: &str| {
             labels.iter().find(|(name, _)| *name == wanted).map(|(_, value)| (*value).to_owned())
         };
         match name {
             "ring_members" => {
-                if let (Some(ring), Some(state)) = (label("name"), label("state")) {
+                if let (Some(ring), Some(state)) = (label_value("name"), label_value("state")) {
                     page.ring_members.insert((ring, state), value);
                 }
             }
@@ -45,7 +45,7 @@ pub fn parse(text: &str) -> Option<MetricsPage> {
             "memberlist_client_cluster_members_count" => page.cluster_members = Some(value),
             "memberlist_client_cluster_node_health_score" => page.health_score = Some(value),
             "memberlist_client_kv_store_value_tombstones" => {
-                page.tombstones.extend(label("key").map(|key| (key, value)));
+                page.tombstones.extend(label_value("key").map(|key| (key, value)));
             }
             _ => {}
         }
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rings_and_gossip_are_found_among_other_lines() {
+    fn parses_ring_and_gossip_metrics_and_skips_other_lines() {
         let page = parse(
             "# TYPE loki_ring_members gauge\nloki_ring_members{name=\"ingester\",state=\"ACTIVE\"} 3\n\
              cortex_ring_members{name=\"ruler\",state=\"Unhealthy\"} 1e+00\ngo_goroutines 400\n\
@@ -82,8 +82,8 @@ mod tests {
              loki_memberlist_client_kv_store_value_tombstones{key=\"collectors/ring\"} 2\n",
         )
         .unwrap();
-        let members = |ring: &str, state: &str| page.ring_members[&(ring.to_owned(), state.to_owned())];
-        assert_eq!((members("ingester", "ACTIVE"), members("ruler", "Unhealthy")), (3, 1));
+        let member_count = |ring: &str, state: &str| page.ring_members[&(ring.to_owned(), state.to_owned())];
+        assert_eq!((member_count("ingester", "ACTIVE"), member_count("ruler", "Unhealthy")), (3, 1));
         assert_eq!(
             (page.replication_factor, page.cluster_members, page.health_score),
             (Some(3), Some(3), Some(0))

@@ -31,38 +31,39 @@ pub(crate) fn parse_table<'t>(text: &'t str, first_header: &str) -> Option<(Vec<
 
 /// The header line of the table whose first column is `first_header`, and the text below that line.
 pub(crate) fn find_header_line<'t>(text: &'t str, first_header: &str) -> Option<(&'t str, &'t str)> {
-    let mut start = 0;
+    let mut line_end = 0;
     text.split_inclusive('\n').find_map(|line| {
-        start += line.len();
+        line_end += line.len();
         let is_header = line.strip_prefix(first_header).is_some_and(|rest| rest.starts_with('\t'));
-        is_header.then(|| (line, &text[start..]))
+        is_header.then(|| (line, &text[line_end..]))
     })
 }
 
 /// Parses the token lists below a table. Each list is keyed by the name in its heading, such as
 /// `Instance: loki-1`; `heading_prefixes` are the texts before the name.
 pub(crate) fn parse_tokens<'t>(text: &'t str, heading_prefixes: &[&str]) -> BTreeMap<&'t str, Vec<u32>> {
-    let mut by_name = BTreeMap::<&str, Vec<u32>>::new();
-    let mut current = None;
+    let mut tokens_by_name = BTreeMap::<&str, Vec<u32>>::new();
+    let mut current_tokens = None;
     for line in text.lines().map(str::trim) {
         match heading_prefixes.iter().find_map(|prefix| line.strip_prefix(prefix)) {
-            Some(name) => current = Some(by_name.entry(name).or_default()),
+            Some(name) => current_tokens = Some(tokens_by_name.entry(name).or_default()),
             None => {
                 let numbers = line.split_whitespace().map_while(|word| word.parse::<u32>().ok());
-                current.iter_mut().for_each(|tokens| tokens.extend(numbers.clone()));
+                current_tokens.iter_mut().for_each(|tokens| tokens.extend(numbers.clone()));
             }
         }
     }
-    by_name
+    tokens_by_name
 }
 
-/// Parses the `Current time:` line: the process's clock when it answered.
+/// Parses the `Current time:` line, which has the process's clock at the time of the response.
 pub(crate) fn parse_current_time(text: &str) -> Option<WallTime> {
     text.lines().find_map(|line| parse_go_time(line.trim().strip_prefix("Current time: ")?))
 }
 
-/// Parses a time in Go's format, as in older versions of the page: `2021-03-01 10:00:00.5 +0000 UTC`. A time
-/// with only a zone name is accepted for UTC and GMT, since the offset of other names is unknown.
+/// Parses a time in Go's default format, which older status pages use: `2021-03-01 10:00:00.5 +0000 UTC`. A
+/// zone name without a numeric offset is only accepted if it is UTC or GMT, since the offsets of other zones
+/// are unknown.
 pub(crate) fn parse_go_time(text: &str) -> Option<WallTime> {
     let mut fields = text.split_whitespace();
     let (date, time, offset) = (fields.next()?, fields.next()?, fields.next()?);
@@ -96,16 +97,16 @@ fn push_unescaped(text: &mut String, word: &str) {
     let mut parts = word.split('&');
     text.push_str(parts.next().unwrap_or_default());
     for part in parts {
-        let (name, rest) = part.split_once(';').unwrap_or(("", part));
-        let decoded = match name {
+        let (entity, rest) = part.split_once(';').unwrap_or(("", part));
+        let decoded = match entity {
             "amp" => Some('&'),
             "lt" => Some('<'),
             "gt" => Some('>'),
-            _ => name.strip_prefix('#').and_then(|code| char::from_u32(code.parse().ok()?)),
+            _ => entity.strip_prefix('#').and_then(|code| char::from_u32(code.parse().ok()?)),
         };
         match decoded {
             Some(c) => text.extend([c]),
-            None => text.extend(["&", name, if name.is_empty() { "" } else { ";" }]),
+            None => text.extend(["&", entity, if entity.is_empty() { "" } else { ";" }]),
         }
         text.push_str(rest);
     }

@@ -1,8 +1,8 @@
-//! Parses the `/partition-ring` page, which only exists with Kafka: the partitions, and the ingesters that
-//! read them.
+//! Parses the response of `/partition-ring`: the partitions, and the ingesters that consume them. The
+//! endpoint only exists when Loki uses Kafka.
 //!
-//! Models dskit ring/partition_ring_http.go. Also accepts the page as a browser shows it, and the value from
-//! `/memberlist?viewKey=collectors/ingester-partitions-key&format=json`.
+//! Models dskit ring/partition_ring_http.go. Also accepts the HTML page as a browser shows it, and the value
+//! from `/memberlist?viewKey=collectors/ingester-partitions-key&format=json`.
 
 use std::collections::BTreeMap;
 
@@ -27,10 +27,11 @@ pub fn parse(text: &str) -> Option<Vec<Partition>> {
 /// Like `parse`, but returns the error if the response is invalid. `None` if the text is something else.
 pub fn try_parse(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
     let result = if text.starts_with('{') {
-        // A quick check, so that large rings are not parsed twice.
-        let start = text.get(..64).unwrap_or(text);
-        let (_, after) = start.split_once("\"partitions\"")?;
-        let parsed = if after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
+        // Look for the `partitions` key near the start first, so that a large `/ring` response isn't parsed
+        // here and then again by its own parser.
+        let prefix = text.get(..64).unwrap_or(text);
+        let (_, after_key) = prefix.split_once("\"partitions\"")?;
+        let parsed = if after_key.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
             json::parse::<StoredRing>(text).map(StoredRing::into_partitions)
         } else {
             json::parse::<PageJson>(text).map(|page| page.partitions.0)
@@ -65,7 +66,7 @@ impl<'de> Deserialize<'de> for UniquePartitions {
     }
 }
 
-/// A partition in the page's JSON.
+/// A partition in the JSON response of `/partition-ring`.
 #[derive(Deserialize)]
 struct PartitionJson {
     id: i32,
@@ -99,7 +100,7 @@ impl<'de> Deserialize<'de> for Partition {
 }
 
 impl Serialize for Partition {
-    /// Serializes in the page's format.
+    /// Serializes in the JSON format of `/partition-ring`.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         #[derive(Serialize)]
         struct PartitionOutput<'p> {
@@ -212,11 +213,12 @@ impl StoredRing {
     }
 }
 
-/// Parses the page's text as a browser shows it. Each owner is on its own line.
+/// Parses the text of the HTML page, as a browser shows it. Each owner is on its own line, so a table row can
+/// span several lines.
 fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
     let (headers, rest) = page_text::find_header_line(text, "Partition ID")?;
     let headers: Vec<_> = headers.split('\t').map(str::trim).collect();
-    let tokens = page_text::parse_tokens(rest, &["Partition: ", "Instance: "]);
+    let tokens_by_id = page_text::parse_tokens(rest, &["Partition: ", "Instance: "]);
     let starts_row = |line: &str| {
         let mut cells = line.split('\t').map(str::trim);
         let is_number = cells.next().is_some_and(|id| id.parse::<i32>().is_ok());
@@ -241,7 +243,7 @@ fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
             // A locked partition shows the button that unlocks it.
             state_change_locked: row.contains("Unlock State Change"),
             owner_ids: Some(owners).filter(|owners| !owners.is_empty()),
-            tokens: tokens.get(cell("Partition ID")).cloned().unwrap_or_default().into(),
+            tokens: tokens_by_id.get(cell("Partition ID")).cloned().unwrap_or_default().into(),
         })
     };
     Some(rows.iter().filter_map(parse_row).collect())
@@ -251,7 +253,7 @@ fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
 mod tests {
     use super::*;
 
-    // Invented, in the format of dskit's page; tokens are cut to the first three.
+    // Synthetic data in the format of dskit's response. Each token list is truncated to three tokens.
     const JSON: &str = r#"{"partitions":[
         {"id":0,"corrupted":false,"state":2,"state_timestamp":"2026-08-20T06:00:13Z","state_change_locked":false,
          "owner_ids":["ingester-zone-a-0","ingester-zone-b-0"],"tokens":[0,8388608,16777216]},
@@ -307,7 +309,7 @@ mod tests {
             ]
         );
         assert_eq!(parse(TEXT).as_ref(), Some(&partitions));
-        let value = r#"{"partitions":{
+        let stored_value = r#"{"partitions":{
             "0":{"tokens":[0,8388608,16777216],"state":2,"stateTimestamp":1787205613},
             "1":{"tokens":[4194304,12582912,20971520],"state":1,"stateTimestamp":1787391002,"id":1},
             "2":{"tokens":[2146085552,2150279856,2154474160],"state":3,"stateTimestamp":1787386540,"id":2,"stateChangeLocked":true},
@@ -315,7 +317,7 @@ mod tests {
             "owners":{"ingester-zone-a-0":{"state":1},"ingester-zone-a-1":{"ownedPartition":1,"state":1},
             "ingester-zone-a-2":{"ownedPartition":2,"state":2},"ingester-zone-a-7":{"ownedPartition":7,"state":1},
             "ingester-zone-b-0":{"state":1}}}"#;
-        assert_eq!(parse(value), Some(partitions));
+        assert_eq!(parse(stored_value), Some(partitions));
     }
 
     #[test]

@@ -1,12 +1,11 @@
-//! The HTTP paths of Loki's status endpoints.
+//! The HTTP paths of Loki's status endpoints, and the query parameters that each one allows.
 //!
-//! There are two lists: ring endpoints and others. Everything that proxies requests for a browser (the relay
-//! and the gateway configurations) only allows these paths. Paths are compared exactly as sent, so no other
-//! spelling gets through.
+//! Everything that proxies requests for a browser (the relay and the gateway configurations) only allows
+//! these paths. Paths are compared exactly as sent, without normalization, so no other spelling gets through.
 
 /// A status endpoint of a Loki process, requested with GET.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RingPath {
+pub struct EndpointPath {
     /// The path without a prefix from `server.http_path_prefix`.
     pub path: &'static str,
     /// The components that serve the endpoint.
@@ -16,7 +15,7 @@ pub struct RingPath {
 }
 
 /// The ring endpoints. A process can serve several; each shows that process's copy of a ring.
-pub const RING_PATHS: &[RingPath] = &[
+pub const RING_PATHS: &[EndpointPath] = &[
     endpoint(
         "/ring",
         "distributors, ingesters, queriers, rulers, all",
@@ -65,22 +64,22 @@ pub const RING_PATHS: &[RingPath] = &[
 ];
 
 /// The memberlist endpoint, which every process serves.
-pub const MEMBERLIST: RingPath = endpoint(
+pub const MEMBERLIST: EndpointPath = endpoint(
     "/memberlist",
     "all",
     "the members; with viewKey also the raw value of a key, including tombstones",
 );
 
-/// Other endpoints about the state of a process.
-pub const PROCESS_PATHS: &[RingPath] = &[
+/// The endpoints that report on a process itself: its metrics and its readiness.
+pub const PROCESS_PATHS: &[EndpointPath] = &[
     endpoint("/metrics", "all", "all metrics, including those of rings and memberlist"),
     endpoint("/ready", "all", "whether the process is ready, and why not"),
 ];
 
-/// The longest query string that any endpoint needs, in bytes.
+/// The maximum length of a query string in bytes. No endpoint needs a longer one.
 pub const MAX_QUERY_BYTES: usize = 512;
 
-/// Why a query is not forwarded.
+/// Why a query string is rejected instead of proxied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum QueryError {
     /// Longer than [`MAX_QUERY_BYTES`].
@@ -99,21 +98,21 @@ pub enum QueryError {
 }
 
 /// All endpoints: the ring endpoints, `/memberlist`, then the others.
-pub fn all() -> impl Iterator<Item = &'static RingPath> {
+pub fn all() -> impl Iterator<Item = &'static EndpointPath> {
     rings_and_memberlist().chain(PROCESS_PATHS)
 }
 
-/// The ring endpoints and `/memberlist`. These are the ones that a gateway exposes to another origin.
-pub fn rings_and_memberlist() -> impl Iterator<Item = &'static RingPath> {
+/// The ring endpoints and `/memberlist`. A gateway allows cross-origin requests to these endpoints.
+pub fn rings_and_memberlist() -> impl Iterator<Item = &'static EndpointPath> {
     RING_PATHS.iter().chain([&MEMBERLIST])
 }
 
 /// The endpoint with exactly this path.
-pub fn find(path: &str) -> Option<&'static RingPath> {
+pub fn find(path: &str) -> Option<&'static EndpointPath> {
     all().find(|endpoint| endpoint.path == path)
 }
 
-impl RingPath {
+impl EndpointPath {
     /// The allowed query parameters, which only change how the response looks. This is an allowlist because
     /// `/memberlist` also accepts `deleteMessages`, which has side effects.
     pub fn allowed_parameters(&self) -> &'static [&'static str] {
@@ -124,13 +123,14 @@ impl RingPath {
         }
     }
 
-    /// Checks that a query, without its question mark, has no side effects.
+    /// Checks that a query string, without its leading `?`, isn't too long and has only allowed parameters.
     pub fn check_query(&self, query: &str) -> Result<(), QueryError> {
         if query.len() > MAX_QUERY_BYTES {
             return Err(QueryError::TooLong(query.len()));
         }
         let allowed = self.allowed_parameters();
-        // A server that treats semicolons as separators must not find another parameter there.
+        // Also split at semicolons: some servers treat them as separators, so they could hide a forbidden
+        // parameter.
         for pair in query.split(['&', ';']).filter(|pair| !pair.is_empty()) {
             let name = pair.split_once('=').map_or(pair, |(name, _)| name);
             if !allowed.contains(&name) {
@@ -146,8 +146,8 @@ fn format_allowed(allowed: &[&str]) -> String {
     if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") }
 }
 
-const fn endpoint(path: &'static str, served_by: &'static str, note: &'static str) -> RingPath {
-    RingPath { path, served_by, note }
+const fn endpoint(path: &'static str, served_by: &'static str, note: &'static str) -> EndpointPath {
+    EndpointPath { path, served_by, note }
 }
 
 #[cfg(test)]

@@ -12,12 +12,12 @@ pub enum Readiness {
     Stopping,
 }
 
-/// How the response begins while a process waits for its ring.
+/// The prefixes of the response while a process is waiting for its ring.
 const NOT_READY_PREFIXES: [&str; 3] =
     ["Ingester not ready: ", "Pattern Ingester not ready: ", "Query Frontend not ready: "];
 
-/// Whether the response names an instance that keeps the process from becoming ready. The catalogue of log
-/// messages explains such responses.
+/// Whether the response names an instance that keeps the process from becoming ready. Such a response can be
+/// looked up in the catalogue of log messages.
 pub fn names_blocking_instance(body: &str) -> bool {
     body.contains(" not ready: instance ")
 }

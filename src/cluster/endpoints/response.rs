@@ -1,5 +1,5 @@
-//! Parses a saved HTTP response: the body alone, with the headers that `curl -i` shows, with the request
-//! before it, or as copied from a terminal.
+//! Parses a saved HTTP response. The text may be the body alone, include the headers (as from `curl -i`) or
+//! the request, or be copied from a terminal along with the shell prompt.
 
 use memchr::{memchr, memchr_iter};
 use serde::de::IgnoredAny;
@@ -8,7 +8,7 @@ use serde_json::Deserializer;
 use crate::base::time::WallTime;
 
 /// Splits a text into the responses that were saved or pasted one after the other: `curl -i` output, JSON
-/// documents, metrics, and anything that has a heading with a name.
+/// documents, metrics, and sections under a heading such as `==> loki-1 <==`.
 pub fn split_responses(text: &str) -> impl Iterator<Item = &str> {
     let (mut start, mut heading_offset) = (0, 0);
     std::iter::from_fn(move || {
@@ -18,32 +18,33 @@ pub fn split_responses(text: &str) -> impl Iterator<Item = &str> {
         // The next heading's offset is cached, because there may be thousands of documents between two
         // headings.
         if heading_offset <= start || text[start..heading_offset].trim_start().is_empty() {
-            heading_offset = next_heading(text, start);
+            heading_offset = next_heading_offset(text, start);
         }
-        let end = end_of_document(&text[start..heading_offset]).map_or(heading_offset, |end| start + end);
+        let end = next_response_offset(&text[start..heading_offset]).map_or(heading_offset, |end| start + end);
         let response = &text[start..end];
         start = end;
         Some(response)
     })
 }
 
-/// The offset of the next heading, or of the end of the text.
-fn next_heading(text: &str, start: usize) -> usize {
+/// The offset of the next line after `start` that begins a response (`==> `, `### request` or an HTTP status
+/// line), or the length of the text if there is none.
+fn next_heading_offset(text: &str, start: usize) -> usize {
     let is_heading = |offset: &usize| {
         let (before, rest) = (&text[start..*offset], &text[*offset..]);
         // A status line directly after a `### response` marker belongs to the request above, and isn't a
         // heading.
         let starts_own_response =
             || !before.trim_end().rsplit('\n').next().unwrap_or_default().starts_with('#');
-        let is_named = rest.starts_with("==> ") || rest.starts_with("### request");
-        (is_named || rest.starts_with("HTTP/") && starts_own_response()) && !before.trim_start().is_empty()
+        let has_marker = rest.starts_with("==> ") || rest.starts_with("### request");
+        (has_marker || rest.starts_with("HTTP/") && starts_own_response()) && !before.trim_start().is_empty()
     };
     let line_starts = memchr_iter(b'\n', &text.as_bytes()[start..]).map(|offset| start + offset + 1);
     line_starts.into_iter().find(is_heading).unwrap_or(text.len())
 }
 
 /// The offset at which the next response starts after a JSON document; `None` if no other response follows.
-fn end_of_document(text: &str) -> Option<usize> {
+fn next_response_offset(text: &str) -> Option<usize> {
     let mut offset = 0;
     loop {
         let start = offset + memchr(b'{', &text.as_bytes()[offset..])?;
@@ -111,7 +112,7 @@ impl<'t> SavedResponse<'t> {
 
     /// The server's clock, from the `Date` header.
     pub fn date(&self) -> Option<WallTime> {
-        self.headers.lines().find_map(|line| WallTime::parse_http(line.strip_prefix("Date: ")?.trim()))
+        self.headers.lines().find_map(|line| WallTime::parse_http_date(line.strip_prefix("Date: ")?.trim()))
     }
 
     /// Whether the status is 200, or there is no status line.
@@ -120,8 +121,8 @@ impl<'t> SavedResponse<'t> {
     }
 }
 
-/// Splits off a first line that has only a name, and returns the name and the rest. Users often write
-/// `== loki-1 ==` or just `loki-1` before a pasted response.
+/// Splits off the first line if it is a heading that names the source, and returns the name and the remaining
+/// text. Users often write `== loki-1 ==` or just `loki-1` before a pasted response.
 fn split_heading(text: &str) -> Option<(&str, &str)> {
     let (line, rest) = text.split_once('\n').unwrap_or((text, ""));
     let name = line.trim_matches(|c: char| c.is_whitespace() || "=#<>-*:".contains(c));
@@ -134,7 +135,7 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
     (is_name && is_heading).then_some((name, rest))
 }
 
-/// How kubectl's message begins when the Kubernetes API server returns an error.
+/// The prefix of kubectl's message when the Kubernetes API server returns an error.
 pub const KUBECTL_ERROR_PREFIX: &str = "Error from server";
 
 /// Removes the command before a JSON response and the shell prompt after it, as copied from a terminal.
@@ -143,13 +144,13 @@ fn strip_prompt(text: &str) -> &str {
         return text;
     }
     let start = if text.starts_with('{') { Some(0) } else { text.find("\n{").map(|offset| offset + 1) };
-    let Some(page) = start.map(|start| &text[start..]) else { return text };
-    let mut documents = Deserializer::from_str(page).into_iter::<IgnoredAny>();
+    let Some(json_text) = start.map(|start| &text[start..]) else { return text };
+    let mut documents = Deserializer::from_str(json_text).into_iter::<IgnoredAny>();
     match documents.next() {
-        Some(Ok(_)) if !page[documents.byte_offset()..].trim().contains('\n') => {
-            &page[..documents.byte_offset()]
+        Some(Ok(_)) if !json_text[documents.byte_offset()..].trim().contains('\n') => {
+            &json_text[..documents.byte_offset()]
         }
-        Some(Err(error)) if error.is_eof() => page,
+        Some(Err(error)) if error.is_eof() => json_text,
         _ => text,
     }
 }
@@ -165,8 +166,8 @@ mod tests {
         assert_eq!(count(with_request), 1);
         assert_eq!(count(&with_request.repeat(3)), 3);
         let curl = "HTTP/1.1 200 OK\r\nDate: x\r\n\r\n{\"a\":{\"b\":1}}";
-        let ready = "HTTP/1.1 503 Service Unavailable\r\n\r\nIngester not ready: x\n";
-        assert_eq!(split_responses(&format!("{curl}{ready}{curl}")).collect::<Vec<_>>(), [curl, ready, curl]);
+        let not_ready = "HTTP/1.1 503 Service Unavailable\r\n\r\nIngester not ready: x\n";
+        assert_eq!(split_responses(&format!("{curl}{not_ready}{curl}")).collect::<Vec<_>>(), [curl, not_ready, curl]);
         assert_eq!(
             split_responses("{\"a\":[{},{}]}\n{\"b\":1}# HELP x\nx{a=\"b\"} 1\n# HELP y\n")
                 .collect::<Vec<_>>()
@@ -198,8 +199,8 @@ mod tests {
         let named = SavedResponse::parse("==> loki-1 <==\n{\"a\":1}\nme@host:~$ ");
         assert_eq!((named.name, named.body, named.is_ok()), (Some("loki-1"), "{\"a\":1}", true));
         for heading in ["== loki-1 ==", "# loki-1", "loki-1:", "--- loki-1"] {
-            let pages = format!("{heading}\n{{\"a\":1}}{heading}\n{{\"a\":2}}\n");
-            let names: Vec<_> = split_responses(&pages).map(|page| SavedResponse::parse(page).name).collect();
+            let responses = format!("{heading}\n{{\"a\":1}}{heading}\n{{\"a\":2}}\n");
+            let names: Vec<_> = split_responses(&responses).map(|response| SavedResponse::parse(response).name).collect();
             assert_eq!(names, [Some("loki-1"); 2], "{heading}");
         }
         let failed = SavedResponse::parse(

@@ -27,7 +27,7 @@ pub enum ChangeKind {
     Joined(DisplayedState),
     /// The instance was removed from the ring. Holds its last state.
     Left(DisplayedState),
-    /// The state on the ring page changed.
+    /// The state that `/ring` shows changed.
     State {
         from: DisplayedState,
         to: DisplayedState,
@@ -50,13 +50,14 @@ pub enum ChangeKind {
         from: Arc<str>,
         to: Arc<str>,
     },
-    /// The registration time changed, so the instance has registered again.
+    /// The instance registered again: its registration time changed.
     Registered,
     /// The read-only flag changed to this value.
     ReadOnly(bool),
     /// A heartbeat arrived after a gap of this length.
     HeartbeatGap(Duration),
-    /// The heartbeat went back in time. That only happens if another process answered the request.
+    /// The heartbeat is older than in the previous frame, by this much. That only happens if another process
+    /// answered the request.
     HeartbeatBack(Duration),
 }
 
@@ -108,35 +109,35 @@ impl fmt::Display for ChangeKind {
 /// the previous one is not a change.
 pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Duration) -> Vec<InstanceChange> {
     let mut changes = Vec::new();
-    let (before, after) = (old.roster.entries(), new.roster.entries());
-    let (mut i, mut j) = (0, 0);
+    let (old_entries, new_entries) = (old.roster.entries(), new.roster.entries());
+    let (mut old_index, mut new_index) = (0, 0);
     let mut push = |id: &Arc<str>, kind: ChangeKind| {
         changes.push(InstanceChange { at: new.at, id: Arc::clone(id), what: kind })
     };
-    while i < before.len() || j < after.len() {
-        let order = match (before.get(i), after.get(j)) {
+    while old_index < old_entries.len() || new_index < new_entries.len() {
+        let order = match (old_entries.get(old_index), new_entries.get(new_index)) {
             (Some(a), Some(b)) => a.id.cmp(&b.id),
             (Some(_), None) => Ordering::Less,
             (None, _) => Ordering::Greater,
         };
         match order {
             Ordering::Less => {
-                push(&before[i].id, ChangeKind::Left(old.state(i)));
-                i += 1;
+                push(&old_entries[old_index].id, ChangeKind::Left(old.state(old_index)));
+                old_index += 1;
             }
             Ordering::Greater => {
-                push(&after[j].id, ChangeKind::Joined(new.state(j)));
-                j += 1;
+                push(&new_entries[new_index].id, ChangeKind::Joined(new.state(new_index)));
+                new_index += 1;
             }
             Ordering::Equal => {
-                diff_entry(&before[i], &after[j], |kind| push(&after[j].id, kind));
-                if let Some(kind) = heartbeat_change(old.heartbeat(i), new.heartbeat(j), max_heartbeat_gap) {
-                    push(&after[j].id, kind);
+                diff_entry(&old_entries[old_index], &new_entries[new_index], |kind| push(&new_entries[new_index].id, kind));
+                if let Some(kind) = heartbeat_change(old.heartbeat(old_index), new.heartbeat(new_index), max_heartbeat_gap) {
+                    push(&new_entries[new_index].id, kind);
                 }
-                if old.state(i) != new.state(j) {
-                    push(&after[j].id, ChangeKind::State { from: old.state(i), to: new.state(j) });
+                if old.state(old_index) != new.state(new_index) {
+                    push(&new_entries[new_index].id, ChangeKind::State { from: old.state(old_index), to: new.state(new_index) });
                 }
-                (i, j) = (i + 1, j + 1);
+                (old_index, new_index) = (old_index + 1, new_index + 1);
             }
         }
     }
@@ -145,8 +146,8 @@ pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Dura
 
 fn diff_entry(old: &RosterEntry, new: &RosterEntry, mut push: impl FnMut(ChangeKind)) {
     if !old.tokens.shares_storage(&new.tokens) && old.tokens != new.tokens {
-        let kept = new.tokens.iter().filter(|token| old.tokens.binary_search(token).is_ok()).count();
-        push(ChangeKind::Tokens { from: old.tokens.len(), to: new.tokens.len(), kept });
+        let kept_count = new.tokens.iter().filter(|token| old.tokens.binary_search(token).is_ok()).count();
+        push(ChangeKind::Tokens { from: old.tokens.len(), to: new.tokens.len(), kept: kept_count });
     }
     if old.addr != new.addr {
         push(ChangeKind::Address { from: Arc::clone(&old.addr), to: Arc::clone(&new.addr) });
@@ -166,10 +167,10 @@ fn heartbeat_change(old: i64, new: i64, max_gap: Duration) -> Option<ChangeKind>
     if old == 0 || new == 0 {
         return None;
     }
-    let seconds = |delta: i64| Duration::from_secs(delta.unsigned_abs());
+    let abs_duration = |delta: i64| Duration::from_secs(delta.unsigned_abs());
     match new.saturating_sub(old) {
-        delta if delta < 0 => Some(ChangeKind::HeartbeatBack(seconds(delta))),
-        delta if seconds(delta) > max_gap => Some(ChangeKind::HeartbeatGap(seconds(delta))),
+        delta if delta < 0 => Some(ChangeKind::HeartbeatBack(abs_duration(delta))),
+        delta if abs_duration(delta) > max_gap => Some(ChangeKind::HeartbeatGap(abs_duration(delta))),
         _ => None,
     }
 }

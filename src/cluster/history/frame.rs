@@ -39,48 +39,48 @@ impl Roster {
         self.0.binary_search_by(|entry| (*entry.id).cmp(id)).ok()
     }
 
-    /// Approximate memory use, excluding the tokens shared with `other`.
+    /// Approximate memory use in bytes, excluding the tokens shared with `other`.
     pub(super) fn unshared_bytes(&self, other: Option<&Self>) -> usize {
         let is_shared = |entry: &RosterEntry| {
             let counterpart = other.and_then(|other| Some(&other.0[other.index_of(&entry.id)?]));
             counterpart.is_some_and(|other| other.tokens.shares_storage(&entry.tokens))
         };
-        let bytes = |entry: &RosterEntry| {
+        let entry_bytes = |entry: &RosterEntry| {
             size_of::<RosterEntry>() + if is_shared(entry) { 0 } else { entry.tokens.len() * 4 + 96 }
         };
-        self.0.iter().map(bytes).sum()
+        self.0.iter().map(entry_bytes).sum()
     }
 }
 
 /// A source's copy of the ring at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RingFrame {
-    /// When the page was received, by the local clock.
+    /// When the response was received, by the local clock.
     pub at: WallTime,
-    /// The server's clock, if the page has it.
+    /// The server's clock, if the response includes it.
     pub server_now: Option<WallTime>,
     /// The instances in the ring.
     pub roster: Arc<Roster>,
-    /// States on the page, in the order of the roster.
+    /// The states that the response reports, in the order of the roster.
     pub(super) states: Box<[DisplayedState]>,
     /// Last heartbeats in Unix seconds, in the order of the roster.
     pub(super) heartbeats: Box<[i64]>,
 }
 
 impl RingFrame {
-    /// Builds a frame from a page. The frame shares the `previous` roster if nothing changed, and otherwise
-    /// at least the unchanged tokens.
+    /// Builds a frame from a ring response. The frame shares the `previous` roster if nothing changed, and
+    /// otherwise at least the unchanged tokens.
     pub fn new(at: WallTime, page: &RingPage, previous: Option<&Arc<Roster>>) -> Self {
         let instances = &page.desc.ingesters;
         let states = instances.keys().map(|id| page.shown_state(id));
         let heartbeats = instances.values().map(|instance| instance.timestamp);
         let (states, heartbeats) = (states.collect(), heartbeats.collect());
-        let unchanged = previous.filter(|previous| {
+        let unchanged_roster = previous.filter(|previous| {
             let entries = previous.0.iter().zip(instances.iter());
             previous.0.len() == instances.len()
                 && entries.into_iter().all(|(entry, (id, instance))| entry.matches(id, instance))
         });
-        let roster = match unchanged {
+        let roster = match unchanged_roster {
             Some(roster) => Arc::clone(roster),
             None => Arc::new(Roster(
                 instances.iter().map(|(id, instance)| build_entry(id, instance, previous)).collect(),
@@ -107,7 +107,7 @@ impl RingFrame {
         })
     }
 
-    /// The state on the page for the roster entry at `index`.
+    /// The state that the response reports for the roster entry at `index`.
     pub fn state(&self, index: usize) -> DisplayedState {
         self.states[index]
     }
@@ -117,12 +117,12 @@ impl RingFrame {
         self.heartbeats[index]
     }
 
-    /// The server's clock, or the local one if the page does not have it.
+    /// The server's clock, or the local clock if the response didn't include the server's.
     pub fn now(&self) -> WallTime {
         self.server_now.unwrap_or(self.at)
     }
 
-    /// Rebuilds the page that this frame was made from, without tombstones.
+    /// Rebuilds the `RingPage` that this frame was made from, without tombstones.
     pub fn to_page(&self) -> RingPage {
         let mut reported = BTreeMap::new();
         let instances = self.roster.0.iter().enumerate().map(|(index, entry)| {
@@ -152,7 +152,7 @@ impl RingFrame {
 
 fn build_entry(id: &Arc<str>, instance: &InstanceDesc, previous: Option<&Arc<Roster>>) -> RosterEntry {
     let old = previous.and_then(|previous| Some(&previous.0[previous.index_of(id)?]));
-    let reuse = |text: &Arc<str>, old: Option<&Arc<str>>| match old {
+    let reuse_if_equal = |text: &Arc<str>, old: Option<&Arc<str>>| match old {
         Some(old) if old == text => Arc::clone(old),
         _ => Arc::clone(text),
     };
@@ -161,9 +161,9 @@ fn build_entry(id: &Arc<str>, instance: &InstanceDesc, previous: Option<&Arc<Ros
         _ => instance.tokens.clone(),
     };
     RosterEntry {
-        id: reuse(id, old.map(|old| &old.id)),
-        addr: reuse(&instance.addr, old.map(|old| &old.addr)),
-        zone: reuse(&instance.zone, old.map(|old| &old.zone)),
+        id: reuse_if_equal(id, old.map(|old| &old.id)),
+        addr: reuse_if_equal(&instance.addr, old.map(|old| &old.addr)),
+        zone: reuse_if_equal(&instance.zone, old.map(|old| &old.zone)),
         tokens,
         registered_timestamp: instance.registered_timestamp,
         read_only: instance.read_only,

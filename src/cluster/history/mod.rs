@@ -1,8 +1,8 @@
 //! The history of one source's copy of a ring: one frame for each response, and the changes between frames.
 //!
-//! A frame shares everything but states and heartbeats with the previous one, so a ring of 1,000 instances
-//! costs nine bytes per instance and poll, rather than all its tokens. Memory is limited: when the limit is
-//! reached, every other frame of the older half is dropped. Changes are kept longer than frames.
+//! A frame shares everything but states and heartbeats with the previous one, so each poll costs nine bytes
+//! per instance instead of a copy of all tokens. When the memory limit is reached, every second frame in the
+//! older half of the history is dropped. Changes are kept longer than frames.
 
 mod change;
 mod frame;
@@ -18,8 +18,9 @@ use super::endpoints::ring::RingPage;
 use crate::base::time::WallTime;
 
 /// Memory limit for one source's frames and rosters.
-const MAX_BYTES: usize = 48 << 20;
-/// The maximum number of changes, and of failures, that are kept. Beyond it, the oldest are dropped.
+const MAX_HISTORY_BYTES: usize = 48 << 20;
+/// The maximum number of changes that are kept; the oldest are dropped first. The same limit applies to
+/// failed polls.
 const MAX_CHANGES: usize = 20_000;
 /// This many frames are always kept, even above the memory limit.
 const MIN_FRAMES: usize = 8;
@@ -35,7 +36,7 @@ pub struct FailedPoll {
     pub why: Arc<str>,
 }
 
-/// The recorded responses, changes and failed requests of one source.
+/// The recorded responses, changes and failed requests of one source (a polled endpoint).
 #[derive(Debug, Clone, Default)]
 pub struct SourceHistory {
     frames: VecDeque<RingFrame>,
@@ -43,29 +44,29 @@ pub struct SourceHistory {
     failures: VecDeque<FailedPoll>,
     /// Total number of frames, including dropped ones.
     recorded_count: u64,
-    dropped_changes: u64,
+    dropped_change_count: u64,
 }
 
 impl SourceHistory {
-    /// Adds a response received at `at`. A time before the previous frame's is raised to that time. Returns
-    /// the number of new changes; see [`Self::changes`].
+    /// Adds a response received at `at`, and returns the number of new changes; see [`Self::changes`]. `at`
+    /// is clamped so that it is never before the previous frame's time.
     ///
-    /// `max_heartbeat_gap` is how long a heartbeat may be missing before its return counts as a change.
+    /// A new heartbeat counts as a change if it is more than `max_heartbeat_gap` after the previous one.
     pub fn record(&mut self, at: WallTime, page: &RingPage, max_heartbeat_gap: Duration) -> usize {
         let at = self.frames.back().map_or(at, |last| at.max(last.at));
         let frame = RingFrame::new(at, page, self.frames.back().map(|last| &last.roster));
         let changes =
             self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, max_heartbeat_gap));
-        let count = changes.len();
+        let change_count = changes.len();
         self.changes.extend(changes);
         self.frames.push_back(frame);
         self.recorded_count += 1;
         while self.changes.len() > MAX_CHANGES {
             self.changes.pop_front();
-            self.dropped_changes += 1;
+            self.dropped_change_count += 1;
         }
         self.downsample();
-        count
+        change_count
     }
 
     /// Records a request that returned no ring. If the previous request failed for the same reason, its entry
@@ -101,21 +102,20 @@ impl SourceHistory {
         self.failures.iter()
     }
 
-    pub fn latest(&self) -> Option<&RingFrame> {
+    pub fn latest_frame(&self) -> Option<&RingFrame> {
         self.frames.back()
     }
 
     /// When the source was last polled, whether or not it answered.
     pub fn last_poll_at(&self) -> Option<WallTime> {
-        let failure = self.failures.back().map(|failure| failure.until);
-        self.latest().map(|frame| frame.at).max(failure)
+        let last_failure_at = self.failures.back().map(|failure| failure.until);
+        self.latest_frame().map(|frame| frame.at).max(last_failure_at)
     }
 
-    /// The frame that was current at an instant. For an instant before the first frame, returns the first
-    /// frame.
+    /// The frame that was current at `at`, or the first frame if `at` is earlier than all frames.
     pub fn frame_at(&self, at: WallTime) -> Option<&RingFrame> {
-        let next = self.frames.partition_point(|frame| frame.at <= at);
-        self.frames.get(next.saturating_sub(1))
+        let next_index = self.frames.partition_point(|frame| frame.at <= at);
+        self.frames.get(next_index.saturating_sub(1))
     }
 
     /// The failure that was current at `at`: the latest one, unless a frame has arrived since.
@@ -131,19 +131,19 @@ impl SourceHistory {
     }
 
     pub fn dropped_change_count(&self) -> u64 {
-        self.dropped_changes
+        self.dropped_change_count
     }
 
     /// Approximate memory use.
     pub fn memory_bytes(&self) -> usize {
         let mut bytes = 0;
-        let mut last: Option<&Arc<Roster>> = None;
+        let mut previous_roster: Option<&Arc<Roster>> = None;
         for frame in &self.frames {
             bytes += frame.own_bytes();
-            if last.is_none_or(|last| !Arc::ptr_eq(last, &frame.roster)) {
-                bytes += frame.roster.unshared_bytes(last.map(|last| &**last));
+            if previous_roster.is_none_or(|previous| !Arc::ptr_eq(previous, &frame.roster)) {
+                bytes += frame.roster.unshared_bytes(previous_roster.map(|previous| &**previous));
             }
-            last = Some(&frame.roster);
+            previous_roster = Some(&frame.roster);
         }
         bytes
     }
@@ -155,7 +155,7 @@ impl SourceHistory {
         if !self.recorded_count.is_multiple_of(16) {
             return;
         }
-        while self.frames.len() > MIN_FRAMES && self.memory_bytes() > MAX_BYTES {
+        while self.frames.len() > MIN_FRAMES && self.memory_bytes() > MAX_HISTORY_BYTES {
             let older_count = self.frames.len() / 2;
             let mut position = 0;
             self.frames.retain(|_| {
@@ -179,7 +179,7 @@ impl SourceHistory {
         history.frames = frames.into();
         while history.changes.len() > MAX_CHANGES {
             history.changes.pop_front();
-            history.dropped_changes += 1;
+            history.dropped_change_count += 1;
         }
         history
     }

@@ -7,12 +7,12 @@ use crate::dskit::ring::DisplayedState;
 const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 
 fn ring_page(now: i64, entries: &[(&str, &str, i64, &[u32])]) -> RingPage {
-    let shard = |(id, state, heartbeat, tokens): &(&str, &str, i64, &[u32])| {
+    let shard_json = |(id, state, heartbeat, tokens): &(&str, &str, i64, &[u32])| {
         format!(
             r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":{tokens:?},"address":"{id}:1"}}"#
         )
     };
-    let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
+    let shards = entries.iter().map(shard_json).collect::<Vec<_>>().join(",");
     ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap()
 }
 
@@ -77,9 +77,9 @@ fn frame_at_returns_the_frame_that_was_current() {
     let mut history = SourceHistory::default();
     history.record(at_secs(100), &ring_page(100, &[("a", "ACTIVE", 99, &[1])]), MAX_HEARTBEAT_GAP);
     history.record(at_secs(110), &ring_page(110, &[("a", "LEAVING", 109, &[1])]), MAX_HEARTBEAT_GAP);
-    let state = |second| history.frame_at(at_secs(second)).unwrap().state(0);
-    assert_eq!(state(50), DisplayedState::ACTIVE, "before the first, that one");
-    assert_eq!((state(109), state(110)), (DisplayedState::ACTIVE, DisplayedState::LEAVING));
+    let state_at = |second| history.frame_at(at_secs(second)).unwrap().state(0);
+    assert_eq!(state_at(50), DisplayedState::ACTIVE, "before the first, that one");
+    assert_eq!((state_at(109), state_at(110)), (DisplayedState::ACTIVE, DisplayedState::LEAVING));
     assert_eq!(SourceHistory::default().frame_at(at_secs(1)), None);
 }
 
@@ -88,7 +88,7 @@ fn a_page_round_trips_through_a_frame() {
     let original = ring_page(100, &[("a", "UNHEALTHY", 1, &[1, 2]), ("b", "PENDING", 99, &[])]);
     let mut history = SourceHistory::default();
     history.record(at_secs(101), &original, MAX_HEARTBEAT_GAP);
-    assert_eq!(history.latest().unwrap().to_page(), original);
+    assert_eq!(history.latest_frame().unwrap().to_page(), original);
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn frames_of_a_large_ring_share_their_tokens() {
         let page = if second < 3 {
             ring_page(1000 + second, &entries.into_iter().collect::<Vec<_>>())
         } else {
-            let mut page = history.latest().unwrap().to_page();
+            let mut page = history.latest_frame().unwrap().to_page();
             page.desc.ingesters.values_mut().for_each(|instance| instance.timestamp += 1);
             page
         };
@@ -113,7 +113,7 @@ fn frames_of_a_large_ring_share_their_tokens() {
     }
     assert!(initial_bytes > 2_000_000, "{initial_bytes}");
     assert!(history.memory_bytes() < initial_bytes + 2_000 * 10_300, "{}", history.memory_bytes());
-    assert!(history.frames().all(|frame| Arc::ptr_eq(&frame.roster, &history.latest().unwrap().roster)));
+    assert!(history.frames().all(|frame| Arc::ptr_eq(&frame.roster, &history.latest_frame().unwrap().roster)));
 }
 
 #[test]
@@ -128,14 +128,14 @@ fn downsampling_keeps_the_first_and_last_frame() {
             MAX_HEARTBEAT_GAP,
         );
     }
-    assert!(history.memory_bytes() <= MAX_BYTES + 16 * 100_000, "{}", history.memory_bytes());
+    assert!(history.memory_bytes() <= MAX_HISTORY_BYTES + 16 * 100_000, "{}", history.memory_bytes());
     assert_eq!(history.frames().next().unwrap().at, at_secs(0));
-    assert_eq!((history.latest().unwrap().at, history.recorded_count()), (at_secs(1_999), 2_000));
+    assert_eq!((history.latest_frame().unwrap().at, history.recorded_count()), (at_secs(1_999), 2_000));
     assert_eq!(history.changes().len(), 1_999, "changes stay longer");
 }
 
 #[test]
-fn a_repeated_failure_counts_once_until_a_page_arrives() {
+fn identical_failures_are_merged_until_a_request_succeeds() {
     let mut history = SourceHistory::default();
     history.record_failure(at_secs(1), "no answer");
     history.record_failure(at_secs(2), "no answer");

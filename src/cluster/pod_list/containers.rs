@@ -4,25 +4,27 @@ use super::pod::ListedPod;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
 use crate::cluster::platform::{Platform, PlatformCli};
 
-/// The first word of a running container's status. `STOPPED_STATES` has the first words of all other
-/// statuses.
+/// The first word of the STATUS cell of a running container.
 const RUNNING_STATE: &str = "Up";
+/// The possible first words of the STATUS cell of a container that isn't running.
 const STOPPED_STATES: [&str; 5] = ["Exited", "Restarting", "Created", "Dead", "Removal"];
 
+/// The containers in the list; `None` if the text is something else. If any container's name or image
+/// contains `loki`, only those containers are returned.
 pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let mut platform = Platform::default();
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
-    let mut preamble_lines = 0;
+    let mut preamble_line_count = 0;
     let headers = loop {
         let line = lines
             .next()
-            .filter(|line| preamble_lines < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
+            .filter(|line| preamble_line_count < MAX_PREAMBLE_LINES && line.len() <= MAX_HEADER_LEN)?;
         let headers = split_cells(line);
         if headers.contains(&"IMAGE") && headers.contains(&"STATUS") {
             break headers;
         }
         platform = Platform::from_command(line).unwrap_or(platform);
-        preamble_lines += 1;
+        preamble_line_count += 1;
     };
     // The name is the last column, or the first one with Compose.
     let is_name_last = headers.last().is_some_and(|header| *header == "NAMES");
@@ -38,7 +40,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     Some(rows.map(|(_, pod)| ListedPod { place: platform.clone(), ..pod }).collect())
 }
 
-/// Cells are separated by two or more spaces; words within a cell by one.
+/// Splits a line into cells. Cells are separated by two or more spaces, and words within a cell by one.
 fn split_cells(line: &str) -> Vec<&str> {
     line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect()
 }
@@ -53,10 +55,10 @@ fn parse_row(line: &str, is_name_last: bool) -> Option<(String, ListedPod)> {
     let cells = split_cells(line);
     let (status, state) = cells.iter().skip(2).find_map(|cell| Some((*cell, leading_state(cell)?)))?;
     let name = if is_name_last { cells.last()? } else { cells.first()? };
-    let code = status.split_once('(').and_then(|(_, rest)| rest.split_once(')')).map(|(code, _)| code);
-    let code = code.filter(|code| code.parse::<i32>().is_ok());
+    let exit_code = status.split_once('(').and_then(|(_, rest)| rest.split_once(')')).map(|(code, _)| code);
+    let exit_code = exit_code.filter(|code| code.parse::<i32>().is_ok());
     let is_running = state == RUNNING_STATE;
-    let reason = match code {
+    let reason = match exit_code {
         Some(code) if state == "Exited" => format!("exited with code {code}"),
         Some(code) => format!("{state} with exit code {code}"),
         None => state.to_owned(),
@@ -87,9 +89,9 @@ mod tests {
                       4c01db0b339c   grafana/loki:3.5.0   \"/usr/bin/loki -conf…\"   3 hours ago   Up 3 hours                   3100/tcp   loki-1\n\
                       d7886598dbe2   grafana/loki:3.5.0   \"/usr/bin/loki -conf…\"   3 hours ago   Exited (137) 2 minutes ago              loki-2\n\
                       0f3d9b6a1c55   grafana/grafana      \"/run.sh\"                3 hours ago   Exited (1) 2 hours ago                  grafana\n";
-        let down = |code: &str| Some(format!("exited with code {code}"));
+        let down_reason = |code: &str| Some(format!("exited with code {code}"));
         let expected =
-            |cli| [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down("137"), Some(cli))];
+            |cli| [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down_reason("137"), Some(cli))];
         assert_eq!(summarize(docker), expected(PlatformCli::Docker));
         assert_eq!(summarize(&format!("$ podman ps -a\n{docker}")), expected(PlatformCli::Podman));
         assert_eq!(

@@ -5,27 +5,29 @@ use std::net::IpAddr;
 use super::pod::ListedPod;
 use super::termination::ContainerInfo;
 use super::{MAX_PREAMBLE_LINES, termination};
-use crate::cluster::platform::is_namespace;
+use crate::cluster::platform::is_valid_namespace;
 
 /// The state of the line-by-line parser.
 #[derive(Default)]
 struct DescribeParser {
     pods: Vec<ListedPod>,
     containers: Vec<ContainerInfo>,
-    /// The current section and, within it, the current state block of a container (`State` or `Last State`).
+    /// The heading of the current top-level section, such as `Containers` or `Events`.
     section: String,
-    state: String,
+    /// The heading of the container's current state block: `State`, `Last State`, or empty outside these
+    /// blocks.
+    state_heading: String,
 }
 
 pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
-    let is_start = |line: &str| line.strip_prefix("Name:").is_some_and(|name| !name.trim().is_empty());
-    let start = text.lines().take(MAX_PREAMBLE_LINES).position(is_start)?;
+    let is_name_line = |line: &str| line.strip_prefix("Name:").is_some_and(|name| !name.trim().is_empty());
+    let start_line = text.lines().take(MAX_PREAMBLE_LINES).position(is_name_line)?;
     let has_key = |key: &str| text.lines().any(|line| line.starts_with(key));
     if !has_key("Namespace:") || !has_key("Containers:") {
         return None;
     }
     let mut parser = DescribeParser::default();
-    text.lines().skip(start).for_each(|line| parser.parse_line(line));
+    text.lines().skip(start_line).for_each(|line| parser.parse_line(line));
     parser.finish_pod();
     Some(parser.pods)
 }
@@ -64,12 +66,12 @@ impl DescribeParser {
     fn parse_pod_field(&mut self, key: &str, value: &str) {
         let Some(pod) = self.pods.last_mut() else { return };
         match key {
-            "Namespace" => pod.place.namespace = Some(value.to_owned()).filter(|name| is_namespace(name)),
+            "Namespace" => pod.place.namespace = Some(value.to_owned()).filter(|name| is_valid_namespace(name)),
             "IP" => pod.ip = Some(value.to_owned()).filter(|ip| ip.parse::<IpAddr>().is_ok()),
             "Status" if value != "Running" => {
                 pod.is_down = Some(value.split_whitespace().next().unwrap_or("down").to_owned());
             }
-            // For example, that the pod was evicted from its node.
+            // A reason such as `Evicted` is more specific than the status, so it replaces the status.
             "Reason" if !value.is_empty() => pod.is_down = Some(value.to_owned()),
             _ => {}
         }
@@ -79,16 +81,17 @@ impl DescribeParser {
         let Some(container) = self.containers.last_mut() else { return };
         match key {
             "State" | "Last State" => {
-                // This also marks an init container that has completed; `finish_pod` filters it out.
+                // This also marks a completed init container as down; `finish_pod` filters such containers
+                // out.
                 container.is_down |= key == "State" && value != "Running";
-                key.clone_into(&mut self.state);
+                key.clone_into(&mut self.state_heading);
             }
-            "Reason" if self.state == "State" => container.reason = Some(value.to_owned()),
-            "Reason" if self.state == "Last State" => container.last_reason = Some(value.to_owned()),
-            "Exit Code" if !self.state.is_empty() => container.exit_code = Some(value.to_owned()),
+            "Reason" if self.state_heading == "State" => container.reason = Some(value.to_owned()),
+            "Reason" if self.state_heading == "Last State" => container.last_termination_reason = Some(value.to_owned()),
+            "Exit Code" if !self.state_heading.is_empty() => container.exit_code = Some(value.to_owned()),
             "Ready" => {
                 container.is_ready = value == "True";
-                self.state.clear();
+                self.state_heading.clear();
             }
             _ => {}
         }
@@ -118,7 +121,7 @@ impl DescribeParser {
 mod tests {
     use super::*;
 
-    fn pod(name: &str, state: &str, last_state: &str) -> String {
+    fn pod_description(name: &str, state: &str, last_state: &str) -> String {
         format!(
             "Name:         {name}\nNamespace:    loki\nStatus:       Running\nIP:           10.0.0.2\nContainers:\n  loki:\n    \
              Image:       x\n    State:       {state}\n{last_state}    Ready:       False\nConditions:\n  Type   Status\n\n\n"
@@ -129,12 +132,12 @@ mod tests {
 
     #[test]
     fn reports_why_a_container_terminated() {
-        let killed = "    Last State:  Terminated\n      Reason:    OOMKilled\n      Exit Code: 137\n";
+        let oom_killed = "    Last State:  Terminated\n      Reason:    OOMKilled\n      Exit Code: 137\n";
         let failed = "    Last State:  Terminated\n      Reason:    Error\n      Exit Code: 1\n";
         let descriptions = [
-            pod("loki-1", CRASH_LOOP_STATE, killed),
-            pod("loki-2", CRASH_LOOP_STATE, failed),
-            pod("loki-3", "Running", killed),
+            pod_description("loki-1", CRASH_LOOP_STATE, oom_killed),
+            pod_description("loki-2", CRASH_LOOP_STATE, failed),
+            pod_description("loki-3", "Running", oom_killed),
         ];
         let pods = parse(&descriptions.concat()).unwrap();
         let summaries: Vec<_> = pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref())).collect();
@@ -148,7 +151,7 @@ mod tests {
 
     #[test]
     fn names_the_container_that_is_down() {
-        let text = pod("loki-0", CRASH_LOOP_STATE, "").replace(
+        let text = pod_description("loki-0", CRASH_LOOP_STATE, "").replace(
             "Containers:\n",
             "Init Containers:\n  setup:\n    State:  Terminated\n      Reason:  Completed\n    Ready:  True\nContainers:\n  \
              rules:\n    State:  Running\n    Ready:  True\n",

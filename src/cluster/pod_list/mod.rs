@@ -10,7 +10,8 @@ mod termination;
 
 pub use pod::ListedPod;
 
-/// A list or a description must begin within this many lines. The command may precede it.
+/// A list or a description must begin within this many lines. The lines before it may hold the command that
+/// printed it.
 const MAX_PREAMBLE_LINES: usize = 5;
 
 /// The maximum length in bytes of a header line or a command line.

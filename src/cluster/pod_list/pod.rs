@@ -1,4 +1,4 @@
-//! A pod as Kubernetes or Docker lists it.
+//! `ListedPod`: the status of a pod or container, as reported by Kubernetes or Docker.
 
 use crate::cluster::platform::{Platform, PlatformCli};
 
@@ -11,13 +11,13 @@ pub struct ListedPod {
     pub is_down: Option<String>,
     /// Whether the pod is running but not ready.
     pub is_unready: bool,
-    /// For a pod that is running again, why it last terminated, such as `OOMKilled`.
+    /// The last termination reason of a pod that is running again, such as `OOMKilled`.
     pub ended: Option<String>,
-    /// If the pod was restarted within the last hour, how long ago: `5m`.
+    /// The time since the last restart, such as `5m`, if the pod restarted within the last hour.
     pub restarted: Option<String>,
     /// Whether the pod was killed because its liveness probe failed.
     pub is_killed_by_probe: bool,
-    /// The container that is or was down, if the pod has several.
+    /// The name of the container that is or was down. Only set if the pod has several containers.
     pub container: Option<String>,
     /// The pod's IP address, if the output has it.
     pub ip: Option<String>,
@@ -28,7 +28,7 @@ pub struct ListedPod {
 }
 
 impl ListedPod {
-    /// The pod's platform. Without a command in the input, the CLI is assumed to be kubectl.
+    /// The pod's platform. The CLI defaults to kubectl if the input didn't include the command.
     pub fn platform(&self) -> Platform {
         Platform { tool: Some(self.cli()), ..self.place.clone() }
     }

@@ -8,12 +8,12 @@ use super::pod::ListedPod;
 use super::termination;
 use super::termination::ContainerInfo;
 use crate::cluster::endpoints::response::SavedResponse;
-use crate::cluster::platform::{Platform, is_namespace};
+use crate::cluster::platform::{Platform, is_valid_namespace};
 
 /// The first object must declare its kind within this many bytes.
 const SNIFF_BYTES: usize = 2_000;
 
-/// A pod, or a list of pods. Other kinds of objects have no container statuses.
+/// The top-level object of the output. A list has its pods in `items`; for a single pod only `kind` is used.
 #[derive(Deserialize)]
 struct KubeObject {
     #[serde(default)]
@@ -72,16 +72,17 @@ struct StateDetails {
     exit_code: Option<i64>,
 }
 
-/// Whether `text` begins like a pod or a list of pods. The command may precede it.
+/// Whether `text` begins like the JSON of a pod or a list of pods, optionally after the command that printed
+/// it.
 pub(super) fn looks_like_pod_json(text: &str) -> bool {
-    let start = &text[..text.floor_char_boundary(SNIFF_BYTES)];
-    let Some((_, rest)) = start.split_once("\"kind\"") else { return false };
+    let prefix = &text[..text.floor_char_boundary(SNIFF_BYTES)];
+    let Some((_, rest)) = prefix.split_once("\"kind\"") else { return false };
     let kind = rest.trim_start_matches([' ', ':', '"']);
-    let is_object = start.trim_start().starts_with('{') || start.contains("\n{");
-    // Events also mention the kind `KubePod`.
+    let is_object = prefix.trim_start().starts_with('{') || prefix.contains("\n{");
+    // Events also contain `"kind": "Pod"`, in their `involvedObject`, so they must be excluded.
     is_object
-        && start.contains("\"apiVersion\"")
-        && !start.contains("\"involvedObject\"")
+        && prefix.contains("\"apiVersion\"")
+        && !prefix.contains("\"involvedObject\"")
         && (kind.starts_with("Pod\"") || kind.starts_with("PodList\""))
 }
 
@@ -107,15 +108,15 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 }
 
 fn to_listed_pod(KubePod { metadata, status, .. }: KubePod) -> ListedPod {
-    let unfinished_init = status.init_container_statuses.into_iter().filter(|init| !init.ready);
-    let containers: Vec<_> = unfinished_init.chain(status.container_statuses).map(to_container).collect();
+    let unfinished_init_containers = status.init_container_statuses.into_iter().filter(|init| !init.ready);
+    let containers: Vec<_> = unfinished_init_containers.chain(status.container_statuses).map(to_container_info).collect();
     let phase = if status.reason.is_empty() { status.phase } else { status.reason };
     let mut pod = ListedPod {
         name: metadata.name,
         is_down: Some(phase).filter(|phase| !matches!(phase.as_str(), "" | "Running")),
         ip: Some(status.pod_ip).filter(|ip| ip.parse::<IpAddr>().is_ok()),
         place: Platform {
-            namespace: Some(metadata.namespace).filter(|name| is_namespace(name)),
+            namespace: Some(metadata.namespace).filter(|name| is_valid_namespace(name)),
             ..Platform::default()
         },
         ..ListedPod::default()
@@ -124,17 +125,17 @@ fn to_listed_pod(KubePod { metadata, status, .. }: KubePod) -> ListedPod {
     pod
 }
 
-fn to_container(ContainerStatus { name, ready, state, last_state }: ContainerStatus) -> ContainerInfo {
-    let current = state.waiting.or_else(|| state.terminated.clone());
-    let last = last_state.terminated.or(state.terminated);
+fn to_container_info(ContainerStatus { name, ready, state, last_state }: ContainerStatus) -> ContainerInfo {
+    let current_state = state.waiting.or_else(|| state.terminated.clone());
+    let last_termination = last_state.terminated.or(state.terminated);
     let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
     ContainerInfo {
         name,
-        is_down: current.is_some(),
+        is_down: current_state.is_some(),
         is_ready: ready,
-        exit_code: last.as_ref().and_then(|last| last.exit_code).map(|code| code.to_string()),
-        last_reason: last.and_then(|last| non_empty(last.reason)),
-        reason: current.and_then(|details| non_empty(details.reason)),
+        exit_code: last_termination.as_ref().and_then(|last| last.exit_code).map(|code| code.to_string()),
+        last_termination_reason: last_termination.and_then(|last| non_empty(last.reason)),
+        reason: current_state.and_then(|details| non_empty(details.reason)),
         is_killed_by_probe: false,
     }
 }
@@ -145,30 +146,30 @@ mod tests {
 
     #[test]
     fn reports_why_a_pod_is_down() {
-        let pod = |status: &str| {
+        let pod_json = |status: &str| {
             format!(
                 r#"{{"apiVersion":"v1","kind":"Pod","metadata":{{"name":"loki-0","namespace":"logs"}},"status":{{{status}}}}}"#
             )
         };
         let summarize = |status: &str| {
-            let pod = parse(&pod(status)).unwrap().remove(0);
+            let pod = parse(&pod_json(status)).unwrap().remove(0);
             (pod.is_down, pod.container, pod.is_unready)
         };
-        let container = |name: &str, ready: bool, state: &str| {
+        let container_json = |name: &str, ready: bool, state: &str| {
             format!(r#"{{"name":"{name}","ready":{ready},"state":{{{state}}}}}"#)
         };
         let some = |text: &str| Some(text.to_owned());
         assert_eq!(summarize(r#""phase":"Pending""#), (some("Pending"), None, false));
         assert_eq!(summarize(r#""phase":"Failed","reason":"Evicted""#), (some("Evicted"), None, false));
-        let running = container("rules", true, r#""running":{}"#);
-        let waiting = container("loki", false, r#""waiting":{"reason":"ImagePullBackOff"}"#);
+        let running = container_json("rules", true, r#""running":{}"#);
+        let waiting = container_json("loki", false, r#""waiting":{"reason":"ImagePullBackOff"}"#);
         let both = format!(r#""phase":"Pending","containerStatuses":[{running},{waiting}]"#);
         assert_eq!(summarize(&both), (some("ImagePullBackOff"), some("loki"), false));
-        let starting = container("loki", false, r#""running":{"startedAt":"2026-01-02T10:00:00Z"}"#);
+        let starting = container_json("loki", false, r#""running":{"startedAt":"2026-01-02T10:00:00Z"}"#);
         assert_eq!(
             summarize(&format!(r#""phase":"Running","containerStatuses":[{starting}]"#)),
             (None, None, true)
         );
-        assert_eq!(parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod(""))).unwrap().len(), 1);
+        assert_eq!(parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().len(), 1);
     }
 }

@@ -5,9 +5,9 @@ use std::net::IpAddr;
 
 use super::pod::ListedPod;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
-use crate::cluster::platform::{Platform, is_namespace};
+use crate::cluster::platform::{Platform, is_valid_namespace};
 
-/// The indices of the columns that are needed.
+/// The positions of the NAMESPACE, NAME and READY columns. STATUS and RESTARTS always follow READY.
 #[derive(Clone, Copy)]
 struct ColumnIndices {
     namespace: Option<usize>,
@@ -31,19 +31,20 @@ impl ColumnIndices {
     /// Infers the columns from a row when there is no header: `logs loki-0 1/1 Running 0 5d`.
     fn from_row(line: &str) -> Option<Self> {
         let cells: Vec<_> = line.split_whitespace().take(5).collect();
-        let ready = cells.iter().position(|cell| parse_ready(cell).is_some())?;
-        cells.get(ready + 1)?.chars().next().filter(char::is_ascii_uppercase)?;
-        cells.get(ready + 2)?.parse::<u32>().ok()?;
-        match ready {
-            1 => Some(Self { namespace: None, name: 0, ready }),
-            2 => Some(Self { namespace: Some(0), name: 1, ready }),
+        let ready_index = cells.iter().position(|cell| parse_ready_cell(cell).is_some())?;
+        cells.get(ready_index + 1)?.chars().next().filter(char::is_ascii_uppercase)?;
+        cells.get(ready_index + 2)?.parse::<u32>().ok()?;
+        match ready_index {
+            1 => Some(Self { namespace: None, name: 0, ready: ready_index }),
+            2 => Some(Self { namespace: Some(0), name: 1, ready: ready_index }),
             _ => None,
         }
     }
 }
 
-/// Parses the READY cell, such as `1/2`, into the ready and the total number of containers.
-fn parse_ready(cell: &str) -> Option<(u32, u32)> {
+/// Parses the READY cell, such as `1/2`, into the number of ready containers and the total number of
+/// containers.
+fn parse_ready_cell(cell: &str) -> Option<(u32, u32)> {
     let (ready, total) = cell.split_once('/')?;
     Some((ready.parse().ok()?, total.parse().ok()?))
 }
@@ -73,7 +74,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 #[expect(clippy::option_option, reason = "no row, no pod that matters, a pod")]
 fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<Option<ListedPod>> {
     let cells: Vec<_> = line.split_whitespace().collect();
-    let (ready, total) = parse_ready(cells.get(columns.ready)?)?;
+    let (ready_count, total_count) = parse_ready_cell(cells.get(columns.ready)?)?;
     let status = *cells.get(columns.ready + 1)?;
     let restarts = cells.get(columns.ready + 2).copied().unwrap_or_default();
     // A completed job isn't a missing process.
@@ -82,11 +83,11 @@ fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<
     }
     let is_down = !matches!(status, "Running" | "Terminating" | "Unknown" | "NotReady");
     let name = cells.get(columns.name)?;
-    let namespace = columns.namespace.and_then(|index| cells.get(index)).filter(|name| is_namespace(name));
+    let namespace = columns.namespace.and_then(|index| cells.get(index)).filter(|name| is_valid_namespace(name));
     Some(Some(ListedPod {
         name: name.strip_prefix("pod/").unwrap_or(name).to_owned(),
         is_down: is_down.then(|| status.to_owned()),
-        is_unready: !is_down && ready < total,
+        is_unready: !is_down && ready_count < total_count,
         restarted: cells
             .get(columns.ready + 3)
             .and_then(|cell| recent_restart_age(cell))
@@ -101,7 +102,8 @@ fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<
     }))
 }
 
-/// Extracts the time since a restart from a cell such as `(2m5s`, if it is less than an hour.
+/// The time since the last restart, if it is less than an hour. `cell` is the second word of a RESTARTS value
+/// such as `3 (2m5s ago)`.
 fn recent_restart_age(cell: &str) -> Option<String> {
     let age = cell.strip_prefix('(')?;
     let is_recent = age.ends_with(['s', 'm']) && !age.contains(['h', 'd']);

@@ -2,29 +2,29 @@
 
 use super::pod::ListedPod;
 
-/// A container of a pod, as far as the output reports its state.
+/// The state of one of a pod's containers.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ContainerInfo {
     pub(super) name: String,
     pub(super) is_down: bool,
     pub(super) is_ready: bool,
-    /// The reason for the current state.
+    /// The reason for the current state, such as `CrashLoopBackOff`.
     pub(super) reason: Option<String>,
-    /// The reason for the previous termination, and its exit code.
-    pub(super) last_reason: Option<String>,
+    /// The reason for the last termination, such as `OOMKilled`.
+    pub(super) last_termination_reason: Option<String>,
     pub(super) exit_code: Option<String>,
     pub(super) is_killed_by_probe: bool,
 }
 
-/// The reason for a container that ran out of memory. It is more informative than the exit code.
+/// The termination reason of a container that ran out of memory. It needs no exit code to explain it.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
 impl ContainerInfo {
-    /// Why the container terminated. That is more informative than the reason it is waiting for its next
-    /// start.
+    /// Why the container terminated, with the exit code if that helps. The last termination reason
+    /// (`OOMKilled`) is preferred to the current one (`CrashLoopBackOff`), which is less informative.
     fn termination_reason(&self) -> Option<String> {
-        let current = self.reason.as_ref().filter(|_| self.is_down);
-        let reason = self.last_reason.as_ref().or(current)?;
+        let current_reason = self.reason.as_ref().filter(|_| self.is_down);
+        let reason = self.last_termination_reason.as_ref().or(current_reason)?;
         Some(match self.exit_code.as_deref().filter(|_| reason != OUT_OF_MEMORY) {
             Some(code) => format!("{reason} with exit code {code}"),
             None => reason.clone(),
@@ -32,18 +32,18 @@ impl ContainerInfo {
     }
 
     /// Whether the container is only waiting for another container or for the pod's setup.
-    fn is_waiting(&self) -> bool {
+    fn is_waiting_for_setup(&self) -> bool {
         matches!(self.reason.as_deref(), None | Some("PodInitializing" | "ContainerCreating"))
     }
 }
 
 /// Records on `pod` why it is down or, if it is running, why it last terminated.
 pub(super) fn apply_container_states(pod: &mut ListedPod, containers: &[ContainerInfo]) {
-    let down = || containers.iter().filter(|container| container.is_down);
-    let culprit = down().find(|container| !container.is_waiting()).or_else(|| down().next());
-    let has_restarted = |container: &&ContainerInfo| !container.is_down && container.last_reason.is_some();
+    let down_containers = || containers.iter().filter(|container| container.is_down);
+    let failed_container = down_containers().find(|container| !container.is_waiting_for_setup()).or_else(|| down_containers().next());
+    let has_restarted = |container: &&ContainerInfo| !container.is_down && container.last_termination_reason.is_some();
     let (container, reason) =
-        match culprit.and_then(|container| Some((container, container.termination_reason()?))) {
+        match failed_container.and_then(|container| Some((container, container.termination_reason()?))) {
             Some((container, reason)) => {
                 pod.is_down = Some(reason.clone());
                 (container, reason)

@@ -5,21 +5,21 @@ use crate::doctor::finding::Urgency;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::{ConfigClue, Incident, LogReport};
 
-/// What a config adds to an incident: the cause, a check and a fix.
+/// The texts that explain an incident by a config setting: the cause, a check and a fix.
 struct ConfigExplanation {
     cause: String,
     check: String,
     fix: String,
 }
 
-/// If the log needs action, rewrites the cause, check and fix of its first incident to point to the config
-/// setting that is responsible.
+/// If the report's verdict is `Act`, rewrites the cause, check and fix of its first incident to point to the
+/// config setting that is responsible.
 pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
     let needs_action = report.verdict == Urgency::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
     let explanation = explain_shared_limit(incident, configs)
         .or_else(|| explain_in_memory_ring(incident, configs))
-        .or_else(|| explain_by_rule(incident, configs));
+        .or_else(|| explain_by_config_finding(incident, configs));
     if let Some(ConfigExplanation { cause, check, fix }) = explanation {
         incident.why = format!("{cause} {}", incident.why);
         (incident.check, incident.asks_rings) = (check, false);
@@ -29,11 +29,12 @@ pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)])
     report
 }
 
-fn explain_by_rule(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
+/// Explains an incident by a config finding that the catalogue links to it.
+fn explain_by_config_finding(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     let findings = || {
         configs.iter().flat_map(|(name, config)| config.findings.iter().map(move |finding| (*name, finding)))
     };
-    // If Loki rejects its config, any severe finding explains that.
+    // If Loki rejected its config, any finding of severity `Act` can be the reason.
     let (name, finding) = if incident.id == "config" {
         findings().find(|(_, finding)| finding.severity == Severity::Act)
     } else {
@@ -50,11 +51,11 @@ fn explain_in_memory_ring(
     incident: &Incident,
     configs: &[(&str, &ConfigReport)],
 ) -> Option<ConfigExplanation> {
-    const STORE: &str = "ingester.lifecycler.ring.kvstore.store";
+    const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
     let is_ring_empty = incident.clue == Some(ConfigClue::EmptyRing);
     let in_memory_store_line = |config: &ConfigReport| {
         config
-            .get(STORE)
+            .get(STORE_KEY)
             .filter(|store| store.value == ConfigValue::Text("inmemory".into()))
             .map(|store| store.line())
     };
@@ -72,7 +73,8 @@ fn explain_in_memory_ring(
     })
 }
 
-/// Explains a rate limit that the distributors divide among themselves.
+/// Explains an unexpectedly low rate limit in the log: the distributors divide the global limit among
+/// themselves.
 fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     const MEGABYTE: f64 = 1_048_576.0;
     let Some(ConfigClue::SharedLimit(per_distributor_limit)) = incident.clue else { return None };
@@ -81,16 +83,16 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
         ConfigValue::Text(text) => Some(text.clone()),
         _ => None,
     };
-    let (name, rate) = configs.iter().find_map(|(name, config)| {
+    let (name, rate_mb) = configs.iter().find_map(|(name, config)| {
         let is_global = text_setting(config, "limits_config.ingestion_rate_strategy")? == "global";
-        let rate = text_setting(config, "limits_config.ingestion_rate_mb")?.parse::<f64>().ok()?;
-        is_global.then_some((*name, rate))
+        let rate_mb = text_setting(config, "limits_config.ingestion_rate_mb")?.parse::<f64>().ok()?;
+        is_global.then_some((*name, rate_mb))
     })?;
-    let implied_distributors = rate * MEGABYTE / per_distributor_limit;
-    let count = implied_distributors.round();
-    (count > 1.0 && (implied_distributors - count).abs() < 0.01 * count).then(|| ConfigExplanation {
+    let implied_distributors = rate_mb * MEGABYTE / per_distributor_limit;
+    let distributor_count = implied_distributors.round();
+    (distributor_count > 1.0 && (implied_distributors - distributor_count).abs() < 0.01 * distributor_count).then(|| ConfigExplanation {
         cause: format!(
-            "{name} allows {rate} MB a second for all distributors together, so each of the {count} gets {:.1} MB.",
+            "{name} allows {rate_mb} MB a second for all distributors together, so each of the {distributor_count} gets {:.1} MB.",
             per_distributor_limit / MEGABYTE
         ),
         check: "Do all distributors get the same number of pushes?".to_owned(),

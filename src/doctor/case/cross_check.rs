@@ -1,12 +1,12 @@
 //! Cross-checks configs, `/ring` responses and logs, to find contradictions and inputs that are out of date.
 //!
-//! The checks work on inputs that are already parsed. From a log they only need a few facts.
+//! The checks work on inputs that are already parsed. A log is reduced to its `LogFacts`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::base::go::duration;
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
@@ -30,12 +30,12 @@ pub struct LogFacts {
 
 impl LogFacts {
     pub fn from_report(report: &LogReport) -> Self {
-        let lines = || report.incidents.iter().flat_map(|incident| &incident.evidence);
-        let joined = report.timeline.iter().filter(|event| event.kind == LogEventKind::Joined);
+        let evidence_lines = || report.incidents.iter().flat_map(|incident| &incident.evidence);
+        let join_events = report.timeline.iter().filter(|event| event.kind == LogEventKind::Joined);
         Self {
-            words: lines().map(|line| line.text.clone()).collect(),
-            joined: joined.map(|event| event.pod.clone()).collect::<BTreeSet<_>>().into_iter().collect(),
-            labels: lines().filter_map(|line| cluster_label(&line.text)).collect(),
+            words: evidence_lines().map(|line| line.text.clone()).collect(),
+            joined: join_events.map(|event| event.pod.clone()).collect::<BTreeSet<_>>().into_iter().collect(),
+            labels: evidence_lines().filter_map(|line| cluster_label(&line.text)).collect(),
         }
     }
 }
@@ -50,11 +50,11 @@ pub struct RingObservation<'p> {
     pub is_calm: bool,
 }
 
-/// A config, with its name if there are several.
+/// A config report, with its file name if there are several configs.
 pub(crate) type NamedConfig<'c> = (&'c ConfigReport, Option<&'c str>);
 
-/// A ring is compared with at most this many configs. Differences between the configs themselves are always
-/// reported.
+/// The maximum number of configs that a ring is compared with. The limit doesn't apply to comparing the
+/// configs with each other.
 const MAX_CONFIGS: usize = 16;
 
 /// The configs to compare with rings and logs. Loki's configs are preferred, because related products such as
@@ -122,33 +122,33 @@ fn check_replication_factor(
     named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let factor = int_setting(named_config.0, "ingester.lifecycler.ring.replication_factor")?;
+    let replication_factor = int_setting(named_config.0, "ingester.lifecycler.ring.replication_factor")?;
     let instance_count = page.desc.ingesters.len();
-    let required = push_quorum(factor);
-    if instance_count == 0 || instance_count >= factor {
+    let required_count = push_quorum(replication_factor);
+    if instance_count == 0 || instance_count >= replication_factor {
         return None;
     }
     // With an even replication factor, a query needs one ingester fewer than a push.
     let requests =
-        if query_quorum(instance_count, factor) == required { "Pushes and queries" } else { "Pushes" };
-    let (severity, consequence) = match instance_count.checked_sub(required) {
+        if query_quorum(instance_count, replication_factor) == required_count { "Pushes and queries" } else { "Pushes" };
+    let (severity, consequence) = match instance_count.checked_sub(required_count) {
         None => (Severity::Act, "so they fail".to_owned()),
         Some(0) => (Severity::Look, "so one more loss breaks them".to_owned()),
         Some(spare) => (Severity::Look, format!("so only {spare} may be lost")),
     };
     let rule = match instance_count {
         1 => "RING-FACTOR/one",
-        // A factor of 1 is only suggested for a single ingester, because with it each lost ingester takes its
-        // logs along.
+        // Only the one-ingester variant suggests a replication factor of 1, because with that factor, losing
+        // an ingester loses its logs.
         2 => "RING-FACTOR",
         _ => "RING-FACTOR/several",
     };
     let args: &TemplateArgs<'_> = &[
         ("who", &config_subject(named_config)),
-        ("factor", &factor),
-        ("count", &plain_plural(instance_count, "ingester")),
+        ("factor", &replication_factor),
+        ("count", &plural_without_separators(instance_count, "ingester")),
         ("requests", &requests),
-        ("required", &plain_plural(required, "ingester")),
+        ("required", &plural_without_separators(required_count, "ingester")),
         ("fate", &consequence),
     ];
     Some(ConfigFinding { severity, ..build_finding(rule, None, args) })
@@ -158,15 +158,15 @@ fn check_ingester_count(
     named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let deployed = named_config.0.topology.as_ref()?.ingesters?;
+    let deployed_count = named_config.0.topology.as_ref()?.ingesters?;
     let instance_count = page.desc.ingesters.len();
-    if deployed == 0 || instance_count == 0 || deployed == instance_count {
+    if deployed_count == 0 || instance_count == 0 || deployed_count == instance_count {
         return None;
     }
-    let rule = if instance_count > deployed { "RING-COUNT" } else { "RING-COUNT/fewer" };
+    let rule = if instance_count > deployed_count { "RING-COUNT" } else { "RING-COUNT/fewer" };
     let subject_and_verb =
         named_config.1.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
-    let deployed_text = plain_plural(deployed, "ingester");
+    let deployed_text = plural_without_separators(deployed_count, "ingester");
     Some(build_finding(
         rule,
         None,
@@ -179,20 +179,20 @@ fn check_zones(
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
     let (config, name) = named_config;
-    let awareness = config.get("ingester.lifecycler.ring.zone_awareness_enabled")?;
+    let zone_awareness = config.get("ingester.lifecycler.ring.zone_awareness_enabled")?;
     let zones: BTreeSet<&str> = page.desc.ingesters.iter().map(|(_, instance)| &*instance.zone).collect();
     if page.desc.ingesters.is_empty() {
         return None;
     }
-    let zone_count_text = plain_plural(zones.len(), "zone");
-    match awareness.value {
+    let zone_count_text = plural_without_separators(zones.len(), "zone");
+    match zone_awareness.value {
         ConfigValue::Bool(true) if zones.contains("") => {
             Some(build_finding("RING-ZONES", None, &[("who", &config_subject(named_config))]))
         }
         ConfigValue::Bool(true) => {
-            let factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
-            (zones.len() < factor).then(|| {
-                build_finding("RING-ZONES/few", None, &[("factor", &factor), ("zones", &zone_count_text)])
+            let replication_factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
+            (zones.len() < replication_factor).then(|| {
+                build_finding("RING-ZONES/few", None, &[("factor", &replication_factor), ("zones", &zone_count_text)])
             })
         }
         ConfigValue::Bool(false) if zones.len() > 1 => {
@@ -234,16 +234,16 @@ fn check_token_count(
     named_config: NamedConfig<'_>,
     RingObservation { page, .. }: RingObservation<'_>,
 ) -> Option<ConfigFinding> {
-    let expected = int_setting(named_config.0, "ingester.lifecycler.num_tokens")?;
+    let expected_count = int_setting(named_config.0, "ingester.lifecycler.num_tokens")?;
     let mismatch = page.desc.ingesters.iter().find(|(_, instance)| {
         instance.state == InstanceState::Active
             && !instance.tokens.is_empty()
-            && instance.tokens.len() != expected
+            && instance.tokens.len() != expected_count
     });
     let (id, instance) = mismatch?;
-    let actual = instance.tokens.len();
+    let actual_count = instance.tokens.len();
     let args: &TemplateArgs<'_> =
-        &[("who", &config_subject(named_config)), ("wanted", &expected), ("id", id), ("found", &actual)];
+        &[("who", &config_subject(named_config)), ("wanted", &expected_count), ("id", id), ("found", &actual_count)];
     Some(build_finding("RING-TOKENS", None, args))
 }
 
@@ -301,13 +301,13 @@ mod tests {
     use crate::cluster::endpoints::ring;
     use crate::doctor::config::examine;
 
-    const HEALTHY: &str = include_str!("../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");
-    const RESTARTED: &str =
+    const HEALTHY_PAGE: &str = include_str!("../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");
+    const RESTARTED_PAGE: &str =
         include_str!("../../../tests/fixtures/pages/06_restarted_same_id/loki-1.ring.json.http");
-    const SINGLE_INGESTER: &str =
+    const SINGLE_INGESTER_PAGE: &str =
         include_str!("../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
 
-    const MEMBERLIST: &str = "memberlist: {join_members: [a], cluster_label: prod}\n";
+    const MEMBERLIST_CONFIG: &str = "memberlist: {join_members: [a], cluster_label: prod}\n";
 
     fn triggered_rules(
         config: &str,
@@ -329,26 +329,26 @@ mod tests {
     fn consistent_inputs_have_no_findings() {
         let config = "common:\n  ring: {kvstore: {store: memberlist}}\nmemberlist: {join_members: [a]}\n";
         let facts = LogFacts { joined: vec!["loki-1-0123abcd".into()], ..log_with_line("caught up") };
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&facts)), []);
+        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&facts)), []);
         assert_eq!(compare(None, None, None), []);
     }
 
     #[test]
     fn fewer_ingesters_than_replicas_is_reported() {
         assert_eq!(
-            triggered_rules(MEMBERLIST, Some(SINGLE_INGESTER), None),
+            triggered_rules(MEMBERLIST_CONFIG, Some(SINGLE_INGESTER_PAGE), None),
             [("RING-FACTOR", Severity::Act)]
         );
         let rf1 = "common: {replication_factor: 1}\n";
-        assert_eq!(triggered_rules(rf1, Some(SINGLE_INGESTER), None), []);
+        assert_eq!(triggered_rules(rf1, Some(SINGLE_INGESTER_PAGE), None), []);
         let rf5 = "common: {replication_factor: 5}\n";
-        assert!(triggered_rules(rf5, Some(HEALTHY), None).contains(&("RING-FACTOR", Severity::Look)));
+        assert!(triggered_rules(rf5, Some(HEALTHY_PAGE), None).contains(&("RING-FACTOR", Severity::Look)));
     }
 
     #[test]
     fn queries_are_only_mentioned_if_they_need_as_many_ingesters() {
-        let severity_and_mentions_queries = |factor: usize, page: &str| {
-            let config = examine(&format!("common: {{replication_factor: {factor}}}\n")).unwrap();
+        let severity_and_mentions_queries = |replication_factor: usize, page: &str| {
+            let config = examine(&format!("common: {{replication_factor: {replication_factor}}}\n")).unwrap();
             let page = ring::parse(page).unwrap();
             let ring = RingObservation { page: &page, now: page.now.unwrap(), is_calm: true };
             let findings = compare(Some(&config), Some(ring), None);
@@ -357,13 +357,13 @@ mod tests {
         };
         assert_eq!(
             [
-                severity_and_mentions_queries(3, SINGLE_INGESTER),
-                severity_and_mentions_queries(2, SINGLE_INGESTER)
+                severity_and_mentions_queries(3, SINGLE_INGESTER_PAGE),
+                severity_and_mentions_queries(2, SINGLE_INGESTER_PAGE)
             ],
             [(Severity::Act, true), (Severity::Act, false)]
         );
         assert_eq!(
-            [severity_and_mentions_queries(4, HEALTHY), severity_and_mentions_queries(5, HEALTHY)],
+            [severity_and_mentions_queries(4, HEALTHY_PAGE), severity_and_mentions_queries(5, HEALTHY_PAGE)],
             [(Severity::Look, false), (Severity::Look, true)]
         );
     }
@@ -376,7 +376,7 @@ mod tests {
         let log_with_label = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
         let values = "deploymentMode: SingleBinary\nsingleBinary: {replicas: REPLICAS}\nloki: {commonConfig: {ring: {kvstore: {store: memberlist}}}}\n";
         let configs = [
-            ("cluster label", MEMBERLIST.to_owned()),
+            ("cluster label", MEMBERLIST_CONFIG.to_owned()),
             ("replication factor 2", "common: {replication_factor: 2}\n".to_owned()),
             ("replication factor 4", "common: {replication_factor: 4}\n".to_owned()),
             ("replication factor 6", "common: {replication_factor: 6}\n".to_owned()),
@@ -403,7 +403,7 @@ mod tests {
             let mut snapshot = format!("## {}\n", config.trim_end().replace('\n', "; "));
             let config = examine(&config).unwrap();
             for (name, page) in
-                [("3 ingesters", HEALTHY), ("1 ingester", SINGLE_INGESTER), ("1 restarted", RESTARTED)]
+                [("3 ingesters", HEALTHY_PAGE), ("1 ingester", SINGLE_INGESTER_PAGE), ("1 restarted", RESTARTED_PAGE)]
             {
                 let page = ring::parse(page).unwrap();
                 let ring = RingObservation { page: &page, now: page.now.unwrap(), is_calm: true };
@@ -427,17 +427,17 @@ mod tests {
     }
 
     #[test]
-    fn deployed_pods_should_be_in_the_ring() {
+    fn a_ring_with_fewer_ingesters_than_deployed_is_reported() {
         let values = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 5}\nloki: {commonConfig: {ring: {kvstore: {store: memberlist}}}}\n";
-        assert_eq!(triggered_rules(values, Some(HEALTHY), None), [("RING-COUNT", Severity::Look)]);
+        assert_eq!(triggered_rules(values, Some(HEALTHY_PAGE), None), [("RING-COUNT", Severity::Look)]);
         let matching_values = values.replace('5', "3");
-        assert_eq!(triggered_rules(&matching_values, Some(HEALTHY), None), []);
+        assert_eq!(triggered_rules(&matching_values, Some(HEALTHY_PAGE), None), []);
     }
 
     #[test]
     fn missing_zones_are_reported() {
         let zone_aware_config = "common:\n  ring: {zone_awareness_enabled: true, instance_availability_zone: a, kvstore: {store: memberlist}}\n";
-        assert_eq!(triggered_rules(zone_aware_config, Some(HEALTHY), None), [("RING-ZONES", Severity::Act)]);
+        assert_eq!(triggered_rules(zone_aware_config, Some(HEALTHY_PAGE), None), [("RING-ZONES", Severity::Act)]);
     }
 
     #[test]
@@ -445,17 +445,17 @@ mod tests {
         let heartbeat_finding = ("RING-HEARTBEAT", Severity::Look);
         let short_period_config =
             "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
-        assert!(triggered_rules(short_period_config, Some(RESTARTED), None).contains(&heartbeat_finding));
+        assert!(triggered_rules(short_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding));
         let long_period_config =
             "common: {ring: {heartbeat_period: 1m, heartbeat_timeout: 5m, kvstore: {store: memberlist}}}\n";
-        assert!(!triggered_rules(long_period_config, Some(RESTARTED), None).contains(&heartbeat_finding));
+        assert!(!triggered_rules(long_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding));
     }
 
     #[test]
     fn different_token_counts_are_reported() {
         let more_tokens =
             "common: {ring: {kvstore: {store: memberlist}}}\ningester: {lifecycler: {num_tokens: 512}}\n";
-        assert_eq!(triggered_rules(more_tokens, Some(HEALTHY), None), [("RING-TOKENS", Severity::Note)]);
+        assert_eq!(triggered_rules(more_tokens, Some(HEALTHY_PAGE), None), [("RING-TOKENS", Severity::Note)]);
     }
 
     #[test]
@@ -463,24 +463,24 @@ mod tests {
         let config = "common: {ring: {kvstore: {store: memberlist}}}\n";
         let expected = [("LOG-PAST", Severity::Note)];
         assert_eq!(
-            triggered_rules(config, Some(HEALTHY), Some(&log_with_line("err=\"empty ring\""))),
+            triggered_rules(config, Some(HEALTHY_PAGE), Some(&log_with_line("err=\"empty ring\""))),
             expected
         );
         let fast_join_log = log_with_line("msg=\"fast-joining node failed\"");
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&fast_join_log)), expected);
+        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&fast_join_log)), expected);
         assert_eq!(triggered_rules(config, None, Some(&fast_join_log)), []);
-        let page = ring::parse(HEALTHY).unwrap();
+        let page = ring::parse(HEALTHY_PAGE).unwrap();
         let unhealthy = RingObservation { page: &page, now: page.now.unwrap(), is_calm: false };
         assert_eq!(compare(None, Some(unhealthy), Some(&fast_join_log)), []);
     }
 
     #[test]
-    fn a_pod_that_joined_should_be_in_the_ring() {
+    fn a_joined_ingester_missing_from_the_ring_is_reported() {
         let config = "common: {ring: {kvstore: {store: memberlist}}}\n";
         let facts = LogFacts { joined: vec!["loki-9-0123abcd".into()], ..LogFacts::default() };
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&facts)), [("LOG-JOINED", Severity::Look)]);
+        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&facts)), [("LOG-JOINED", Severity::Look)]);
         let querier = LogFacts { joined: vec!["loki-querier-9".into()], ..LogFacts::default() };
-        assert_eq!(triggered_rules(config, Some(HEALTHY), Some(&querier)), []);
+        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&querier)), []);
     }
 
     #[test]
@@ -503,7 +503,7 @@ mod tests {
     #[test]
     fn different_cluster_labels_are_reported() {
         let facts = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
-        assert_eq!(triggered_rules(MEMBERLIST, None, Some(&facts)), [("LOG-LABEL", Severity::Act)]);
+        assert_eq!(triggered_rules(MEMBERLIST_CONFIG, None, Some(&facts)), [("LOG-LABEL", Severity::Act)]);
         let unverified_config =
             "memberlist: {cluster_label: prod, cluster_label_verification_disabled: true}\n";
         assert_eq!(triggered_rules(unverified_config, None, Some(&facts)), [("LOG-LABEL", Severity::Note)]);

@@ -37,9 +37,9 @@ pub(crate) fn check_all(
         cross_check::comparable_configs(configs),
     );
 
-    // Differences between config files are findings of their own and affect the verdict. Contradictions with
-    // a ring or a log don't, because the ring's own findings already use these configs, and a log may predate
-    // a change of `cluster_label`.
+    // Differences between config files are findings of their own and affect the verdict. Contradictions
+    // between a config and a ring or a log don't: the ring's findings already take the configs into account,
+    // and a log may predate a change of `cluster_label`.
     let named_configs: Vec<_> =
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
@@ -59,9 +59,9 @@ pub(crate) fn check_all(
     );
 
     let responses = processes.iter().filter_map(|process| process.answer.as_ref().ok());
-    for (pages, page) in responses.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
+    for (pages, ring_page) in responses.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
         let observation =
-            RingObservation { page, now: page.now.or(pages.at).unwrap_or(now), is_calm: is_all_clear };
+            RingObservation { page: ring_page, now: ring_page.now.or(pages.at).unwrap_or(now), is_calm: is_all_clear };
         for finding in cross_check::compare_with_ring(&comparable_configs, observation, log_facts.as_ref()) {
             if !contradictions.contains(&finding) {
                 contradictions.push(finding);
@@ -77,6 +77,6 @@ pub(crate) fn check_all(
     let platform = detect_platform(processes, log);
     CheckResult {
         situation: diagnosis,
-        together: contradictions.into_iter().map(|finding| finding.localize_commands(&platform)).collect(),
+        together: contradictions.into_iter().map(|finding| finding.adapt_to_platform(&platform)).collect(),
     }
 }

@@ -1,5 +1,5 @@
-//! Collects all inputs about a real cluster and diagnoses them. The web UI, the CLI and the tests all start
-//! here.
+//! Collects all inputs about a real cluster and diagnoses them. `ClusterInputs` is the entry point for the
+//! web UI, the CLI and the tests.
 
 pub mod config_causes;
 pub mod cross_check;
@@ -28,8 +28,8 @@ pub struct ClusterInputs<'a> {
     /// The Loki processes, each with the responses of its endpoints.
     pub witnesses: Vec<ProcessEvidence>,
     configs: Cow<'a, [NamedConfigReport]>,
-    /// Analyzes the logs that `add_input` receives. It stays open until the diagnosis, because more may
-    /// follow.
+    /// The analyzer for the logs that `add_input` receives. It is only finished at diagnosis, because more
+    /// logs may be added until then.
     log_analyzer: Option<LogAnalyzer<'static>>,
     /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
@@ -44,7 +44,8 @@ pub enum DetectedInput {
     Archive { passed_over: Vec<String> },
 }
 
-/// Inputs can only be added if nothing is borrowed, because a borrowed log report can't be extended.
+/// These methods need `'static`, which rules out a borrowed log report: such a report can't be extended with
+/// more logs.
 impl ClusterInputs<'static> {
     /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
     pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
@@ -63,7 +64,7 @@ impl ClusterInputs<'static> {
     fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
         let kind = file.kind()?;
         match kind {
-            InputKind::Log => file.feed(self.log_analyzer.get_or_insert_with(LogAnalyzer::new))?,
+            InputKind::Log => file.feed_to(self.log_analyzer.get_or_insert_with(LogAnalyzer::new))?,
             InputKind::Config => {
                 let config_report = config::examine(&file.read_text()?)?;
                 self.add_config(file.name, config_report);
@@ -81,6 +82,7 @@ impl ClusterInputs<'static> {
         if recording::looks_like_recording(text) {
             gather::add_recording(&mut self.witnesses, text)?;
         } else if !gather::add_pages(&mut self.witnesses, name, text) {
+            // Nothing could be added. Parsing the text again yields the error to report.
             pasted::parse(text)?;
         }
         Ok(())
@@ -112,7 +114,7 @@ impl<'a> ClusterInputs<'a> {
         &self.configs
     }
 
-    /// The ring settings that no endpoint response contains, taken from configs and metrics, or else from
+    /// The ring settings that `/ring` doesn't show. They are taken from the configs and metrics, or else from
     /// Loki's defaults.
     pub fn assumptions(&self) -> RingAssumptions {
         RingAssumptions::from_evidence(self.configs.iter().map(|config| &config.examined), &self.witnesses)
@@ -127,8 +129,8 @@ impl<'a> ClusterInputs<'a> {
         self.diagnose_with(&assumptions, now)
     }
 
-    /// Diagnoses the cluster with settings that the user has corrected. Unlike `diagnose`, it doesn't fill in
-    /// the missing timestamps of responses.
+    /// Diagnoses the cluster with explicit ring settings, such as those the user entered. Unlike `diagnose`,
+    /// it doesn't fill in the missing timestamps of responses.
     pub fn diagnose_with(self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
         let Self { witnesses: processes, configs, log_analyzer, log_report } = self;
         let new_log_report =
@@ -172,9 +174,9 @@ mod tests {
 
     #[test]
     fn every_configuration_is_compared_with_the_others_and_with_the_ring() {
-        let config = |factor: usize, label: &str| {
+        let config = |replication_factor: usize, label: &str| {
             format!(
-                "common: {{replication_factor: {factor}}}\nmemberlist: {{join_members: [a], cluster_label: {label}}}\n"
+                "common: {{replication_factor: {replication_factor}}}\nmemberlist: {{join_members: [a], cluster_label: {label}}}\n"
             )
         };
         let mut inputs = ClusterInputs::default();

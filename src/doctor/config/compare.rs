@@ -9,8 +9,8 @@ use crate::doctor::finding::templates::TemplateArgs;
 
 const LABEL_KEY: &str = "memberlist.cluster_label";
 const SKIP_LABEL_CHECK_KEY: &str = "memberlist.cluster_label_verification_disabled";
-const PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
-const TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
+const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
+const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
 
 /// Settings that identify a process, so no two processes may share a value. Each is (key, description,
 /// whether the value is an address).
@@ -56,13 +56,13 @@ fn known_value<'a>(report: &'a ConfigReport, key: &str) -> Option<&'a ConfigValu
 
 /// Reports the first file whose value for the rule's key differs from that of the files before it.
 fn find_mismatch(rule: &ConfigRule, files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
-    let is_label_rollout = |file: &ConfigReport| {
-        rule.key == LABEL_KEY && known_value(file, SKIP_LABEL_CHECK_KEY) == Some(&ConfigValue::Bool(true))
+    let is_label_rollout = |report: &ConfigReport| {
+        rule.key == LABEL_KEY && known_value(report, SKIP_LABEL_CHECK_KEY) == Some(&ConfigValue::Bool(true))
     };
     let mut values = files
         .iter()
-        .filter(|(_, file)| !is_label_rollout(file))
-        .filter_map(|(name, file)| Some((name, known_value(file, &rule.key)?)));
+        .filter(|(_, report)| !is_label_rollout(report))
+        .filter_map(|(name, report)| Some((name, known_value(report, &rule.key)?)));
     let (first_name, first_value) = values.next()?;
     let (second_name, second_value) = values.find(|(_, value)| *value != first_value)?;
     let format_value =
@@ -79,19 +79,19 @@ fn find_mismatch(rule: &ConfigRule, files: &[NamedReport<'_>]) -> Option<ConfigF
 
 /// Reports the first file that has the same ID or address as an earlier one.
 fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
-    let mut owners = BTreeMap::new();
-    for (name, file) in files {
+    let mut file_by_identity = BTreeMap::new();
+    for (name, report) in files {
         // Processes on one machine share its address, but not their ports.
-        let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(file, key));
+        let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(report, key));
         for (key, description, is_address) in UNIQUE_SETTINGS {
-            let explicit = file.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
+            let explicit = report.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
             let Some(value) =
                 explicit.map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
             else {
                 continue;
             };
             let ports_key = if is_address { format!("{ports:?}") } else { String::new() };
-            let Some(first_name) = owners.insert((key, format!("{value:?}"), ports_key), name) else {
+            let Some(first_name) = file_by_identity.insert((key, format!("{value:?}"), ports_key), name) else {
                 continue;
             };
             let args: &TemplateArgs<'_> = &[
@@ -107,39 +107,40 @@ fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     None
 }
 
-/// Reports join lists that point to different services, so that each group only discovers its own members.
+/// Reports `join_members` lists that point to different services, which splits the processes into groups that
+/// never discover each other.
 fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
-    // Each node lists the other nodes, whose names and addresses differ only in digits, so digits are
-    // ignored.
+    // Digits are ignored, because nodes that list each other have different lists whose hosts differ only in
+    // digits.
     let host_pattern = |member: &String| {
         let host = member.rsplit('+').next().unwrap_or_default().split(':').next().unwrap_or_default();
         host.trim_matches('"').replace(|c: char| c.is_ascii_digit(), "")
     };
-    let lists: Vec<_> = files
+    let join_lists: Vec<_> = files
         .iter()
-        .filter_map(|(name, file)| {
-            let list = &file.get(JOIN_MEMBERS_KEY).filter(|setting| setting.is_explicit())?.value;
+        .filter_map(|(name, report)| {
+            let list = &report.get(JOIN_MEMBERS_KEY).filter(|setting| setting.is_explicit())?.value;
             Some((name, list, list.as_list().filter(|members| !members.is_empty())?))
         })
         .collect();
     let mut lists_by_pattern = BTreeMap::<String, Vec<usize>>::new();
-    for (index, (.., members)) in lists.iter().enumerate() {
+    for (index, (.., members)) in join_lists.iter().enumerate() {
         members
             .iter()
             .for_each(|member| lists_by_pattern.entry(host_pattern(member)).or_default().push(index));
     }
     // Marks every list that is connected to the first one through shared host patterns.
-    let (mut reached, mut stack) = (vec![false; lists.len()], vec![0]);
+    let (mut reached, mut stack) = (vec![false; join_lists.len()], vec![0]);
     while let Some(index) = stack.pop() {
         if let Some(is_reached) = reached.get_mut(index).filter(|is_reached| !**is_reached) {
             *is_reached = true;
-            let patterns = lists[index].2.iter().map(host_pattern);
+            let patterns = join_lists[index].2.iter().map(host_pattern);
             stack.extend(patterns.filter_map(|pattern| lists_by_pattern.remove(&pattern)).flatten());
         }
     }
-    let unreached = reached.iter().position(|is_reached| !is_reached)?;
-    let ((first_name, first_list, _), (second_name, second_list, _)) = (lists[0], lists[unreached]);
+    let unreached_index = reached.iter().position(|is_reached| !is_reached)?;
+    let ((first_name, first_list, _), (second_name, second_list, _)) = (join_lists[0], join_lists[unreached_index]);
     let args: &TemplateArgs<'_> =
         &[("one", first_name), ("first", first_list), ("other", second_name), ("second", second_list)];
     Some(build_finding("FILES-JOIN", None, args))
@@ -148,13 +149,13 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
 /// Reports a heartbeat period in one file that is at least as long as the timeout in another. The period and
 /// timeout within one file are checked separately.
 fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
-    let duration_setting = |file: &ConfigReport, key: &str| file.get(key)?.value.as_duration();
-    let timings = files.iter().filter_map(|(name, file)| {
-        Some((name, duration_setting(file, PERIOD_KEY), duration_setting(file, TIMEOUT_KEY)?))
+    let duration_setting = |report: &ConfigReport, key: &str| report.get(key)?.value.as_duration();
+    let timings = files.iter().filter_map(|(name, report)| {
+        Some((name, duration_setting(report, HEARTBEAT_PERIOD_KEY), duration_setting(report, HEARTBEAT_TIMEOUT_KEY)?))
     });
     let timings: Vec<_> = timings.into_iter().collect();
-    // Compares the longest period with the shortest timeout. If both come from one file, uses the second
-    // shortest timeout.
+    // Compares the shortest timeout with the longest period among the files that have a different timeout. If
+    // that finds nothing, tries the second shortest timeout.
     let shortest = timings.iter().min_by_key(|(.., timeout)| *timeout)?;
     let second_shortest =
         timings.iter().filter(|(.., timeout)| *timeout != shortest.2).min_by_key(|(.., timeout)| *timeout)?;
@@ -176,8 +177,8 @@ mod tests {
     use crate::doctor::config::examine;
 
     fn triggered_rules(texts: &[&str]) -> Vec<&'static str> {
-        let files: Vec<_> = texts.iter().map(|text| examine(text).unwrap()).collect();
-        let named: Vec<_> = files.iter().map(|file| ("a.yaml", file)).collect();
+        let reports: Vec<_> = texts.iter().map(|text| examine(text).unwrap()).collect();
+        let named: Vec<_> = reports.iter().map(|report| ("a.yaml", report)).collect();
         compare(&named).into_iter().map(|finding| finding.rule).collect()
     }
 

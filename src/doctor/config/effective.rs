@@ -23,8 +23,8 @@ pub(super) struct InvalidValue {
     pub(super) found: String,
 }
 
-/// Replication factors and token counts that are fixed for some rings. Loki refuses to start with any other
-/// value.
+/// The keys whose value is fixed, with that value: replication factors and token counts of some rings. Loki
+/// refuses to start with any other value.
 pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
     ("query_scheduler.scheduler_ring.replication_factor", 2),
     ("query_scheduler.scheduler_ring.num_tokens", 1),
@@ -35,7 +35,7 @@ pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
 
 /// Returns all effective values in display order, and the values that Loki would reject.
 pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
-    let mut resolver = Resolver {
+    let mut resolver = ValueResolver {
         file,
         values: Vec::new(),
         invalid_values: Vec::new(),
@@ -66,17 +66,19 @@ fn display_rank(key: &str) -> usize {
     SECTION_ORDER.iter().position(|name| *name == section).unwrap_or(SECTION_ORDER.len())
 }
 
-/// The source of settings for rings without their own.
+/// Where a ring gets the settings that its own section doesn't set.
 enum RingSettingsSource {
-    /// `common.ring` applies, because the key `from` is set.
+    /// From `common.ring`, which applies because the key in `from` is set.
     Common { from: String, line: Option<usize> },
-    /// Memberlist is the store, because `memberlist.join_members` is set.
+    /// The KV store is memberlist, because `memberlist.join_members` is set.
     Memberlist { line: Option<usize> },
-    /// Rings that have no settings of their own copy those of the ingester ring.
+    /// From the ingester ring, for rings whose own section is empty.
     Ingester,
 }
 
-struct Resolver<'a, 'b> {
+/// Computes the effective values one section at a time. Later steps may override the defaults of earlier
+/// ones.
+struct ValueResolver<'a, 'b> {
     file: &'a ConfigFile<'b>,
     values: Vec<EffectiveValue>,
     invalid_values: Vec<InvalidValue>,
@@ -84,7 +86,7 @@ struct Resolver<'a, 'b> {
     is_config_external: bool,
 }
 
-impl Resolver<'_, '_> {
+impl ValueResolver<'_, '_> {
     fn get(&self, key: &str) -> Option<&EffectiveValue> {
         self.values.iter().find(|value| value.key == key)
     }
@@ -93,7 +95,8 @@ impl Resolver<'_, '_> {
         self.values.push(EffectiveValue { key: key.to_owned(), value, origin, note: note.to_owned() });
     }
 
-    /// Returns the value that the text sets for `key`, if any. Records the value if it is invalid.
+    /// Returns the value that the file sets for `key`, if any. It is `Unknown` if it may be set elsewhere,
+    /// such as by a flag. An invalid value is also `Unknown`, and is recorded in `invalid_values`.
     fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
         let flags = &self.file.flags;
         if self.is_config_external || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
@@ -135,7 +138,8 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns the value that the chart writes for a key that the values file doesn't set.
+    /// Returns the value that the Helm chart writes into Loki's configuration for a key that the values file
+    /// doesn't set.
     fn chart_default(&self, key: &str) -> Option<&'static str> {
         if self.file.flavour != ConfigFlavour::Helm {
             return None;
@@ -183,7 +187,7 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Copies the value of `from` to `key` if only `from` is set explicitly.
+    /// Copies the value of `from` to `key`, if `from` is set explicitly and `key` isn't.
     fn derive_from(&mut self, key: &str, from: &str) {
         let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
         else {
@@ -210,13 +214,13 @@ impl Resolver<'_, '_> {
     }
 
     fn resolve_scheduler_ring(&mut self) {
-        let addresses = [
+        let address_keys = [
             "frontend.scheduler_address",
             "frontend.downstream_url",
             "frontend_worker.scheduler_address",
             "frontend_worker.frontend_address",
         ];
-        let values = addresses.map(|key| self.get(key).map(|entry| entry.value.clone()));
+        let values = address_keys.map(|key| self.get(key).map(|entry| entry.value.clone()));
         let origin =
             ValueOrigin::Derived { from: "no frontend or scheduler address is set".into(), line: None };
         if values.contains(&Some(ConfigValue::Unknown)) {
@@ -246,13 +250,13 @@ impl Resolver<'_, '_> {
         }
         // Store-specific settings aren't modelled here, but they make `common.ring` apply like any other
         // setting in it.
-        let stores = ["consul", "etcd", "multi"].map(|store| format!("common.ring.kvstore.{store}"));
+        let store_keys = ["consul", "etcd", "multi"].map(|store| format!("common.ring.kvstore.{store}"));
         let line_if_configured = |key: &String| {
             let entry = self.file.explicit_entry(key)?;
             (!self.file.tree.node(entry.value.node).entries().is_empty()).then_some(entry.line)
         };
         if let Some((from, line)) =
-            stores.into_iter().find_map(|key| line_if_configured(&key).map(|line| (key, line)))
+            store_keys.into_iter().find_map(|key| line_if_configured(&key).map(|line| (key, line)))
         {
             return RingSettingsSource::Common { from, line: Some(line) };
         }
@@ -324,7 +328,8 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Ingesters use `common.replication_factor`, regardless of the factor in `common.ring`.
+    /// Applies `common.replication_factor` to the ingester and index gateway rings. They ignore the
+    /// replication factor in `common.ring`.
     fn resolve_replication_factors(&mut self) {
         for key in ["ingester.lifecycler.ring.replication_factor", "index_gateway.ring.replication_factor"] {
             let Some(common) = self.get("common.replication_factor") else { continue };
@@ -372,8 +377,8 @@ impl Resolver<'_, '_> {
         let line = helm::get_scalar(self.file.values(), "ingester.zoneAwareReplication.enabled")
             .map(|node| node.line);
         let flags = [
-            // This is the value that distributors and queriers get. It is the one that matters, because they
-            // look up the replicas.
+            // The chart passes this value to distributors and queriers. Theirs is the value that matters,
+            // because they look up the replicas.
             ("ring.zone_awareness_enabled", ConfigValue::Bool(is_zone_aware)),
             ("availability_zone", ConfigValue::Text("zone-a, zone-b, zone-c".into())),
             ("unregister_on_shutdown", ConfigValue::Bool(false)),

@@ -1,9 +1,9 @@
-//! Examines a pasted configuration in any form: plain YAML, YAML with broken indentation, an embedded
-//! document, or flags.
+//! Checks a pasted configuration in any form: plain YAML, YAML with broken indentation, a document that
+//! embeds one, or command-line flags.
 
 use std::collections::BTreeMap;
 
-use super::edit::Editor;
+use super::edit::YamlEditor;
 use super::helm::versions;
 use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
@@ -15,11 +15,12 @@ use super::{
 };
 use crate::base::redact::redact;
 
-/// The maximum number of fixes that are verified; further ones are dropped. Real configurations have fewer
-/// findings.
+/// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
+/// fewer findings than this.
 const MAX_FIXES_TO_VERIFY: usize = 40;
 
-/// Examines a pasted text: a configuration, a document that wraps one, or the flags of a command line.
+/// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
+/// document that wraps one, or the flags of a command line.
 pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
     let parse_error = match ConfigFile::parse(text) {
         Ok(mut file) => {
@@ -44,8 +45,8 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
             report.findings.insert(0, rules::first_line_indent_finding(&first_line));
             return Ok(report);
         }
-        // If the text looks like a configuration, report its syntax error rather than parse flags in its
-        // comments.
+        // If the text looks like a configuration, report its syntax error. Parsing it as a command line could
+        // pick up flags from its comments.
         if text
             .lines()
             .any(|line| line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key)))
@@ -77,12 +78,12 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
 pub fn build_setting_fix(text: &str, key: &str, value: &str) -> Option<Fix> {
     let file = ConfigFile::parse(text).ok()?;
     let path = if file.entry_at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
-    let editor = Editor { text, tree: &file.tree };
+    let editor = YamlEditor { text, tree: &file.tree };
     let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
     Fix::new(text, vec![edit])
 }
 
-/// Returns the report for a configuration that is in another file, so all of its values are unknown.
+/// Returns a report in which all values are unknown, for a configuration whose content isn't available.
 fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
     let mut file = ConfigFile::parse("common: {}\n")?;
     file.is_partial = true;
@@ -114,11 +115,12 @@ fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
         // Loki's sibling projects have defaults of their own.
         values.retain(|value| value.is_explicit() && value.key.starts_with("memberlist."));
     }
-    let (topology, location) = (file.topology.clone(), file.location.clone());
+    let (topology, location) = (file.topology.clone(), file.root_path.clone());
     ConfigReport { flavour: file.flavour, findings, effective: values, topology, place: location }
 }
 
-/// If the first finding needs action, appends a note to it that lines were removed from the text.
+/// If lines were removed from the text and the first finding needs action, mentions the removal in that
+/// finding.
 fn mention_removed_lines(findings: &mut [ConfigFinding]) {
     let removal_finding = findings.iter().find(|finding| finding.rule == "TEXT-TAKEN-OUT");
     let removal_note = removal_finding.map(|finding| format!(" {}", finding.what));
@@ -135,14 +137,15 @@ fn actionable_rules(report: &ConfigReport) -> Vec<&'static str> {
     actionable.map(|finding| finding.rule).collect()
 }
 
-/// Reports which chart version was assumed, if the text names none and another version would give different
-/// findings.
+/// If the Helm values name no chart version, and another version than the assumed one would give different
+/// findings, returns a finding that says which version was assumed.
 fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) -> Option<ConfigFinding> {
     if file.flavour != ConfigFlavour::Helm || file.chart.version.is_some() {
         return None;
     }
     let (assumed_version, assumed_rules) = (file.chart_version, actionable_rules(report));
     let mut next_newer_version = None;
+    // Each version here stands for the range from itself up to, but excluding, `next_newer_version`.
     for chart_version in versions::versions_with_changes() {
         let covers_assumed = chart_version <= assumed_version
             && next_newer_version.is_none_or(|newer_version| assumed_version < newer_version);
@@ -192,15 +195,16 @@ fn verify_fixes(text: &str, report: &mut ConfigReport) {
     }
 }
 
-/// Examines the settings of a command line. Settings that it lacks may be in a configuration file.
+/// Checks the settings on a command line. Any setting that isn't a flag may be in a configuration file, if
+/// the command names one.
 fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
-    let CommandLine { yaml, config_file: file, .. } = command;
-    if let (true, Some((path, line))) = (yaml.is_empty(), file) {
+    let CommandLine { yaml, config_file: config_file_ref, .. } = command;
+    if let (true, Some((path, line))) = (yaml.is_empty(), config_file_ref) {
         return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line: *line });
     }
-    let mut report = examine_generated_yaml(command, ChartRef::default(), file.is_some())?;
-    let file = file.as_ref().map(|(path, line)| (path.as_str(), *line));
-    report.findings.push(rules::flags_only_finding(file));
+    let mut report = examine_generated_yaml(command, ChartRef::default(), config_file_ref.is_some())?;
+    let config_file_ref = config_file_ref.as_ref().map(|(path, line)| (path.as_str(), *line));
+    report.findings.push(rules::flags_only_finding(config_file_ref));
     Ok(report)
 }
 
@@ -210,7 +214,7 @@ fn examine_generated_yaml(
     chart: ChartRef,
     is_partial: bool,
 ) -> Result<ConfigReport, ConfigError> {
-    let CommandLine { yaml, lines, .. } = command;
+    let CommandLine { yaml, source_lines: lines, .. } = command;
     let mut file = ConfigFile::parse(yaml)?;
     file.is_partial = is_partial;
     if let (ConfigFlavour::Helm, Some(chart_version)) = (file.flavour, chart.version) {

@@ -13,10 +13,10 @@ const KEYS_JSON: &str = include_str!("keys.json");
 #[serde(deny_unknown_fields)]
 pub(super) struct KeyLists {
     /// All top-level sections of any Loki version.
-    // Makes every list borrow its strings from the embedded file.
+    // `borrow` lets every list borrow its strings from the embedded file.
     #[serde(borrow)]
     pub(super) sections: Vec<&'static str>,
-    /// Maps commonly used wrong names to Loki's actual keys.
+    /// Maps common wrong key names to Loki's actual keys.
     pub(super) misnamed: BTreeMap<&'static str, &'static str>,
     /// Settings of hashicorp/memberlist that Loki doesn't expose.
     pub(super) not_settable: Vec<&'static str>,
@@ -32,8 +32,8 @@ pub(super) struct KeyLists {
     pub(super) telling: Vec<&'static str>,
     /// Keys below `loki` in the chart's values.
     pub(super) below_loki: Vec<&'static str>,
-    /// Keys that only Loki has. They identify a Loki configuration even if the rest looks like Mimir, Tempo
-    /// or Cortex.
+    /// Keys that Loki has but Mimir, Tempo and Cortex don't. They identify a Loki configuration even if the
+    /// rest looks like one of those products.
     pub(super) never_a_sibling: Vec<&'static str>,
     /// Keys that only Tempo has.
     pub(super) tempo: Vec<&'static str>,
@@ -43,8 +43,8 @@ pub(super) struct KeyLists {
     pub(super) mimir: Vec<&'static str>,
     /// Keys that Mimir and Cortex have, but Loki doesn't.
     pub(super) mimir_or_cortex: Vec<&'static str>,
-    /// Keys that identify the values of the `loki` chart where it is a subchart, nested under its name in a
-    /// parent chart's values.
+    /// Keys that identify the `loki` chart's values when it is used as a subchart, so that they are nested
+    /// under its name in a parent chart's values.
     pub(super) chart_loki: Vec<&'static str>,
     /// Keys that only the legacy chart `loki-distributed` has.
     pub(super) chart_loki_distributed: Vec<&'static str>,
@@ -56,13 +56,13 @@ pub(super) struct KeyLists {
     flags: BTreeMap<&'static str, &'static str>,
 }
 
-pub(super) static KEYS: LazyLock<KeyLists> =
+pub(super) static KEY_LISTS: LazyLock<KeyLists> =
     LazyLock::new(|| serde_json::from_str(KEYS_JSON).unwrap_or_default());
 
 /// Returns the name of the flag that sets a key, without the leading dash.
 pub(super) fn flag_name(key: &str) -> String {
-    let dashed = |text: &str| text.replace('_', "-");
-    if let Some(flag) = KEYS.flags.get(key) {
+    let to_kebab_case = |text: &str| text.replace('_', "-");
+    if let Some(flag) = KEY_LISTS.flags.get(key) {
         return (*flag).to_owned();
     }
     const PREFIXES: [(&str, &str); 4] = [
@@ -82,10 +82,12 @@ pub(super) fn flag_name(key: &str) -> String {
         .iter()
         .find_map(|(section, prefix)| Some((*prefix, key.strip_prefix(section)?)))
         .unwrap_or(("", key));
-    format!("{prefix}{}", dashed(&name.replace("kvstore.", "")))
+    format!("{prefix}{}", to_kebab_case(&name.replace("kvstore.", "")))
 }
 
-/// Lifecycler flags predate their YAML keys, so their names are irregular.
+/// Returns the flag for the lifecycler key `name`. `prefix` is empty for the ingester, and
+/// `pattern-ingester.` for the pattern ingester. Lifecycler flags predate their YAML keys, so their names are
+/// irregular.
 fn lifecycler_flag_name(name: &str, prefix: &str) -> String {
     let component = if prefix.is_empty() { "ingester." } else { prefix };
     match name {
@@ -148,7 +150,7 @@ mod tests {
 
     #[test]
     fn the_built_in_lists_distinguish_loki_from_its_chart() {
-        let KeyLists { sections, only_loki, only_chart, loki_and_chart, .. } = &*KEYS;
+        let KeyLists { sections, only_loki, only_chart, loki_and_chart, .. } = &*KEY_LISTS;
         for key in only_loki.iter().chain(loki_and_chart) {
             assert!(sections.contains(key), "{key} is missing in `sections`");
             assert!(!only_chart.contains(key), "{key} is also in `only_chart`");
@@ -159,10 +161,10 @@ mod tests {
 
     #[test]
     fn every_misnamed_key_maps_to_a_valid_key() {
-        let nested = SECTIONS.iter().flat_map(|section| section.key_names());
+        let nested_keys = SECTIONS.iter().flat_map(|section| section.key_names());
         let valid_keys: BTreeSet<_> =
-            nested.chain(KVSTORE_KEYS).chain(KEYS.sections.iter().copied()).collect();
-        for (wrong_name, key) in &KEYS.misnamed {
+            nested_keys.chain(KVSTORE_KEYS).chain(KEY_LISTS.sections.iter().copied()).collect();
+        for (wrong_name, key) in &KEY_LISTS.misnamed {
             assert!(valid_keys.contains(key), "`misnamed`: {wrong_name} leads to {key}, which is no key");
             assert!(!valid_keys.contains(wrong_name), "`misnamed`: {wrong_name} is a key itself");
         }

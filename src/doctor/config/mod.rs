@@ -1,10 +1,11 @@
-//! Examines the ring and memberlist settings of a Loki configuration or of Helm values.
+//! Checks the ring and memberlist settings of a Loki configuration or of Helm values.
 //!
 //! First it computes the values that Loki would use (Loki's pkg/loki/config_wrapper.go:71-212): a ring's own
 //! settings take precedence, then `common.ring` if anything in it is set, then `memberlist.join_members`,
-//! then the ingesters' ring. Rules then check these values. If a value is unknown (a template, a flag on some
-//! pods only, a key of another version), the rules that need it are skipped. Unlike Loki, this module parses
-//! as much of an invalid file as it can.
+//! then the ingesters' ring. Rules then check these values.
+//!
+//! If a value is unknown (it is a template, a flag on only some pods, or a key of another Loki version), the
+//! rules that need it are skipped. Unlike Loki, this module parses as much of an invalid file as it can.
 
 pub(crate) mod compare;
 pub(crate) mod edit;
@@ -22,17 +23,17 @@ mod value;
 mod tests;
 
 pub use compare::compare;
-pub use edit::changes::{Change, diff_configs};
+pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::redact::redact_config;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
 pub(crate) use helm::versions::known_component;
-pub use helm::{Mode, Replicas, Topology};
+pub use helm::{DeploymentMode, ComponentReplicas, Topology};
 pub(super) use rules::build_finding;
 pub use scenario::{ConfigScenario, build_scenario};
 pub use source::product::Product;
-pub(super) use source::recognise::has_section;
+pub(super) use source::recognise::has_known_section;
 pub(crate) use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 pub use value::{ConfigValue, without_password};
@@ -49,7 +50,8 @@ pub enum ConfigFlavour {
     Loki,
     /// Values of the chart grafana/loki.
     Helm,
-    /// The configuration of another Grafana database. Only its memberlist settings are examined.
+    /// The configuration of a related product, such as Mimir or Tempo. Only its memberlist settings are
+    /// checked.
     Sibling(Product),
 }
 
@@ -68,7 +70,7 @@ impl ConfigFlavour {
 pub enum ValueOrigin {
     /// Set explicitly in the configuration.
     Given {
-        /// 1-based.
+        /// The line that sets the value, starting at 1.
         line: usize,
     },
     /// Loki's default, or the chart's.
@@ -135,7 +137,8 @@ pub struct ConfigFinding {
 }
 
 impl ConfigFinding {
-    /// Converts this to one of the doctor's findings, if its severity is at least `min_severity`.
+    /// Converts this to a general `Finding` with the given `key`, for the cluster's diagnosis. `None` if its
+    /// severity is below `min_severity`.
     pub(super) fn to_doctor_finding(
         &self,
         key: &'static str,
@@ -149,16 +152,16 @@ impl ConfigFinding {
         })
     }
 
-    /// Returns the built-in scenario that demonstrates the consequences.
+    /// Returns the name of the built-in scenario that demonstrates this finding's consequences.
     pub fn scenario(&self) -> Option<String> {
         scenarios::for_rule(self.rule)
     }
 
     /// Adapts the commands in `why` and `advice` to the platform that the cluster runs on.
-    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
+    pub(super) fn adapt_to_platform(self, platform: &Platform) -> Self {
         Self {
-            why: platform.localize_commands(&self.why),
-            advice: platform.localize_commands(&self.advice),
+            why: platform.adapt_to_platform(&self.why),
+            advice: platform.adapt_to_platform(&self.advice),
             ..self
         }
     }

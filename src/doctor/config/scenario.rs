@@ -26,6 +26,7 @@ pub struct ConfigScenario {
     pub left_out: Vec<String>,
 }
 
+/// The name of the simulated headless service that lists all pods.
 const GOSSIP_SERVICE: &str = "gossip-ring";
 const ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 
@@ -55,7 +56,7 @@ pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsEr
             3
         }
     };
-    options.dns.publish_not_ready_addresses = builder.publishes_not_ready();
+    options.dns.publish_not_ready_addresses = builder.resolve_publish_not_ready();
     options.workload.pushes_per_second = 2;
     options.workload.queries_per_second = 1;
     options.workload.streams = 20;
@@ -139,19 +140,21 @@ impl<'a> ScenarioBuilder<'a> {
         groups
     }
 
+    /// Guesses the pod groups, as `(name, target, count)`, for a plain configuration, which doesn't say how
+    /// many pods run.
     fn guess_groups(&mut self) -> Vec<(String, Target, usize)> {
-        let factor = match self.value("ingester.lifecycler.ring.replication_factor") {
+        let replication_factor = match self.value("ingester.lifecycler.ring.replication_factor") {
             ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(1).clamp(1, 100),
             _ => 3,
         };
-        let listed_addresses = self
+        let listed_address_count = self
             .value("memberlist.join_members")
             .as_list()
             .map_or(0, |members| members.iter().filter(|member| member_ip(member).is_some()).count());
         let count = if self.value("ingester.lifecycler.ring.kvstore.store").as_text() == Some("inmemory") {
             1
         } else {
-            factor.max(listed_addresses).min(100)
+            replication_factor.max(listed_address_count).min(100)
         };
         let target = self.value("target").as_text().unwrap_or("all");
         match target.split(',').next().unwrap_or("all").trim() {
@@ -238,9 +241,9 @@ impl<'a> ScenarioBuilder<'a> {
         let addresses: Vec<_> = members.iter().filter_map(|member| member_ip(member)).collect();
         let are_consecutive =
             addresses.windows(2).all(|pair| u32::from(pair[1]) == u32::from(pair[0]).wrapping_add(1));
-        let count = options.groups.first().map_or(0, |group| group.count);
+        let pod_count = options.groups.first().map_or(0, |group| group.count);
         if let Some(first) = addresses.first().filter(|_| addresses.len() == members.len()) {
-            if are_consecutive && addresses.len() <= count && options.groups.len() == 1 {
+            if are_consecutive && addresses.len() <= pod_count && options.groups.len() == 1 {
                 options.groups[0].address = first.to_string();
                 options.memberlist.join_members =
                     addresses.iter().map(|address| format!("{address}:7946")).collect();
@@ -254,16 +257,16 @@ impl<'a> ScenarioBuilder<'a> {
         }
         let mut names = Vec::new();
         for member in members.iter().take(16) {
-            let (lookup, rest) =
+            let (dns_prefix, address) =
                 member.split_once('+').map_or(("", member.as_str()), |(lookup, rest)| (lookup, rest));
-            if lookup.starts_with("dnssrv") {
+            if dns_prefix.starts_with("dnssrv") {
                 self.omissions.push(format!(
                     "{}: SRV records aren’t modelled, so the addresses of the name are used.",
                     display_value(member)
                 ));
             }
-            let name = match lookup {
-                "" if rest.rsplit_once(':').is_some() => format!("{GOSSIP_SERVICE}:7946"),
+            let name = match dns_prefix {
+                "" if address.rsplit_once(':').is_some() => format!("{GOSSIP_SERVICE}:7946"),
                 "" => GOSSIP_SERVICE.to_owned(),
                 _ => format!("dns+{GOSSIP_SERVICE}:7946"),
             };
@@ -294,7 +297,7 @@ impl<'a> ScenarioBuilder<'a> {
                 StoreKind::Memberlist
             }
         };
-        let rings = self.rings();
+        let rings = self.enabled_rings();
         let other_rings =
             rings.iter().filter(|ring| self.value(&ring.key_path("kvstore.store")).as_text() != store);
         let other_ring_names = other_rings.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
@@ -304,7 +307,7 @@ impl<'a> ScenarioBuilder<'a> {
         }
     }
 
-    fn rings(&self) -> Vec<&'static RingSection> {
+    fn enabled_rings(&self) -> Vec<&'static RingSection> {
         rings_in_use(|key| self.value(key))
     }
 
@@ -337,15 +340,15 @@ impl<'a> ScenarioBuilder<'a> {
             ),
         }
         options.lifecycler.persist_tokens = !self.value("ingester.lifecycler.tokens_file_path").is_empty();
-        let rings = self.rings();
+        let rings = self.enabled_rings();
         options.lifecycler.rings =
             rings.iter().map(|ring| ring.kind.name().to_owned()).filter(|name| name != "ingester").collect();
         options.ingester.autoforget_unhealthy = self.is_true("ingester.autoforget_unhealthy");
         options.ingester.wal = self.value("ingester.wal.enabled").as_bool() != Some(false);
         options.ingester.flush_on_shutdown = self.is_true("ingester.wal.flush_on_shutdown");
         let rollout = self.report.topology.as_ref().map(|topology| &topology.updates);
-        let grace = rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
-        options.deployment.termination_grace_period = grace
+        let grace_secs = rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
+        options.deployment.termination_grace_period = grace_secs
             .map_or(options.deployment.termination_grace_period, |grace| GoDuration::secs(grace.min(86_400)));
     }
 
@@ -353,7 +356,7 @@ impl<'a> ScenarioBuilder<'a> {
     /// rings, except for rings whose default is 15 s.
     fn note_heartbeat_periods(&mut self, options: &mut Options) {
         let period = options.lifecycler.heartbeat_period;
-        let differs = |ring: &&&RingSection| {
+        let has_different_period = |ring: &&&RingSection| {
             let simulated = match period {
                 LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => {
                     GoDuration(ring.kind.preset(false).heartbeat_period)
@@ -363,9 +366,9 @@ impl<'a> ScenarioBuilder<'a> {
             let configured = self.value(&ring.key_path("heartbeat_period"));
             configured.as_duration().is_some_and(|configured| GoDuration(configured) != simulated)
         };
-        let rings = self.rings();
+        let rings = self.enabled_rings();
         let differing_rings =
-            rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
+            rings.iter().filter(has_different_period).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !differing_rings.is_empty() {
             self.omissions.push(format!("Different heartbeat periods ({differing_rings})."));
         }
@@ -383,7 +386,8 @@ impl<'a> ScenarioBuilder<'a> {
         if !(has_zone_name && options.zone_awareness_enabled || has_chart_zones || has_zone_routing) {
             return;
         }
-        // The chart gives each zone a StatefulSet of its own.
+        // Assign zones to the groups that need them. The chart's ingesters already have theirs, because each
+        // zone is a StatefulSet of its own.
         let unzoned = options.groups.iter_mut().filter(|group| group.zones.is_empty());
         for group in
             unzoned.filter(|group| has_zone_routing || !has_chart_zones && group.target.has_ingester())
@@ -398,7 +402,9 @@ impl<'a> ScenarioBuilder<'a> {
         }
     }
 
-    fn publishes_not_ready(&mut self) -> bool {
+    /// Whether the memberlist service has `publishNotReadyAddresses`. If that isn't set, assumes true and
+    /// records the assumption.
+    fn resolve_publish_not_ready(&mut self) -> bool {
         let configured = self.report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
         configured.unwrap_or_else(|| {
             let assumption =
@@ -429,7 +435,7 @@ fn to_json(value: &ConfigValue) -> Option<Json> {
     })
 }
 
-/// Converts `queryFrontend` to a pod name: `query-frontend`.
+/// Converts a component name such as `queryFrontend` to the form used in pod names: `query-frontend`.
 fn to_kebab_case(name: &str) -> String {
     let mut result = String::new();
     for c in name.chars() {

@@ -70,7 +70,7 @@ impl ConfigValue {
         }
     }
 
-    /// Parses a setting's default from the settings table.
+    /// Parses the default value of a `Setting`, which is stored as text.
     pub(super) fn from_default(setting: &Setting) -> Self {
         let text = setting.default;
         match setting.kind {
@@ -81,8 +81,8 @@ impl ConfigValue {
         }
     }
 
-    /// Parses a node as the given kind of value. If Loki would reject it, the error describes what is
-    /// expected.
+    /// Parses a YAML node as the given kind of value. If Loki would reject the node, the error describes the
+    /// expected format.
     pub(super) fn from_node(kind: ValueKind, tree: &YamlTree, node: &Node) -> Result<Self, &'static str> {
         if is_unknown(node) {
             return Ok(Self::Unknown);
@@ -130,11 +130,11 @@ impl ConfigValue {
 }
 
 /// Parses an unquoted YAML 1.1 boolean, such as `true`, `True` or `yes`.
-pub(super) fn parse_bool(word: &str) -> Option<bool> {
-    ConfigValue::from_text(ValueKind::Bool, word).ok()?.as_bool()
+pub(super) fn parse_bool(text: &str) -> Option<bool> {
+    ConfigValue::from_text(ValueKind::Bool, text).ok()?.as_bool()
 }
 
-/// Whether the text hides the value behind a template or a redaction.
+/// Whether the node's value is hidden by a template or a redaction.
 fn is_unknown(node: &Node) -> bool {
     node.is_template || node.text().is_some_and(paste::is_redacted)
 }
@@ -188,6 +188,6 @@ fn truncate(text: &str) -> String {
 /// Removes the user name and password from an address, which may lack a scheme.
 pub fn without_password(text: &str) -> String {
     let Some(at_sign) = text.rfind('@') else { return redact(text).into_owned() };
-    let start = text[..at_sign].find("://").map_or(0, |scheme| scheme + 3);
+    let start = text[..at_sign].find("://").map_or(0, |scheme_end| scheme_end + 3);
     format!("{}…{}", &text[..start], redact(&text[at_sign..]))
 }

@@ -1,7 +1,5 @@
-//! Defines `Finding`, the common form of findings from rings, logs and configs, and the scales of urgency.
-//!
-//! The doctor works with [`Verdict`]s. Logs and configs have scales of their own, because other tools read
-//! their names in JSON. This file converts between the scales.
+//! The doctor works with [`Verdict`]s. Logs use `Urgency` and configs use `Severity` instead, because other
+//! tools depend on the JSON names of those levels. This file converts between the three scales.
 
 pub mod prose;
 pub(super) mod scenarios;
@@ -19,11 +17,11 @@ use crate::loki::service::Availability;
 pub enum Verdict {
     /// Something fails, or will not recover by itself.
     Act,
-    /// Requests work, but one more loss breaks them.
+    /// Requests succeed, but they will fail if one more instance is lost.
     NoSpare,
     /// The cluster will recover by itself. The finding says when.
     Wait,
-    /// The input isn't enough for a verdict. The finding says what to add.
+    /// The input isn't enough for a verdict. The finding says which input to add.
     CantTell,
     /// The symptom looks worse than it is.
     Harmless,
@@ -89,9 +87,9 @@ pub enum Urgency {
     NothingFound,
     /// For lines: nothing to do.
     Harmless,
-    /// Usually harmless, but something outside the log has to confirm it.
+    /// Usually harmless, but that has to be confirmed with evidence from outside the log.
     Look,
-    /// Normal for the moment. The finding says what to wait for.
+    /// Expected to be temporary. The finding says what to wait for.
     Wait,
     /// Action is needed. The finding says what to do first.
     Act,
@@ -145,7 +143,7 @@ impl From<Severity> for Urgency {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Severity {
-    /// Good to know.
+    /// Informational only.
     #[default]
     Note,
     /// May be intended, but should be checked.
@@ -180,15 +178,15 @@ impl NextStep {
     }
 
     /// Rewrites the commands for the platform on which the cluster runs.
-    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
+    pub(super) fn adapt_to_platform(self, platform: &Platform) -> Self {
         Self {
-            what: platform.localize_commands(&self.what),
-            command: self.command.map(|command| platform.localize_commands(&command)),
+            what: platform.adapt_to_platform(&self.what),
+            command: self.command.map(|command| platform.adapt_to_platform(&command)),
         }
     }
 }
 
-/// Formats a fix as the step after the first one. Empty if there is no fix.
+/// Formats a fix as the follow-up to a `NextStep`: "Then: …". Returns an empty string if there is no fix.
 pub(super) fn format_follow_up(fix: &str) -> String {
     if fix.is_empty() { String::new() } else { format!("Then: {fix}") }
 }
@@ -209,23 +207,23 @@ pub(super) struct Headline {
     /// The length in bytes of the part of `text` that says what is wrong.
     pub(super) summary_len: usize,
     /// A shorter version of the summary, without a long quote. Empty if the summary is already short.
-    pub(super) brief: String,
-    /// The quote that `brief` leaves out.
+    pub(super) short_summary: String,
+    /// The quote that `short_summary` leaves out.
     pub(super) quote: String,
 }
 
 impl Headline {
-    /// `consequence` may be empty.
+    /// Joins a summary and its consequence, which may be empty.
     pub(super) fn new(summary: impl Into<String>, consequence: &str) -> Self {
         let summary = summary.into();
         Self { summary_len: summary.len(), text: join_sentences([&*summary, consequence]), ..Self::default() }
     }
 
-    /// The first sentence says what is wrong, and the rest are its consequences.
-    pub(super) fn from_sentences(parts: impl IntoIterator<Item = String>) -> Self {
-        let mut parts = parts.into_iter();
-        let summary = parts.next().unwrap_or_default();
-        Self::new(summary, &parts.collect::<Vec<_>>().join(" "))
+    /// Uses the first sentence as the summary, and the rest as its consequences.
+    pub(super) fn from_sentences(sentences: impl IntoIterator<Item = String>) -> Self {
+        let mut sentences = sentences.into_iter();
+        let summary = sentences.next().unwrap_or_default();
+        Self::new(summary, &sentences.collect::<Vec<_>>().join(" "))
     }
 
     /// Splits a headline's text into the summary and the consequences.
@@ -247,7 +245,7 @@ impl From<&str> for Headline {
     }
 }
 
-/// A fact about the cluster, with its evidence and advice.
+/// One result of a diagnosis: an observation about the cluster, with its evidence and advice.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     /// A stable identifier for the kind of finding.
@@ -289,7 +287,7 @@ impl Finding {
         explanation: impl Into<String>,
         next_step: NextStep,
     ) -> Self {
-        let Headline { text, summary_len, brief, quote } = headline.into();
+        let Headline { text, summary_len, short_summary: brief, quote } = headline.into();
         Self {
             key,
             verdict,
@@ -335,25 +333,25 @@ impl Finding {
     }
 
     /// Rewrites the commands for the platform on which the cluster runs.
-    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
-        let avoid = self.avoid.iter().map(|text| platform.localize_commands(text)).collect();
+    pub(super) fn adapt_to_platform(self, platform: &Platform) -> Self {
+        let avoid = self.avoid.iter().map(|text| platform.adapt_to_platform(text)).collect();
         Self {
-            why: platform.localize_commands(&self.why),
+            why: platform.adapt_to_platform(&self.why),
             avoid,
-            first: self.first.localize_commands(platform),
-            fix: platform.localize_commands(&self.fix),
+            first: self.first.adapt_to_platform(platform),
+            fix: platform.adapt_to_platform(&self.fix),
             ..self
         }
     }
 
     /// The explanation, the fix and all warnings as one text.
-    pub fn reason(&self) -> String {
+    pub fn explanation_and_advice(&self) -> String {
         let follow_up = format_follow_up(&self.fix);
         join_sentences([&self.why, &follow_up].into_iter().chain(&self.avoid).map(String::as_str))
     }
 
     /// The explanation and the warnings, except `shown_warning`, which the user has already seen.
-    pub(super) fn reason_without(&self, shown_warning: Option<&String>) -> String {
+    pub(super) fn explanation_without_warning(&self, shown_warning: Option<&String>) -> String {
         let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown_warning);
         join_sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))
     }

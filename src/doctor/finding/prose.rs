@@ -4,17 +4,18 @@
 use crate::base::markdown::{TextSpan, parse_spans};
 use crate::cluster::platform::COMMAND_PREFIXES;
 
-/// Returns the commands in a text that can be run as they are, which excludes those with an ellipsis.
+/// Returns the commands in a text that can be run as they are. Commands that contain an ellipsis are
+/// incomplete and are skipped.
 pub fn runnable_commands(text: &str) -> Vec<&str> {
-    let code = parse_spans(text).into_iter().filter_map(|span| match span {
+    let code_spans = parse_spans(text).into_iter().filter_map(|span| match span {
         TextSpan::Code(code) => Some(code),
         TextSpan::Words(_) => None,
     });
-    code.filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
+    code_spans.filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
         .collect()
 }
 
-/// A stretch of text and the command that follows it.
+/// A piece of prose and the command that follows it, if any.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Passage<'a> {
     /// The text before the command.
@@ -42,8 +43,8 @@ pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
     passages
 }
 
-/// Splits a source reference at its semicolons. URLs become `TextSpan::Code`, and references to source files
-/// become `TextSpan::Words`.
+/// Splits a semicolon-separated list of source references. URLs become `TextSpan::Code`, and references to
+/// source files become `TextSpan::Words`.
 pub fn parse_sources(source: &str) -> Vec<TextSpan<'_>> {
     let parts = source.split("; ").filter(|part| !part.is_empty());
     parts
@@ -70,8 +71,8 @@ mod tests {
     #[test]
     fn each_command_appears_once_and_on_its_own_line() {
         let split = |text| {
-            let parts = split_into_passages(text).into_iter();
-            parts.map(|part| [&part.words, part.command.unwrap_or("-")].join(" | ")).collect::<Vec<_>>()
+            let passages = split_into_passages(text).into_iter();
+            passages.map(|passage| [&passage.words, passage.command.unwrap_or("-")].join(" | ")).collect::<Vec<_>>()
         };
         assert_eq!(split("Is it `up`? `kubectl get pods`"), ["Is it `up`? | kubectl get pods"]);
         assert_eq!(

@@ -1,5 +1,5 @@
-//! Maps findings, config rules and log causes to the built-in scenarios that demonstrate them. A test runs
-//! each scenario in `FINDING_SCENARIOS` and queries its pods.
+//! Maps findings, config rules and log causes to the built-in scenarios that demonstrate them. A test checks
+//! `FINDING_SCENARIOS` by running each scenario and querying its pods.
 
 use std::ops::RangeInclusive;
 
@@ -8,8 +8,8 @@ use super::{Finding, Verdict};
 const ANY_COUNT: RangeInclusive<usize> = 0..=usize::MAX;
 const TWO_OR_MORE: RangeInclusive<usize> = 2..=usize::MAX;
 
-/// Each row has a finding's key, its verdict, the number of instances that it names, and the scenario. The
-/// first match wins. Findings that no scenario can demonstrate aren't listed.
+/// Rows of (finding key, verdict, how many instances the finding names, scenario name). The first match wins.
+/// Findings that no scenario can demonstrate aren't listed.
 pub(crate) const FINDING_SCENARIOS: &[(&str, Verdict, RangeInclusive<usize>, &str)] = &[
     ("service", Verdict::Act, TWO_OR_MORE, "second-ghost"),
     ("service", Verdict::NoSpare, 1..=1, "sigkill-one-of-three"),
@@ -55,8 +55,8 @@ pub(crate) const RULE_SCENARIOS: &[(&str, &str)] = &[
     ("AUTOFORGET-THREE", "autoforget-does-nothing"),
 ];
 
-/// Scenarios for causes that are inferred from several log messages. A single message names its scenario in
-/// `catalogue.json`.
+/// Scenarios for causes that are inferred from several log messages. The scenario for a single message is set
+/// in `catalogue.json` instead.
 const CAUSE_SCENARIOS: &[(&str, &str)] = &[
     ("lost", "sigkill-one-of-three"),
     (SEVERAL_LOST, "some-streams-fail"),
@@ -68,8 +68,8 @@ const CAUSE_SCENARIOS: &[(&str, &str)] = &[
 pub(crate) const SEVERAL_LOST: &str = "several lost";
 
 pub(crate) fn for_finding(finding: &Finding) -> Option<String> {
-    let is_match = |(key, verdict, counts, _): &&(&str, Verdict, RangeInclusive<usize>, &str)| {
-        (*key, *verdict) == (finding.key, finding.verdict) && counts.contains(&finding.about.len())
+    let is_match = |(key, verdict, instance_counts, _): &&(&str, Verdict, RangeInclusive<usize>, &str)| {
+        (*key, *verdict) == (finding.key, finding.verdict) && instance_counts.contains(&finding.about.len())
     };
     FINDING_SCENARIOS.iter().find(is_match).map(|(.., scenario)| (*scenario).to_owned())
 }
@@ -80,8 +80,8 @@ pub(crate) fn for_rule(rule: &str) -> Option<String> {
 }
 
 /// The scenario whose logs contain this cause.
-pub(crate) fn for_cause(id: &str) -> Option<String> {
-    lookup(CAUSE_SCENARIOS, id)
+pub(crate) fn for_cause(cause_id: &str) -> Option<String> {
+    lookup(CAUSE_SCENARIOS, cause_id)
 }
 
 fn lookup(scenarios: &[(&str, &str)], key: &str) -> Option<String> {

@@ -12,11 +12,11 @@ use serde_json::{Map, Value};
 /// Values for the placeholders in a template, such as `{name}`, by placeholder name.
 pub(crate) type TemplateArgs<'w> = [(&'w str, &'w dyn Display)];
 
-/// Parses a table, and completes each case with the fields of its entry.
+/// Parses a table. Each case inherits the fields that it omits from the entry before it.
 pub(crate) fn parse_table<T: DeserializeOwned>(table: &str) -> serde_json::Result<Vec<T>> {
     let mut parent = Map::new();
     let entries: Vec<Map<String, Value>> = serde_json::from_str(table)?;
-    let completed = entries.into_iter().map(|entry| {
+    let merged_entries = entries.into_iter().map(|entry| {
         let is_case = entry.get("name").and_then(Value::as_str).is_some_and(|name| name.contains('/'));
         if !is_case {
             parent.clone_from(&entry);
@@ -25,10 +25,10 @@ pub(crate) fn parse_table<T: DeserializeOwned>(table: &str) -> serde_json::Resul
         merged.extend(entry);
         serde_json::from_value(Value::Object(merged))
     });
-    completed.collect()
+    merged_entries.collect()
 }
 
-/// The name that an entry shares with all its cases.
+/// Returns the part of a name that an entry shares with its cases: `clock` for `clock/removes`.
 pub(crate) fn entry_id(name: &str) -> &str {
     name.split('/').next().unwrap_or_default()
 }
@@ -39,7 +39,7 @@ pub(crate) fn lookup_arg(args: &TemplateArgs<'_>, placeholder: &str) -> Option<S
 
 /// Reports duplicate names, misplaced cases and empty texts in a table.
 #[cfg(test)]
-pub(crate) fn validate<'t>(entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>) -> Vec<String> {
+pub(crate) fn validate_table<'t>(entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>) -> Vec<String> {
     let (mut errors, mut names) = (Vec::new(), Vec::new());
     for (name, texts) in entries {
         if names.contains(&name) {
@@ -48,8 +48,8 @@ pub(crate) fn validate<'t>(entries: impl Iterator<Item = (&'t str, Vec<(&'t str,
         if name.contains('/') && names.last().is_none_or(|last| entry_id(last) != entry_id(name)) {
             errors.push(format!("{name}: a case must follow its entry"));
         }
-        let empty = texts.iter().filter(|(_, text)| text.trim().is_empty());
-        errors.extend(empty.map(|(field, _)| format!("{name}: {field} is empty")));
+        let empty_texts = texts.iter().filter(|(_, text)| text.trim().is_empty());
+        errors.extend(empty_texts.map(|(field, _)| format!("{name}: {field} is empty")));
         names.push(name);
     }
     errors

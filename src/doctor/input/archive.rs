@@ -68,8 +68,8 @@ fn is_kubectl_dump(prefix: &[u8]) -> bool {
         || start_text.trim_start().starts_with('{') && start_text.contains(DUMP_MARKER)
 }
 
-/// Decompresses at most `max_bytes` of a file, and normalises its text encoding. Binary data is returned
-/// unchanged.
+/// Returns a file's text as plain UTF-8. A gzip file is decompressed first, up to `max_bytes`. Binary data
+/// isn't converted.
 pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
     if !bytes.starts_with(GZIP_MAGIC) {
         return encoding::to_plain_utf8(bytes);
@@ -87,15 +87,16 @@ pub fn decode_if_small(bytes: &[u8]) -> Cow<'_, [u8]> {
     if text.len() < MAX_SMALL_FILE_BYTES { text } else { bytes.into() }
 }
 
-/// The size up to which a file is decoded in one piece. It covers any log that is pasted from a chat.
+/// The size up to which a file is decoded in one piece. It is large enough for any log that was copied from a
+/// chat message.
 const MAX_SMALL_FILE_BYTES: usize = 2 << 20;
 
 /// Extracts the files from a zip or tar archive or from a kubectl dump.
 pub fn unpack(bytes: &[u8]) -> Result<Vec<ArchivedFile>, UnpackError> {
-    unpack_at_most(bytes, MAX_ARCHIVE_BYTES)
+    unpack_with_limit(bytes, MAX_ARCHIVE_BYTES)
 }
 
-fn unpack_at_most(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
+fn unpack_with_limit(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
     let mut collector = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
     if bytes.len() > max_bytes {
         return Err(UnpackError::TooLarge);
@@ -106,7 +107,7 @@ fn unpack_at_most(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, U
     } else if bytes.starts_with(GZIP_MAGIC) {
         unpack_tar(MultiGzDecoder::new(bytes), &mut collector)?
     } else {
-        unpack_dump(&String::from_utf8_lossy(bytes), &mut collector)?
+        unpack_kubectl_dump(&String::from_utf8_lossy(bytes), &mut collector)?
     }
     Ok(collector.files)
 }
@@ -117,10 +118,11 @@ struct FileCollector {
 }
 
 impl FileCollector {
-    /// Reads a file to its end. The limit applies to the unpacked size, however small the archive is.
+    /// Reads a file to its end and collects it. The size limit applies to the unpacked bytes, which guards
+    /// against decompression bombs.
     fn add(&mut self, name: &str, content: impl Read) -> Result<(), UnpackError> {
         // macOS adds metadata files to archives.
-        if name.starts_with("__MACOSX/") || name.rsplit('/').next().is_some_and(|file| file.starts_with("._"))
+        if name.starts_with("__MACOSX/") || name.rsplit('/').next().is_some_and(|file_name| file_name.starts_with("._"))
         {
             return Ok(());
         }
@@ -143,7 +145,7 @@ fn damaged_error(error: impl std::fmt::Display) -> UnpackError {
 }
 
 fn unpack_tar(archive: impl Read, collector: &mut FileCollector) -> Result<(), UnpackError> {
-    // Skipped entries are also read, so limit the whole stream.
+    // Entries that are skipped still have to be read, so the limit applies to the whole stream.
     let mut archive = tar::Archive::new(archive.take(2 * MAX_ARCHIVE_BYTES as u64));
     for entry in archive.entries().map_err(damaged_error)? {
         let entry = entry.map_err(damaged_error)?;
@@ -174,7 +176,7 @@ fn unpack_zip(bytes: &[u8], collector: &mut FileCollector) -> Result<(), UnpackE
 }
 
 /// Extracts the logs of all containers, and skips the lists of Kubernetes objects around them.
-fn unpack_dump(text: &str, collector: &mut FileCollector) -> Result<(), UnpackError> {
+fn unpack_kubectl_dump(text: &str, collector: &mut FileCollector) -> Result<(), UnpackError> {
     for part in text.split(LOG_START_MARKER).skip(1) {
         // Each part starts with a title line such as `loki of pod logging/loki-0 ====`.
         let (title, log) = part.split_once('\n').unwrap_or((part, ""));
@@ -186,16 +188,17 @@ fn unpack_dump(text: &str, collector: &mut FileCollector) -> Result<(), UnpackEr
     Ok(())
 }
 
-/// Whether a text is a list of Kubernetes objects. A dump into a folder has these lists as separate files.
+/// Whether a text is a list of Kubernetes objects. `kubectl cluster-info dump --output-directory` writes such
+/// lists as separate files.
 pub fn is_kubernetes_list(text: &str) -> bool {
     const OBJECT_KINDS: [&str; 8] =
         ["DaemonSet", "Deployment", "Event", "Node", "Pod", "ReplicaSet", "ReplicationController", "Service"];
     let start_text = text.get(..100).unwrap_or(text);
-    let kind = start_text.split_once("\"kind\": \"").or_else(|| start_text.split_once("kind: "));
-    kind.is_some_and(|(_, kind)| {
+    let kind_field = start_text.split_once("\"kind\": \"").or_else(|| start_text.split_once("kind: "));
+    kind_field.is_some_and(|(_, kind)| {
         OBJECT_KINDS
             .iter()
-            .any(|prefix| kind.strip_prefix(prefix).is_some_and(|rest| rest.starts_with("List")))
+            .any(|object_kind| kind.strip_prefix(object_kind).is_some_and(|rest| rest.starts_with("List")))
     })
 }
 
@@ -258,18 +261,18 @@ mod tests {
 
     #[test]
     fn gzipped_logs_and_plain_text_are_not_archives() {
-        for other in
+        for input in
             [make_gzip(b"level=info msg=x"), b"level=info".to_vec(), b"{\"shards\":[]}".to_vec(), Vec::new()]
         {
-            assert!(!is_archive(&other));
+            assert!(!is_archive(&input));
         }
     }
 
     #[test]
     fn decompression_bomb_and_damaged_archive_are_rejected() {
         let bomb = make_gzip(&make_tar(&[("zeros", &[0; 100_000])]));
-        assert!(bomb.len() < 1_000 && unpack_at_most(&bomb, 100_000).is_ok());
-        assert_eq!(unpack_at_most(&bomb, 99_999), Err(UnpackError::TooLarge));
+        assert!(bomb.len() < 1_000 && unpack_with_limit(&bomb, 100_000).is_ok());
+        assert_eq!(unpack_with_limit(&bomb, 99_999), Err(UnpackError::TooLarge));
         let mut broken = make_zip("a", b"level=info");
         broken.truncate(40);
         assert!(matches!(unpack(&broken), Err(UnpackError::Damaged(_))));

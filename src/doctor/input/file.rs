@@ -24,6 +24,7 @@ pub enum UnusableInput {
     Foreign(#[from] UnsupportedInput),
     #[error(transparent)]
     Config(#[from] ConfigError),
+    /// The response of one of Loki's HTTP endpoints can't be parsed.
     #[error("{0}{help}", help = .0.help().map(|help| format!("; try: {help}")).unwrap_or_default())]
     Page(#[from] PageError),
     #[error(transparent)]
@@ -37,41 +38,41 @@ pub struct OpenedFile<'r> {
     pub is_packed: bool,
     /// The bytes that have been read so far.
     buffer: Vec<u8>,
-    rest: Box<dyn Read + 'r>,
+    reader: Box<dyn Read + 'r>,
 }
 
 /// Opens a file. An archive yields the files inside it.
 pub fn open<'r>(name: &str, content: impl Read + 'r) -> Result<Vec<OpenedFile<'r>>, UnusableInput> {
-    let rest = Box::new(content);
-    let mut file = OpenedFile { name: name.to_owned(), is_packed: false, buffer: Vec::new(), rest };
+    let reader = Box::new(content);
+    let mut file = OpenedFile { name: name.to_owned(), is_packed: false, buffer: Vec::new(), reader };
     file.fill_buffer(DETECTION_BYTES)?;
     if !archive::is_archive(&file.buffer) {
         return Ok(vec![file]);
     }
     file.fill_buffer(archive::MAX_ARCHIVE_BYTES + 1)?;
-    let inner_file = |ArchivedFile { name: inner_file, bytes }| OpenedFile {
-        name: format!("{name}/{inner_file}"),
+    let open_inner_file = |ArchivedFile { name: open_inner_file, bytes }| OpenedFile {
+        name: format!("{name}/{open_inner_file}"),
         is_packed: true,
         buffer: bytes,
-        rest: Box::new(empty()),
+        reader: Box::new(empty()),
     };
-    Ok(archive::unpack(&file.buffer)?.into_iter().map(inner_file).collect())
+    Ok(archive::unpack(&file.buffer)?.into_iter().map(open_inner_file).collect())
 }
 
 impl OpenedFile<'_> {
     /// Reads until the buffer holds `length` bytes or the file ends.
     fn fill_buffer(&mut self, length: usize) -> io::Result<()> {
-        let missing = length.saturating_sub(self.buffer.len()) as u64;
-        self.rest.by_ref().take(missing).read_to_end(&mut self.buffer).map(drop)
+        let missing_bytes = length.saturating_sub(self.buffer.len()) as u64;
+        self.reader.by_ref().take(missing_bytes).read_to_end(&mut self.buffer).map(drop)
     }
 
     pub fn kind(&self) -> Result<InputKind, UnsupportedInput> {
-        let start = &self.buffer[..self.buffer.len().min(DETECTION_BYTES)];
-        kind::identify(start, self.buffer.len() < DETECTION_BYTES)
+        let prefix = &self.buffer[..self.buffer.len().min(DETECTION_BYTES)];
+        kind::identify(prefix, self.buffer.len() < DETECTION_BYTES)
     }
 
-    /// Returns the whole text of a configuration or an endpoint response. It reads one byte more than the
-    /// limit, so that the parser can report that the input is too large.
+    /// Returns the whole text of a configuration or an endpoint response. Reads one byte more than
+    /// `MAX_RECORDING_BYTES`, so that the parser can report that the input is too large.
     pub fn read_text(&mut self) -> io::Result<String> {
         self.fill_buffer(MAX_RECORDING_BYTES + 1)?;
         let text = archive::decode_text(&self.buffer, MAX_RECORDING_BYTES + 1);
@@ -79,7 +80,7 @@ impl OpenedFile<'_> {
     }
 
     /// Feeds a log to the analyzer in chunks.
-    pub fn feed(mut self, analyzer: &mut LogAnalyzer<'_>) -> io::Result<()> {
+    pub fn feed_to(mut self, analyzer: &mut LogAnalyzer<'_>) -> io::Result<()> {
         const CHUNK_BYTES: usize = 256 << 10;
 
         analyzer.begin_file(&self.name);

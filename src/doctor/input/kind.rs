@@ -11,7 +11,8 @@ use crate::doctor::config::{ConfigError, MAX_BYTES};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InputKind {
-    /// Loki's log lines in any wrapper. Also the fallback for unrecognised text.
+    /// Loki's log lines, either plain or wrapped by a container runtime or an export. Also the fallback for
+    /// unrecognised text.
     Log,
     /// Loki's configuration, or values of its Helm chart.
     Config,
@@ -46,8 +47,8 @@ impl InputKind {
     }
 }
 
-/// The number of bytes that detection needs. It is the maximum size of a config, because a config must be
-/// parsed completely.
+/// The number of leading bytes that detection needs. It equals the maximum size of a config, because a config
+/// can only be parsed as a whole.
 pub const DETECTION_BYTES: usize = MAX_BYTES;
 
 /// Markers of endpoint responses and config sections are only searched for in this many leading bytes.
@@ -57,7 +58,7 @@ const MAX_SNIFF_BYTES: usize = 64 << 10;
 const MAX_SNIFF_LINES: usize = 400;
 
 /// JSON keys that only appear in endpoint responses, or in Ringside's captures of them.
-const PAGE_KEYS: [&str; 6] = [
+const RESPONSE_JSON_KEYS: [&str; 6] = [
     "\"shards\"",
     "\"SortedMembers\"",
     "\"ringside_capture\"",
@@ -66,7 +67,7 @@ const PAGE_KEYS: [&str; 6] = [
     "\"partitions\"",
 ];
 
-/// Keys that start a section of a config or of the chart's values, with nothing after the colon.
+/// Top-level keys of a config or of Helm values. They only count as a marker if no value follows the colon.
 const CONFIG_SECTIONS: [&str; 14] = [
     "auth_enabled",
     "backend",
@@ -84,24 +85,24 @@ const CONFIG_SECTIONS: [&str; 14] = [
     "storage_config",
 ];
 
-/// Detects the kind from at most [`DETECTION_BYTES`] bytes, and falls back to a log. `is_whole` means that
-/// `start` is the complete file.
-pub fn detect(start: &[u8], is_whole: bool) -> InputKind {
-    identify(start, is_whole).unwrap_or(InputKind::Log)
+/// Detects the kind of an input from at most [`DETECTION_BYTES`] leading bytes, and falls back to a log.
+/// `is_whole` means that `prefix` is the complete file.
+pub fn detect(prefix: &[u8], is_whole: bool) -> InputKind {
+    identify(prefix, is_whole).unwrap_or(InputKind::Log)
 }
 
 /// Like `detect`, but returns an error for an input that isn't a log, a config or an endpoint response.
-pub fn identify(start: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
-    let text = archive::decode_text(start, DETECTION_BYTES);
+pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
+    let text = archive::decode_text(prefix, DETECTION_BYTES);
     identify_text(&text, is_whole && text.len() < DETECTION_BYTES)
 }
 
-/// Returns a hint on where to open a text that was passed to a command that only accepts `expected`. `None`
-/// if the text is of that kind, or if there is no better place for it.
+/// Returns a hint on where to open a text that was passed to a command that only accepts `expected`. Returns
+/// `None` if the text is of the expected kind, or if no other command can handle it.
 pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput>) -> Option<String> {
     let sample = text[..text.floor_char_boundary(MAX_SNIFF_BYTES)].trim_start();
-    let start = &text.as_bytes()[..text.len().min(DETECTION_BYTES)];
-    let (description, command) = match identify(start, text.len() < DETECTION_BYTES) {
+    let prefix = &text.as_bytes()[..text.len().min(DETECTION_BYTES)];
+    let (description, command) = match identify(prefix, text.len() < DETECTION_BYTES) {
         detected if detected == expected => return None,
         Err(UnsupportedInput::Nothing) => return None,
         Err(unsupported_input) => return Some(unsupported_input.to_string()),
@@ -109,7 +110,7 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
         Ok(InputKind::Page) if recording::looks_like_recording(sample) => {
             ("a recording of a cluster", "check")
         }
-        Ok(InputKind::Page) if is_page(sample) => ("a page of a process", "check"),
+        Ok(InputKind::Page) if is_endpoint_response(sample) => ("a page of a process", "check"),
         Ok(InputKind::Log) if has_log_line(sample) => ("a log", "decode"),
         // A text that isn't recognised counts as a log.
         Ok(_) => return None,
@@ -125,7 +126,7 @@ fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     }
     let sample = String::from_utf8_lossy(&bytes[..bytes.len().min(MAX_SNIFF_BYTES)]);
     let sample = sample.trim_start();
-    if is_page(sample) {
+    if is_endpoint_response(sample) {
         return Ok(InputKind::Page);
     }
     if has_log_line(sample) {
@@ -139,12 +140,13 @@ fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     let is_config = whole_text.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
-        Err(_) => config::has_section(text),
+        Err(_) => config::has_known_section(text),
     });
     Ok(if is_config {
         InputKind::Config
     } else if is_non_log_json(sample) {
-        // The page parser gives the best error message for malformed JSON.
+        // Treat it as an endpoint response, because that parser gives the best error message for malformed
+        // JSON.
         InputKind::Page
     } else {
         InputKind::Log
@@ -161,12 +163,12 @@ fn is_non_log_json(sample: &str) -> bool {
         && !has_log_line_key()
 }
 
-fn is_page(sample: &str) -> bool {
+fn is_endpoint_response(sample: &str) -> bool {
     // The shell command may precede the first `==> name <==` header.
-    is_single_page(sample) || sample.contains("==> ") && response::split_responses(sample).any(is_single_page)
+    is_single_response(sample) || sample.contains("==> ") && response::split_responses(sample).any(is_single_response)
 }
 
-fn is_single_page(sample: &str) -> bool {
+fn is_single_response(sample: &str) -> bool {
     let has_prefix =
         |prefix: &str| sample.get(..prefix.len()).is_some_and(|actual| actual.eq_ignore_ascii_case(prefix));
     if has_prefix("<!doctype") || has_prefix("<html") || has_prefix("# HELP ") || has_prefix("# TYPE ") {
@@ -177,29 +179,29 @@ fn is_single_page(sample: &str) -> bool {
     }
     // A table that was copied from a browser.
     const TABLE_HEADERS: [&str; 3] = ["Instance ID\t", "Partition ID\t", "Name\tAddress\tState"];
-    let is_table = |line: &str| TABLE_HEADERS.iter().any(|header| line.starts_with(header));
-    if sample.lines().take(MAX_SNIFF_LINES).any(is_table) {
+    let is_table_header = |line: &str| TABLE_HEADERS.iter().any(|header| line.starts_with(header));
+    if sample.lines().take(MAX_SNIFF_LINES).any(is_table_header) {
         return true;
     }
-    // A response may be saved with its headers or its request. An HTTP error in place of the expected body
-    // also counts.
-    let saved = SavedResponse::parse(sample);
-    if saved.status.is_none() && ready::names_blocking_instance(saved.body) {
+    // A response may be saved together with its headers or its request. An HTTP error in place of the
+    // expected body also counts as an endpoint response.
+    let response = SavedResponse::parse(sample);
+    if response.status.is_none() && ready::names_blocking_instance(response.body) {
         return false;
     }
-    if memberlist::is_memberlist_unused(saved.body) {
+    if memberlist::is_memberlist_unused(response.body) {
         return true;
     }
-    if saved.status.is_some() || ready::parse(saved.body).is_some() {
-        // `/config` and logs from the API also come with HTTP headers.
-        let is_log_or_config = has_log_line(saved.body) || has_config_section(saved.body);
-        return !saved.is_ok() || !is_log_or_config;
+    if response.status.is_some() || ready::parse(response.body).is_some() {
+        // A config from `/config` and logs from Loki's API may also be saved with HTTP headers.
+        let is_log_or_config = has_log_line(response.body) || has_config_section(response.body);
+        return !response.is_ok() || !is_log_or_config;
     }
-    if saved.body.starts_with('{') {
-        // A JSON log may also contain these keys, so it is ruled out by its log lines.
-        PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !has_log_line(saved.body)
+    if response.body.starts_with('{') {
+        // A JSON log may also contain these keys, so text with log lines is excluded.
+        RESPONSE_JSON_KEYS.iter().any(|key| response.body.contains(key)) && !has_log_line(response.body)
     } else {
-        metrics::parse(saved.body).is_some()
+        metrics::parse(response.body).is_some()
     }
 }
 
@@ -228,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn pages_are_detected_with_and_without_http_headers() {
+    fn endpoint_responses_are_detected_with_and_without_headers() {
         for text in [
             r#"{"shards":[{"id":"a"}],"now":"2026-11-22T10:11:36Z"}"#,
             "\u{feff} {\n \"SortedMembers\": []}",
@@ -291,8 +293,8 @@ mod tests {
 
     #[test]
     fn long_input_is_detected_from_its_start() {
-        let start = "memberlist:\n  join_members: [a]\n";
-        assert_eq!(detect(start.as_bytes(), false), InputKind::Config);
+        let prefix = "memberlist:\n  join_members: [a]\n";
+        assert_eq!(detect(prefix.as_bytes(), false), InputKind::Config);
         assert_eq!(detect(b"level=info msg=x\n", false), InputKind::Log);
     }
 

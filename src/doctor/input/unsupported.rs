@@ -26,7 +26,7 @@ pub enum UnsupportedInput {
     /// A saved What if query or its result.
     #[error("this is a question of “What if”: `ringside whatif` answers it again")]
     Whatif,
-    /// The exported numbers of a simulated run or of "What if".
+    /// Metrics that were exported from a simulated run or from "What if".
     #[error(
         "these are numbers of a simulated cluster, for a spreadsheet: to run it again, save it with Share, and open that with \
          `ringside run`"
@@ -69,18 +69,18 @@ const MAX_SNIFF_BYTES: usize = 64 << 10;
 /// Control characters are counted in a sample of this size.
 const SAMPLE_BYTES: usize = 4 << 10;
 
-/// Identifies an input that is already unpacked and decoded. `None` if it may be a log, a config or a page.
-/// `is_whole` means that `text` is the complete input.
+/// Identifies an unsupported input, which must already be unpacked and decoded. Returns `None` if the input
+/// may be a log, a config or an endpoint response. `is_whole` means that `text` is the complete input.
 pub fn detect(text: &[u8], is_whole: bool) -> Option<UnsupportedInput> {
-    let (start, is_whole) =
+    let (prefix, is_whole) =
         (&text[..text.len().min(MAX_SNIFF_BYTES)], is_whole && text.len() <= MAX_SNIFF_BYTES);
-    if let Some((_, description)) = MAGIC_NUMBERS.iter().find(|(magic, _)| start.starts_with(magic)) {
+    if let Some((_, description)) = MAGIC_NUMBERS.iter().find(|(magic, _)| prefix.starts_with(magic)) {
         return Some(UnsupportedInput::Binary(description));
     }
-    if is_binary(start) {
+    if is_binary(prefix) {
         return Some(UnsupportedInput::Binary("binary data"));
     }
-    let text = String::from_utf8_lossy(start);
+    let text = String::from_utf8_lossy(prefix);
     let text = text.trim_start();
     if text.is_empty() && is_whole {
         return Some(UnsupportedInput::Nothing);
@@ -147,11 +147,11 @@ fn is_diff(text: &str) -> bool {
     (text.starts_with("diff --git ") || text.starts_with("--- ")) && markers.count() >= 2
 }
 
-/// Whether there are too many control characters and invalid UTF-8 sequences for text. Leading zero bytes are
-/// ignored, because a log has them if it was truncated while it was being written.
-fn is_binary(start: &[u8]) -> bool {
-    let zeros = start.iter().take_while(|byte| **byte == 0).count();
-    let sample = &start[zeros..start.len().min(zeros + SAMPLE_BYTES)];
+/// Whether the input has too many control characters and invalid UTF-8 sequences to be text. Leading zero
+/// bytes are ignored, because a log has them if it was truncated while it was being written.
+fn is_binary(prefix: &[u8]) -> bool {
+    let leading_zero_count = prefix.iter().take_while(|byte| **byte == 0).count();
+    let sample = &prefix[leading_zero_count..prefix.len().min(leading_zero_count + SAMPLE_BYTES)];
     let is_control = |byte: &&u8| matches!(byte, 0..=8 | 14..=26 | 28..=31 | 127);
     let invalid_count = String::from_utf8_lossy(sample).matches(char::REPLACEMENT_CHARACTER).count();
     (sample.iter().filter(is_control).count() + invalid_count) * 10 > sample.len()

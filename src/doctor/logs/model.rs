@@ -11,7 +11,8 @@ use crate::doctor::finding::{Headline, Urgency, format_follow_up};
 /// The result for one or more logs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LogReport {
-    /// The verdict of the most urgent incident. If none is worse than harmless, [`Urgency::NothingFound`].
+    /// The verdict of the most urgent incident, or [`Urgency::NothingFound`] if no incident is worse than
+    /// harmless.
     pub verdict: Urgency,
     /// The result in a sentence.
     pub headline: String,
@@ -56,10 +57,10 @@ impl LogReport {
         self.incidents.first().filter(|_| self.verdict == Urgency::Act).map_or("", |incident| &incident.fix)
     }
 
-    /// Joins the reason, what to do after the first step, and what not to do.
-    pub fn reason(&self) -> String {
-        let next_steps = format_follow_up(self.fix());
-        text::join_sentences([self.why.as_str(), &next_steps].into_iter().chain(self.avoid.as_deref()))
+    /// Joins the explanation, what to do after the first step, and what not to do.
+    pub fn explanation_and_advice(&self) -> String {
+        let follow_up = format_follow_up(self.fix());
+        text::join_sentences([self.why.as_str(), &follow_up].into_iter().chain(self.avoid.as_deref()))
     }
 }
 
@@ -74,7 +75,7 @@ pub struct RecentFailure {
     pub last: Option<LogTime>,
 }
 
-/// A failure that only logs show, not a process's status endpoints.
+/// A failure that appears only in logs, and not in the responses of a process's status endpoints.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LoggedFailure {
@@ -88,7 +89,7 @@ pub enum LoggedFailure {
     Unhealthy(String),
 }
 
-/// Lines with the same meaning and verdict.
+/// A set of log lines with the same meaning and verdict, or a cause that was inferred from many lines.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Incident {
     /// The ID of the catalogue entry or of the inferred cause.
@@ -112,7 +113,7 @@ pub struct Incident {
     pub happened: String,
     /// The explanation of the verdict.
     pub why: String,
-    /// For `wait`: until when, or what to wait for.
+    /// For the verdict `wait`: until when to wait, or what to wait for.
     pub until: Option<String>,
     /// Whether the state of the rings shows when the wait is over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -126,7 +127,7 @@ pub struct Incident {
     /// A sentence on what not to do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avoid: Option<String>,
-    /// A detail that a configuration may explain.
+    /// A detail in the lines that the user's configuration may explain.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clue: Option<ConfigClue>,
     /// Whether these are recognised info lines that need no attention.
@@ -167,7 +168,7 @@ impl Incident {
     }
 }
 
-/// Something in the lines that a configuration may explain.
+/// A detail in the lines of an incident that the user's configuration may explain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ConfigClue {
@@ -177,7 +178,7 @@ pub enum ConfigClue {
     SharedLimit(u64),
 }
 
-/// A peer that lines are about.
+/// A peer, and the number of lines that are about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerCount {
     /// A pod, a memberlist name or an address.
@@ -235,7 +236,8 @@ pub enum LogEventKind {
     Vanished,
 }
 
-/// Lines that are not in the catalogue, grouped with digits and names removed.
+/// A kind of warning or error that isn't in the catalogue. Lines that differ only in numbers and quoted names
+/// are counted together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnknownLine {
     /// `warn` or `error`.
@@ -281,9 +283,10 @@ pub struct LogTotals {
 /// Input that a result omits, because it was duplicated or exceeded a limit.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Omissions {
-    /// Recognised lines, warnings and errors that appeared more than once. Each counts once.
+    /// The number of duplicate lines that were skipped. Only recognised lines, warnings and errors are
+    /// counted.
     pub repeated: u64,
-    /// Older lines that were evicted to make room for newer ones.
+    /// The number of older lines that were evicted to make room for newer ones.
     pub older: u64,
     /// The time of the last evicted line.
     pub until: Option<LogTime>,
@@ -296,7 +299,7 @@ pub struct Omissions {
 impl Omissions {
     /// Returns a sentence for each kind of omission.
     pub fn notes(&self) -> Vec<String> {
-        let until =
+        let until_clause =
             self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
         let notes = [
             (self.repeated > 0).then(|| match self.repeated {
@@ -305,15 +308,15 @@ impl Omissions {
             }),
             (self.older > 0).then(|| {
                 format!(
-                    "These logs have more events than fit: {}{until}, {} left out.",
-                    text::plain_plural(self.older as usize, "older line"),
+                    "These logs have more events than fit: {}{until_clause}, {} left out.",
+                    text::plural_without_separators(self.older as usize, "older line"),
                     text::is_or_are(self.older as usize)
                 )
             }),
             (self.moments > 0).then(|| {
                 format!(
                     "The timeline leaves out {}.",
-                    text::plain_plural(self.moments as usize, "older event")
+                    text::plural_without_separators(self.moments as usize, "older event")
                 )
             }),
             self.pods

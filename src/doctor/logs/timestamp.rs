@@ -11,7 +11,7 @@ pub struct LogTime(pub i64);
 
 pub(super) const NANOS_PER_SEC: i64 = 1_000_000_000;
 
-/// A number that would be a time outside these years isn't treated as a timestamp.
+/// A value outside these years isn't treated as a timestamp.
 const PLAUSIBLE_YEARS: std::ops::Range<i64> = 2000..2200;
 
 impl LogTime {
@@ -35,9 +35,9 @@ impl LogTime {
         if bytes.len() < 19 || !text.is_ascii() || bytes[4] != b'-' || bytes[7] != b'-' || bytes[13] != b':' {
             return None;
         }
-        let number = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
-        let (year, month, day) = (number(0..4)?, number(5..7)?, number(8..10)?);
-        let (hour, minute, second) = (number(11..13)?, number(14..16)?, number(17..19)?);
+        let number_at = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
+        let (year, month, day) = (number_at(0..4)?, number_at(5..7)?, number_at(8..10)?);
+        let (hour, minute, second) = (number_at(11..13)?, number_at(14..16)?, number_at(17..19)?);
         if !matches!(bytes[10], b'T' | b't' | b' ')
             || !PLAUSIBLE_YEARS.contains(&year)
             || !(1..=12).contains(&month)
@@ -50,14 +50,14 @@ impl LogTime {
         let mut rest = &text[19..];
         let mut nanos = 0;
         if let Some(fraction) = rest.strip_prefix(['.', ',']) {
-            let digits = fraction.bytes().take_while(u8::is_ascii_digit).count();
+            let digit_count = fraction.bytes().take_while(u8::is_ascii_digit).count();
             for index in 0..9 {
-                let digit = fraction.as_bytes().get(index).filter(|_| index < digits);
+                let digit = fraction.as_bytes().get(index).filter(|_| index < digit_count);
                 nanos = nanos * 10 + digit.map_or(0, |b| i64::from(b - b'0'));
             }
-            rest = &fraction[digits..];
+            rest = &fraction[digit_count..];
         }
-        let offset = match rest.trim_start().as_bytes() {
+        let utc_offset_secs = match rest.trim_start().as_bytes() {
             [] | [b'Z' | b'z', ..] => 0,
             [sign @ (b'+' | b'-'), h1, h2, minutes @ ..] if h1.is_ascii_digit() && h2.is_ascii_digit() => {
                 let minutes = minutes.strip_prefix(b":").unwrap_or(minutes);
@@ -69,7 +69,7 @@ impl LogTime {
             _ => return None,
         };
         let seconds =
-            days_since_epoch(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second - offset;
+            days_since_epoch(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second - utc_offset_secs;
         Some(Self(seconds * NANOS_PER_SEC + nanos))
     }
 
@@ -106,15 +106,15 @@ pub(super) fn earliest(a: Option<LogTime>, b: Option<LogTime>) -> Option<LogTime
 /// Parses a Unix timestamp, and infers its unit from the number of digits.
 fn parse_unix_time(text: &str) -> Option<LogTime> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let scale = match whole.len() {
+    let nanos_per_unit = match whole.len() {
         9..=10 => NANOS_PER_SEC,
         13 => 1_000_000,
         16 => 1_000,
         19 => 1,
         _ => return None,
     };
-    let nanos = whole.parse::<i64>().ok()?.checked_mul(scale)?;
-    let fraction_nanos = match (scale, fraction.is_empty()) {
+    let nanos = whole.parse::<i64>().ok()?.checked_mul(nanos_per_unit)?;
+    let fraction_nanos = match (nanos_per_unit, fraction.is_empty()) {
         (NANOS_PER_SEC, false) => {
             format!("{:0<9}", fraction.get(..fraction.len().min(9))?).parse::<i64>().ok()?
         }

@@ -1,5 +1,5 @@
-//! Adds the findings from logs to those from endpoint responses. A log is treated as describing the past,
-//! unless the problem lasted until a moment ago.
+//! Adds the findings from logs to those from endpoint responses. A problem in a log is treated as being in
+//! the past, unless it lasted until shortly before the responses.
 
 use super::facts::instances::InstanceEvidence;
 use super::facts::names::PodNames;
@@ -14,15 +14,15 @@ use crate::doctor::finding::{Headline, Urgency};
 use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
 use crate::doctor::logs::{EARLIER_PREFIX, Incident, LogReport, PeerCount};
 
-/// Incidents that a log infers only from what other processes say about an instance. The rings show the same
-/// facts directly.
-const VISIBLE_IN_RINGS: [&str; 2] = ["lost", "few"];
+/// The IDs of incidents that a log infers only from what other processes say about an instance. The rings
+/// show the same facts directly.
+const INCIDENTS_VISIBLE_IN_RINGS: [&str; 2] = ["lost", "few"];
 
-/// Incidents that rings don't show, and that make running ingesters look dead.
+/// The IDs of incidents that rings don't show, and that make running ingesters look dead.
 const HIDDEN_CAUSES: [&str; 2] = ["label", "store"];
 
 /// Whether the log's most urgent incident makes running ingesters look dead.
-pub(super) fn hides_ingesters(report: &LogReport) -> bool {
+pub(super) fn makes_ingesters_look_dead(report: &LogReport) -> bool {
     report.incidents.first().is_some_and(|top_incident| HIDDEN_CAUSES.contains(&top_incident.id.as_str()))
 }
 
@@ -44,21 +44,21 @@ pub(super) fn add_log_finding(
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
     }
-    let needs_rings =
+    let incident_needing_rings =
         top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
-    // The fix depends on the rings, so ask for them first.
-    let awaiting_rings = needs_rings.filter(|_| evidence.views.is_empty());
-    if needs_rings.is_some() && awaiting_rings.is_none() && has_urgent_finding {
+    // The fix depends on the rings, so if there are no `/ring` responses yet, the next step is to fetch them.
+    let incident_awaiting_rings = incident_needing_rings.filter(|_| evidence.views.is_empty());
+    if incident_needing_rings.is_some() && incident_awaiting_rings.is_none() && has_urgent_finding {
         return;
     }
     // Failed connections are over once the affected ingesters have shown a sign of life.
     let is_reachable = |peer: &PeerCount| {
         find_instance(evidence, peer).is_some_and(|instance| !instance.may_be_unreachable())
     };
-    let have_recovered = top_incident.is_some_and(|incident| {
+    let have_peers_recovered = top_incident.is_some_and(|incident| {
         is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_reachable)
     });
-    let past_verdict = verdict_if_past(top_incident, verdict, have_recovered, evidence, findings);
+    let past_verdict = verdict_if_past(top_incident, verdict, have_peers_recovered, evidence, findings);
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
     let verdict = match past_verdict {
@@ -66,8 +66,8 @@ pub(super) fn add_log_finding(
         None if is_deferrable => verdict.max(deferred_verdict),
         None => verdict,
     };
-    let (explanation, warning, mut included_sections) = match (past_verdict, awaiting_rings) {
-        (Some(Verdict::Healthy), _) if have_recovered => {
+    let (explanation, warning, mut included_sections) = match (past_verdict, incident_awaiting_rings) {
+        (Some(Verdict::Healthy), _) if have_peers_recovered => {
             ("That’s over: these ingesters are back.", None, Vec::new())
         }
         (Some(Verdict::Healthy), _) => ("That’s over: all ingesters are in one ring now.", None, Vec::new()),
@@ -75,7 +75,7 @@ pub(super) fn add_log_finding(
         (_, None) => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report.verdict)),
     };
     let headline = log_headline(report, evidence, verdict, past_verdict.is_some());
-    let next_step = match awaiting_rings {
+    let next_step = match incident_awaiting_rings {
         Some(_) => fetch_all_rings_step(),
         // A problem that is over needs no next step.
         None if past_verdict.is_some() => NextStep::default(),
@@ -84,7 +84,7 @@ pub(super) fn add_log_finding(
             command: None,
         },
     };
-    if awaiting_rings.is_none() && verdict < Verdict::Harmless {
+    if incident_awaiting_rings.is_none() && verdict < Verdict::Harmless {
         included_sections.push(IncidentSection::Check);
     }
     let since = top_incident.and_then(|top_incident| top_incident.first);
@@ -92,7 +92,7 @@ pub(super) fn add_log_finding(
         avoid: warning.into_iter().cloned().collect(),
         repeats: included_sections,
         since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
-        fix: if awaiting_rings.is_some() || past_verdict == Some(Verdict::Healthy) {
+        fix: if incident_awaiting_rings.is_some() || past_verdict == Some(Verdict::Healthy) {
             String::new()
         } else {
             report.fix().to_owned()
@@ -106,31 +106,32 @@ fn has_role(incident: Option<&Incident>, role: EntryRole) -> bool {
     incident.is_some_and(|incident| Catalogue::embedded().has_role(&incident.id, role))
 }
 
-/// Returns the verdict that replaces `verdict` if the pages show that the log’s worst incident is over.
+/// Returns the verdict that replaces `verdict` if the endpoint responses show that the log's most urgent
+/// incident is over.
 fn verdict_if_past(
     top_incident: Option<&Incident>,
     verdict: Verdict,
-    have_recovered: bool,
+    have_peers_recovered: bool,
     evidence: &ClusterEvidence<'_>,
     findings: &[Finding],
 ) -> Option<Verdict> {
     let is_healthy =
         findings.iter().any(|finding| finding.key == "service" && finding.verdict == Verdict::Healthy);
-    let last = top_incident.and_then(|top_incident| top_incident.last).map(unix_secs);
-    let is_over = evidence
+    let last_logged_at = top_incident.and_then(|top_incident| top_incident.last).map(unix_secs);
+    let is_outdated = evidence
         .log_failures
-        .newest_page_at
-        .zip(last)
-        .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
-    // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
-    // until then.
+        .newest_response_at
+        .zip(last_logged_at)
+        .is_some_and(|(response_time, logged_at)| response_time - logged_at > MAX_LOG_AGE_SECS);
+    // Problems with joining are over once all ingesters are in one ring. So are problems that only last until
+    // the ingesters have joined.
     let is_about_joining = top_incident
         .is_some_and(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings)
         || has_role(top_incident, EntryRole::UntilJoined);
-    let is_past = is_healthy
-        && (is_about_joining || have_recovered)
+    let is_resolved = is_healthy
+        && (is_about_joining || have_peers_recovered)
         && matches!(verdict, Verdict::CantTell | Verdict::Wait);
-    match (is_past, is_over) {
+    match (is_resolved, is_outdated) {
         _ if evidence.log_failures.do_requests_fail() => None,
         (true, _) => Some(Verdict::Healthy),
         (false, true) => Some(Verdict::Harmless),
@@ -151,7 +152,7 @@ fn log_headline(
         .into_iter()
         .flat_map(|top_incident| &top_incident.peers)
         .map(|peer| peer.name.as_str());
-    let address_note = PodNames::new(evidence).explain(peers);
+    let address_note = PodNames::new(evidence).explain_addresses(peers);
     let (summary, consequence) = match report.headline_parts() {
         // The Harmless verdict already says that no problem persists.
         (_, detail)
@@ -169,9 +170,9 @@ fn log_headline(
         if is_past { summary.replace(" and runs alone", " and ran alone") } else { summary.to_owned() };
     let headline =
         Headline::new(format!("{prefix}{summary}"), &join_sentences([consequence, &*address_note]));
-    let brief = Some(&report.brief).filter(|brief| !brief.is_empty());
-    let brief = brief.map_or_else(String::new, |brief| format!("{prefix}{brief}"));
-    Headline { brief, quote: report.quote.clone(), ..headline }
+    let short_summary = Some(&report.brief).filter(|brief| !brief.is_empty());
+    let short_summary = short_summary.map_or_else(String::new, |brief| format!("{prefix}{brief}"));
+    Headline { short_summary, quote: report.quote.clone(), ..headline }
 }
 
 /// Whether a log has only known messages, and the most urgent one looks worse than it is.
@@ -179,7 +180,8 @@ fn is_harmless(report: &LogReport) -> bool {
     report.totals.unknown == 0 && report.incidents.first().is_some_and(|top_incident| !top_incident.routine)
 }
 
-/// The parts of the most urgent incident that the explanation of a log's verdict already includes.
+/// The sections of the most urgent incident that the log report's explanation already includes for this
+/// verdict.
 fn sections_in_explanation(verdict: Urgency) -> Vec<IncidentSection> {
     match verdict {
         Urgency::Act => vec![IncidentSection::Why, IncidentSection::Fix],
@@ -195,7 +197,7 @@ fn merge_if_covered(
     evidence: &ClusterEvidence<'_>,
     findings: &mut [Finding],
 ) -> bool {
-    if !is_request_failure(top_incident) && !VISIBLE_IN_RINGS.contains(&top_incident.id.as_str()) {
+    if !is_request_failure(top_incident) && !INCIDENTS_VISIBLE_IN_RINGS.contains(&top_incident.id.as_str()) {
         return false;
     }
     // A closed gossip port is the cause of the split that the rings show.
@@ -214,19 +216,19 @@ fn merge_if_covered(
         let is_about_ingesters = ["service", "unreached", "zones-or-not"].contains(&finding.key);
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
-    let Some(loss) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
+    let Some(loss_finding) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
     // If requests fail although the lost ingesters don't explain it, there is another cause.
     if is_request_failure(top_incident)
-        && loss.verdict != Verdict::Act
+        && loss_finding.verdict != Verdict::Act
         && evidence.log_failures.do_requests_fail()
     {
         return false;
     }
-    // A log that only has the ingesters' addresses knows no more about them than the ring does.
+    // If the log knows the ingesters only by address, it has nothing to add to what the ring shows.
     let names = PodNames::new(evidence);
     if top_incident.id == "lost" && top_incident.peers.iter().all(|peer| names.pod_at(&peer.name).is_none()) {
-        loss.why = format!("{} {}", top_incident.why, loss.why);
-        loss.repeats.push(IncidentSection::Why);
+        loss_finding.why = format!("{} {}", top_incident.why, loss_finding.why);
+        loss_finding.repeats.push(IncidentSection::Why);
     }
     true
 }

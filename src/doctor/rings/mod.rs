@@ -56,7 +56,7 @@ pub struct ProcessEvidence {
     pub answer: Result<ProcessPages, String>,
     /// The response of `/ready`, if it was queried.
     pub readiness: Option<Readiness>,
-    /// Findings that only show in the history of the process's responses.
+    /// Findings that can only be made from the history of the process's responses.
     pub over_time: Vec<Finding>,
 }
 
@@ -102,7 +102,7 @@ pub struct ClusterDiagnosis {
 }
 
 impl ClusterDiagnosis {
-    /// The headline, split into the fact and its consequence.
+    /// The headline, split into what is wrong and its consequences.
     pub fn headline_parts(&self) -> (&str, &str) {
         self.findings.first().map_or((self.headline.as_str(), ""), Finding::headline_parts)
     }
@@ -113,9 +113,10 @@ impl ClusterDiagnosis {
         self.findings.iter().find(has_step)?.follow_up()
     }
 
-    /// The explanation of a finding, without the text of `follow_up` and `avoid`, which are shown before it.
-    pub fn reason(&self, finding: &Finding) -> String {
-        finding.reason_without(self.avoid.as_ref())
+    /// The explanation of a finding with its warnings. It omits the texts of `follow_up` and `avoid`, which
+    /// are shown earlier.
+    pub fn explanation_for(&self, finding: &Finding) -> String {
+        finding.explanation_without_warning(self.avoid.as_ref())
     }
 
     /// Whether nothing is known to be wrong. An ingester that died a moment ago may not have been noticed
@@ -148,19 +149,19 @@ pub fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) ->
 pub fn diagnose_all(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
-    log: Option<&LogReport>,
+    log_report: Option<&LogReport>,
     configs: &[&ConfigReport],
 ) -> ClusterDiagnosis {
     let config_findings = configs
         .iter()
         .filter_map(|config| config.findings.first()?.to_doctor_finding("config", Severity::Act));
-    RingDiagnosis::new(processes, assumptions, log).conclude(configs.len(), config_findings)
+    RingDiagnosis::new(processes, assumptions, log_report).conclude(configs.len(), config_findings)
 }
 
 /// The findings from endpoint responses, before those from logs and configs are added.
 pub(super) struct RingDiagnosis<'w> {
     evidence: ClusterEvidence<'w>,
-    log: Option<&'w LogReport>,
+    log_report: Option<&'w LogReport>,
     findings: Vec<Finding>,
 }
 
@@ -168,10 +169,10 @@ impl<'w> RingDiagnosis<'w> {
     pub(super) fn new(
         processes: &'w [ProcessEvidence],
         assumptions: &'w RingAssumptions,
-        log: Option<&'w LogReport>,
+        log_report: Option<&'w LogReport>,
     ) -> Self {
-        let evidence = ClusterEvidence::new(processes, assumptions, log);
-        Self { findings: ring_findings(&evidence), evidence, log }
+        let evidence = ClusterEvidence::new(processes, assumptions, log_report);
+        Self { findings: ring_findings(&evidence), evidence, log_report }
     }
 
     /// Whether the responses show nothing wrong, and no recent log shows failing requests.
@@ -186,15 +187,15 @@ impl<'w> RingDiagnosis<'w> {
         config_count: usize,
         config_findings: impl IntoIterator<Item = Finding>,
     ) -> ClusterDiagnosis {
-        let Self { evidence, log, mut findings } = self;
-        if let Some(log) = log {
-            from_logs::add_log_finding(log, &evidence, &mut findings);
+        let Self { evidence, log_report, mut findings } = self;
+        if let Some(log_report) = log_report {
+            from_logs::add_log_finding(log_report, &evidence, &mut findings);
         }
         findings.extend(config_findings);
-        // A cause that makes running ingesters look dead ranks above the dead ingesters. Failing requests
-        // rank above findings about a single auxiliary ring.
+        // A cause that makes running ingesters look dead ranks above the finding that they are dead. While
+        // requests fail, findings about a single auxiliary ring rank last.
         let is_cause =
-            |finding: &Finding| finding.key == "log" && log.is_some_and(from_logs::hides_ingesters);
+            |finding: &Finding| finding.key == "log" && log_report.is_some_and(from_logs::makes_ingesters_look_dead);
         let is_secondary = |finding: &Finding| {
             evidence.log_failures.do_requests_fail() && other_rings::is_about_auxiliary_ring(finding)
         };
@@ -204,13 +205,13 @@ impl<'w> RingDiagnosis<'w> {
         if is_outage {
             findings.retain(|finding| finding.key != "service" || finding.verdict != Verdict::Healthy);
         }
-        let platform = detect_platform(evidence.processes, log);
-        let sources_text = describe_sources(&evidence, &platform, log, config_count);
+        let platform = detect_platform(evidence.processes, log_report);
+        let sources_text = describe_sources(&evidence, &platform, log_report, config_count);
         let findings: Vec<_> = findings
             .into_iter()
             .map(|finding| {
                 let scenario = finding.scenario.clone().or_else(|| scenarios::for_finding(&finding));
-                Finding { scenario, ..finding.localize_commands(&platform) }
+                Finding { scenario, ..finding.adapt_to_platform(&platform) }
             })
             .collect();
         let Some(Finding { verdict, what: headline, since, .. }) = findings.first() else {
@@ -218,15 +219,15 @@ impl<'w> RingDiagnosis<'w> {
                 verdict: Verdict::CantTell,
                 headline: "No ring page yet.".into(),
                 since: None,
-                first: fetch_all_rings_step().localize_commands(&platform),
+                first: fetch_all_rings_step().adapt_to_platform(&platform),
                 avoid: None,
                 findings,
                 rests_on: sources_text,
             };
         };
         // If the top finding has no next step, use that of an equally urgent finding.
-        let mut steps = findings.iter().filter(|finding| finding.verdict == *verdict);
-        let next_step = steps.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
+        let mut equally_urgent = findings.iter().filter(|finding| finding.verdict == *verdict);
+        let next_step = equally_urgent.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
         ClusterDiagnosis {
             verdict: *verdict,
             headline: headline.clone(),
@@ -240,12 +241,13 @@ impl<'w> RingDiagnosis<'w> {
 }
 
 /// Where the cluster runs, according to its pod lists or its logs.
-pub(super) fn detect_platform(processes: &[ProcessEvidence], log: Option<&LogReport>) -> Platform {
+pub(super) fn detect_platform(processes: &[ProcessEvidence], log_report: Option<&LogReport>) -> Platform {
     let platforms = processes.iter().filter_map(ProcessEvidence::pod).map(ListedPod::platform);
-    // Commands are written for the `loki` namespace, so prefer it: they then work for any pod in it.
+    // Commands are written for the `loki` namespace, so prefer a pod in that namespace: the commands then
+    // work for any pod in it.
     let platform = platforms.min_by_key(|platform| platform.namespace.as_deref() != Some("loki"));
-    let from_log = log.map(|log| log.totals.place.clone()).unwrap_or_default();
-    platform.unwrap_or_default().or(&from_log)
+    let log_platform = log_report.map(|report| report.totals.place.clone()).unwrap_or_default();
+    platform.unwrap_or_default().or(&log_platform)
 }
 
 /// The warning of the headline's finding, or else that of the finding about request availability (key
@@ -257,14 +259,14 @@ fn top_warning(findings: &[Finding]) -> Option<String> {
 
 /// The findings from endpoint responses: first for the ingester ring, then for the auxiliary rings.
 fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
-    let auxiliary = other_rings::findings_by_ring(evidence);
-    if evidence.views.is_empty() && !auxiliary.is_empty() {
-        return auxiliary;
+    let auxiliary_findings = other_rings::findings_by_ring(evidence);
+    if evidence.views.is_empty() && !auxiliary_findings.is_empty() {
+        return auxiliary_findings;
     }
     if let Some(finding) =
         membership::structure::check_empty_or_stale_ring(&evidence.views, evidence.assumptions)
     {
-        return std::iter::once(finding).chain(auxiliary).collect();
+        return std::iter::once(finding).chain(auxiliary_findings).collect();
     }
     let mut findings = Vec::<Finding>::new();
     for finding in evidence.processes.iter().flat_map(|process| &process.over_time) {
@@ -284,29 +286,31 @@ fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
             .into_iter()
             .filter(|finding| !has_stuck_state || finding.key != "passing"),
     );
-    // Next to the ingester ring, a healthy or unused auxiliary ring isn't worth reporting. Neither is a
-    // harmless finding during an outage.
+    // If there is an ingester ring to report on, a healthy or unused auxiliary ring isn't worth mentioning.
+    // Neither is a harmless finding during an outage.
     let is_outage = findings.iter().any(|finding| finding.verdict == Verdict::Act);
     let is_worth_reporting = |finding: &Finding| match finding.verdict {
         Verdict::Healthy => false,
         Verdict::Harmless if is_outage => false,
         _ => !["unasked", "unused"].contains(&finding.key),
     };
-    // A dead pattern ingester is usually also a dead ingester, and logs matter more than their patterns.
+    // A dead pattern ingester is usually also a dead ingester. Lost logs matter more than lost patterns, so
+    // the pattern ring's finding is downgraded.
     let downgrade = |finding: Finding| match finding.verdict {
         Verdict::Act if finding.key == RingKind::PatternIngester.name() => {
             Finding { verdict: Verdict::NoSpare, ..finding }
         }
         _ => finding,
     };
-    findings.extend(auxiliary.into_iter().filter(is_worth_reporting).map(downgrade));
+    findings.extend(auxiliary_findings.into_iter().filter(is_worth_reporting).map(downgrade));
     findings.extend(notes);
     // Once it is known which process's clock is off, the offset from this machine's clock adds nothing.
     if findings.iter().any(|finding| finding.key == "clock") {
         findings.retain(|finding| finding.key != "clock-here");
     }
-    // Each side of a split cluster lacks the zones of the other side. And while it is unclear whether pushes
-    // work at all, their redundancy isn't worth reporting.
+    // Drop the finding about zones in two cases. In a split cluster, each side only seems to lack the other
+    // side's zones. And while it is unclear whether pushes work at all, their redundancy isn't worth
+    // reporting.
     let is_availability_unclear = |finding: &Finding| {
         finding.key == "service" && matches!(finding.verdict, Verdict::Wait | Verdict::CantTell)
             || evidence.log_failures.do_requests_fail()
@@ -320,7 +324,7 @@ fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
 fn describe_sources(
     evidence: &ClusterEvidence<'_>,
     platform: &Platform,
-    log: Option<&LogReport>,
+    log_report: Option<&LogReport>,
     config_count: usize,
 ) -> String {
     let (processes, pod_names) = (evidence.processes, PodNames::new(evidence));
@@ -348,16 +352,16 @@ fn describe_sources(
             if matches!(tool, PlatformCli::Docker | PlatformCli::Podman) { "containers" } else { "pods" };
         sources.push(format!("the {noun} that {} lists", tool.platform_name()));
     }
-    sources.extend(log.map(|log| match log.totals.files.len() {
+    sources.extend(log_report.map(|report| match report.totals.files.len() {
         0 | 1 => "1 log".to_owned(),
-        files => format!("{files} logs"),
+        file_count => format!("{file_count} logs"),
     }));
     sources.extend(match config_count {
         0 => None,
         1 => Some("the configuration".to_owned()),
         _ => Some("the configurations".to_owned()),
     });
-    // Names come last: "1 log and the ring pages of a and b".
+    // The list of names reads best at the end: "1 log and the ring pages of a and b".
     sources.reverse();
     match (sources.is_empty(), unresponsive.is_empty()) {
         (true, true) => "This input doesn’t show the state of any ingester.".into(),

@@ -1,5 +1,5 @@
-//! Diagnoses the rings that hold no streams: compactors, query schedulers, index gateways, rulers and others.
-//! Each has its own rules, and losing its members has its own effects.
+//! Diagnoses the auxiliary rings, which hold no streams: those of compactors, query schedulers, index
+//! gateways, rulers and others. Each has its own rules, and its own consequences when members are lost.
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::membership::read_only;
 use super::pods::next_step::describe_pod_command;
 use super::wording::{all_instances_subject, format_names, staleness_caveat};
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
-use crate::base::text::{format_short_percent, is_or_are, join_sentences, plain_plural};
+use crate::base::text::{format_short_percent, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::{DurationStyle, WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::ring_kind::OtherRing;
@@ -60,20 +60,20 @@ pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
         let Ok(pages) = &process.answer else { continue };
         // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
         let skew_secs = evidence.skew_secs(process);
-        let rings = pages.others.iter().filter_map(|other| {
-            let now = other.page.now.or(pages.at)?.unix_secs() - skew_secs;
+        let rings = pages.others.iter().filter_map(|other_ring| {
+            let now = other_ring.page.now.or(pages.at)?.unix_secs() - skew_secs;
             let now = WallTime::from_unix_secs(now);
-            let view = AuxiliaryRingView::new(process, other, now, evidence);
-            let read_only = read_only::check_read_only(&other.page, other.kind, now)
+            let view = AuxiliaryRingView::new(process, other_ring, now, evidence);
+            let read_only = read_only::check_read_only(&other_ring.page, other_ring.kind, now)
                 .map(|finding| (finding.key, finding));
             Some(std::iter::once((view.key(), view.diagnose(evidence.processes))).chain(read_only))
         });
-        for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
+        for (ring_key, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
             // If several processes show the same ring, keep the most urgent finding.
-            match findings.iter_mut().find(|(key, _)| *key == ring) {
+            match findings.iter_mut().find(|(key, _)| *key == ring_key) {
                 Some((_, existing)) if finding.verdict < existing.verdict => *existing = finding,
                 Some(_) => {}
-                None => findings.push((ring, finding)),
+                None => findings.push((ring_key, finding)),
             }
         }
     }
@@ -96,20 +96,20 @@ struct AuxiliaryRingView<'w> {
     now: WallTime,
     ring: Ring,
     stats: RingStats,
-    is_factor_known: bool,
+    is_replication_factor_known: bool,
 }
 
 impl<'w> AuxiliaryRingView<'w> {
     fn new(
         process: &'w ProcessEvidence,
-        other: &'w OtherRing,
+        other_ring: &'w OtherRing,
         now: WallTime,
         evidence: &ClusterEvidence<'_>,
     ) -> Self {
         let assumptions = evidence.assumptions;
-        let preset = other.kind.unwrap_or(RingKind::Compactor).preset(false);
+        let preset = other_ring.kind.unwrap_or(RingKind::Compactor).preset(false);
         let config = RingConfig {
-            replication_factor: match other.kind {
+            replication_factor: match other_ring.kind {
                 // `common.replication_factor` also applies to index gateways.
                 Some(RingKind::IndexGateway) => assumptions.ring.replication_factor,
                 _ => preset.replication_factor,
@@ -118,19 +118,19 @@ impl<'w> AuxiliaryRingView<'w> {
             strategy: preset.strategy,
             ..RingConfig::default()
         };
-        let ring = Ring::new(&other.page.desc, config);
+        let ring = Ring::new(&other_ring.page.desc, config);
         let stats = RingStats::new(&ring, now);
         let is_factor_known = assumptions.is_factor_known;
         Self {
             process_name: &process.name,
-            kind: other.kind,
-            page: &other.page,
-            purpose: purpose_of(other.kind),
+            kind: other_ring.kind,
+            page: &other_ring.page,
+            purpose: purpose_of(other_ring.kind),
             do_requests_fail: evidence.log_failures.do_requests_fail(),
             now,
             ring,
             stats,
-            is_factor_known,
+            is_replication_factor_known: is_factor_known,
         }
     }
 
@@ -183,9 +183,9 @@ impl<'w> AuxiliaryRingView<'w> {
             };
         }
         let mut states = self.stats.instances.iter().map(|stats| stats.shown_state);
-        let is_unhealthy =
+        let are_all_active_or_unhealthy =
             states.all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy));
-        let state = if is_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
+        let state = if are_all_active_or_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
         let unhealthy_text = format!("{} {} {state}", format_names(&unhealthy), is_or_are(unhealthy.len()));
         if healthy.is_empty() {
             return new_finding(
@@ -194,7 +194,7 @@ impl<'w> AuxiliaryRingView<'w> {
                 impact_text,
             );
         }
-        match self.impact(unhealthy.len()) {
+        match self.describe_impact(unhealthy.len()) {
             Some((verdict, headline)) if unhealthy.is_empty() => {
                 return new_finding(verdict, headline.into(), impact_text);
             }
@@ -217,11 +217,12 @@ impl<'w> AuxiliaryRingView<'w> {
         self.diagnose_all_active(processes, &healthy, impact_text)
     }
 
-    /// A ring that shows no problem is only known to be healthy if each of its instances has responded.
-    fn diagnose_all_active(&self, processes: &[ProcessEvidence], healthy: &[&str], loss: String) -> Finding {
-        let RingPurpose { one, many, .. } = self.purpose;
+    /// Diagnoses a ring whose members are all ACTIVE. It is only known to be healthy if each of its instances
+    /// has responded.
+    fn diagnose_all_active(&self, processes: &[ProcessEvidence], healthy: &[&str], impact_text: String) -> Finding {
+        let RingPurpose { one: singular, many: plural, .. } = self.purpose;
         let total = self.stats.instances.len();
-        let subject = all_instances_subject(total, one, many);
+        let subject = all_instances_subject(total, singular, plural);
         let responds = |id: &&str| {
             let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
             let is_same_instance = |process: &ProcessEvidence| {
@@ -234,7 +235,7 @@ impl<'w> AuxiliaryRingView<'w> {
                 self.key(),
                 Verdict::Healthy,
                 format!("{subject} {} ACTIVE.", is_or_are(total)),
-                loss,
+                impact_text,
                 NextStep::default(),
             );
         }
@@ -245,21 +246,21 @@ impl<'w> AuxiliaryRingView<'w> {
             "unasked",
             Verdict::CantTell,
             format!("{subject} {verb} alive {age_text} ago, according to {}.", self.process_name),
-            format!("{} {loss}", staleness_caveat(total, one)),
+            format!("{} {impact_text}", staleness_caveat(total, singular)),
             NextStep::default(),
         )
     }
 
-    /// The IDs of the ACTIVE members if `healthy` is true, otherwise of all other members.
-    fn member_ids(&self, healthy: bool) -> Vec<&str> {
+    /// The IDs of the ACTIVE members if `is_active` is true, otherwise of all other members.
+    fn member_ids(&self, is_active: bool) -> Vec<&str> {
         let instances = self.stats.instances.iter();
-        let matching = instances.filter(|stats| (stats.shown_state == DisplayedState::ACTIVE) == healthy);
+        let matching = instances.filter(|stats| (stats.shown_state == DisplayedState::ACTIVE) == is_active);
         matching.map(|stats| &**self.ring.id(stats.index)).collect()
     }
 
     /// Describes what fails, or would fail after one more loss, when some members are healthy and
     /// `down_count` aren't.
-    fn impact(&self, down_count: usize) -> Option<(Verdict, String)> {
+    fn describe_impact(&self, down_count: usize) -> Option<(Verdict, String)> {
         let health = self.ring.health_at(self.now);
         let mut buffer = LookupBuffer::default();
         // The owner of key 0 is the elected instance.
@@ -285,21 +286,21 @@ impl<'w> AuxiliaryRingView<'w> {
             RingKind::IndexGateway => {
                 // Each tenant gets a subring with as many gateways as the replication factor, and its queries
                 // go there.
-                let factor = self.ring.config().replication_factor;
-                let subring_size = self.stats.instances.len().min(factor);
+                let replication_factor = self.ring.config().replication_factor;
+                let subring_size = self.stats.instances.len().min(replication_factor);
                 let (remaining, needed) =
-                    (subring_size.saturating_sub(down_count), query_quorum(subring_size, factor));
+                    (subring_size.saturating_sub(down_count), query_quorum(subring_size, replication_factor));
                 let requirement = format!(
-                    "With replication_factor {factor}, a tenant needs {}",
-                    plain_plural(needed, "index gateway")
+                    "With replication_factor {replication_factor}, a tenant needs {}",
+                    plural_without_separators(needed, "index gateway")
                 );
                 // Tenants that don't use the lost gateways aren't affected.
                 let affects_some_tenants = self.stats.instances.len() > subring_size;
                 let scope = if affects_some_tenants { " for some tenants" } else { "" };
-                let too_few =
+                let too_few_clause =
                     || format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
                 match remaining.checked_sub(needed) {
-                    None if affects_some_tenants && factor == 1 => {
+                    None if affects_some_tenants && replication_factor == 1 => {
                         let message = "Each tenant has only 1 index gateway. For some tenants it’s down, so their queries for \
                                     stored logs fail.";
                         Some((Verdict::Act, message.to_owned()))
@@ -308,11 +309,11 @@ impl<'w> AuxiliaryRingView<'w> {
                         let message = "Some tenants have fewer, so their queries for stored logs fail.";
                         Some((Verdict::Act, format!("{requirement}. {message}")))
                     }
-                    None if self.is_factor_known || down_count > 0 => {
-                        Some((Verdict::Act, format!("{}, so queries for stored logs fail.", too_few())))
+                    None if self.is_replication_factor_known || down_count > 0 => {
+                        Some((Verdict::Act, format!("{}, so queries for stored logs fail.", too_few_clause())))
                     }
-                    None => Some((Verdict::CantTell, format!("{}.", too_few()))),
-                    Some(0) if factor > 1 => Some((
+                    None => Some((Verdict::CantTell, format!("{}.", too_few_clause()))),
+                    Some(0) if replication_factor > 1 => Some((
                         Verdict::NoSpare,
                         format!("{requirement}. One more loss breaks queries for stored logs{scope}."),
                     )),
@@ -408,13 +409,13 @@ mod tests {
     #[test]
     fn clock_skew_is_reported_instead_of_unhealthy_members() {
         let (mut merged, mut separate) = (Vec::new(), Vec::new());
-        for (host, ahead) in [("loki-0", 0), ("loki-1", 0), ("loki-2", 90)] {
+        for (host, skew_secs) in [("loki-0", 0), ("loki-1", 0), ("loki-2", 90)] {
             let rows = [
-                ("loki-0", 1, 5 + ahead),
-                ("loki-1", 700_000_000, 5 + ahead),
-                ("loki-2", 1_400_000_000, ahead - 85),
+                ("loki-0", 1, 5 + skew_secs),
+                ("loki-1", 700_000_000, 5 + skew_secs),
+                ("loki-2", 1_400_000_000, skew_secs - 85),
             ];
-            let pages = ["/ring", "/pattern/ring"].map(|path| ring_response(host, path, NOW + ahead, &rows));
+            let pages = ["/ring", "/pattern/ring"].map(|path| ring_response(host, path, NOW + skew_secs, &rows));
             assert!(gather::add_pages(&mut merged, host, &pages.concat()));
             for page in pages {
                 let mut single = Vec::new();
@@ -469,7 +470,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_of_a_dead_ruler_wait_until_its_entry_is_gone() {
+    fn a_dead_ruler_gives_a_wait_verdict() {
         let rows = [("r-0", 5, 300), ("r-1", 1_000_000_005, 4)];
         assert_eq!(verdict_for("/ruler/ring", &rows), (Verdict::Wait, "ruler"));
     }

@@ -1,5 +1,5 @@
 //! Collects and orders the findings, causes first: clock skew, duplicate names, split rings and lost
-//! processes come before whether requests work.
+//! processes come before the finding on whether requests work.
 
 use super::facts::overview::ClusterEvidence;
 use super::membership::counts;
@@ -20,40 +20,42 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     findings.extend(evidence.check_split_brain());
     findings.extend(evidence.check_grpc_port());
     findings.extend(evidence.check_short_timeout());
-    findings.extend(evidence.check_factor_mismatch());
+    findings.extend(evidence.check_replication_factor_mismatch());
     if findings.is_empty() {
         findings.extend(evidence.check_missing_heartbeats());
         findings.extend(evidence.check_wrong_address());
     }
-    // While processes disagree on which ingesters exist, a name that one of them lacks proves nothing.
+    // While processes disagree on which ingesters exist, an ingester that is missing from one view proves
+    // nothing, so forgetting entries isn't suggested.
     let do_views_agree = findings.is_empty();
     findings.extend(evidence.check_hung_processes());
     findings.sort_by_key(|finding| finding.verdict);
     let is_root_cause = |cause: &&mut Finding| cause.verdict == Verdict::Act || cause.key == "split";
     let availability_finding = evidence.check_availability(findings.first_mut().filter(is_root_cause));
-    // Dead ingesters rank above clock skew that merely coincides with them.
+    // Failing requests caused by dead ingesters rank above a clock skew that merely coincides with them.
     let is_failing = availability_finding.as_ref().is_some_and(|finding| finding.verdict == Verdict::Act);
     let index = if is_failing { 0 } else { findings.len() };
     findings.splice(index..index, availability_finding);
     findings.extend(evidence.suggest_forget().filter(|_| do_views_agree));
     findings.extend(evidence.check_readiness_blocked());
     // A process may seem to have no entry because it shares an instance ID with another process.
-    findings.extend(evidence.check_running_unregistered().filter(|_| !has_duplicate_id));
+    findings.extend(evidence.check_running_without_entry().filter(|_| !has_duplicate_id));
     findings.extend(evidence.check_transient_states());
     findings.sort_by_key(|finding| finding.verdict);
-    // In a healthy cluster, a process that is down and has no entry was most likely shut down on purpose.
+    // A process that is down and has no ring entry is only reported if something else is wrong. In a healthy
+    // cluster, it was most likely shut down on purpose.
     if let Some(worst) = findings.first_mut().filter(|worst| worst.verdict <= Verdict::NoSpare) {
-        let absent = evidence.check_down_unregistered();
+        let absent_finding = evidence.check_down_without_entry();
         let has_too_few_ingesters = evidence.instances.len() < evidence.assumptions.ring.replication_factor;
         // The missing process may be the cause of a finding that has no command of its own.
-        let next_step = absent
+        let next_step = absent_finding
             .as_ref()
-            .map(|absent| absent.first.clone())
+            .map(|finding| finding.first.clone())
             .or_else(|| has_too_few_ingesters.then(|| evidence.missing_pods_step()));
         if let Some(next_step) = next_step.filter(|_| worst.first.command.is_none()) {
             worst.first = next_step;
         }
-        findings.extend(absent);
+        findings.extend(absent_finding);
         findings.sort_by_key(|finding| finding.verdict);
     }
     if findings.len() > 1 {

@@ -24,7 +24,7 @@ use crate::loki::service::Availability;
 
 impl ClusterEvidence<'_> {
     /// Reports a ring with a single ingester if the replication factor is unknown.
-    pub(super) fn check_unknown_factor(&self) -> Option<Finding> {
+    pub(super) fn check_unknown_replication_factor(&self) -> Option<Finding> {
         match self.instances.as_slice() {
             [instance] if !self.assumptions.is_factor_known => {
                 Some(single_ingester_finding(instance, self.views.first().map(|view| view.process)))
@@ -39,7 +39,7 @@ impl ClusterEvidence<'_> {
         !self.assumptions.is_awareness_known && zones.into_iter().collect::<BTreeSet<_>>().len() > 1
     }
 
-    /// Reports losses whose effect depends on zone awareness, if that setting is unknown.
+    /// Reports lost ingesters whose effect on requests depends on zone awareness, if that setting is unknown.
     pub(super) fn check_unknown_zone_awareness(&self) -> Option<Finding> {
         if !self.zones_may_matter() {
             return None;
@@ -64,21 +64,21 @@ impl ClusterEvidence<'_> {
             differing_outcomes(InstanceEvidence::is_down).filter(|_| !down.is_empty())
         else {
             let (aware, unaware) = differing_outcomes(InstanceEvidence::may_be_unreachable)?;
-            return self.suspected_loss_with_zones(&down, &aware, &unaware);
+            return self.suspected_zone_loss_finding(&down, &aware, &unaware);
         };
         let loss_text = self.describe_lost(&down);
         let (aware_text, unaware_text) = (describe_requests(&aware), describe_requests(&unaware));
         let consequence = match aware.worst().max(unaware.worst()) {
             Availability::Fails
                 if aware.query == unaware.query
-                    && let Some(share) = failing_share_range(&aware, &unaware) =>
+                    && let Some(share_range) = format_failing_share_range(&aware, &unaware) =>
             {
                 match aware.query {
-                    Availability::Fails => format!("Queries fail, and pushes fail for {share}."),
+                    Availability::Fails => format!("Queries fail, and pushes fail for {share_range}."),
                     Availability::NoSpare => {
-                        format!("Pushes fail for {share}. Queries work, but one more loss breaks them.")
+                        format!("Pushes fail for {share_range}. Queries work, but one more loss breaks them.")
                     }
-                    Availability::Works => format!("Pushes fail for {share}, but queries work."),
+                    Availability::Works => format!("Pushes fail for {share_range}, but queries work."),
                 }
             }
             _ => format!("If zone awareness is on, {aware_text}. If it’s off, {unaware_text}."),
@@ -96,22 +96,22 @@ impl ClusterEvidence<'_> {
         Some(finding.with_instances(&down).with_warning(FORGET_WARNING))
     }
 
-    /// Reports losses whose effect depends on the unknown zone awareness setting, for ingesters that are only
-    /// suspected to be down.
-    fn suspected_loss_with_zones(
+    /// Reports ingesters that are only suspected to be down, if requests would then fail in a way that
+    /// depends on the unknown zone awareness setting.
+    fn suspected_zone_loss_finding(
         &self,
         down: &[&InstanceEvidence],
         aware: &RequestOutcome,
         unaware: &RequestOutcome,
     ) -> Option<Finding> {
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
-        let fails = aware.worst().min(unaware.worst()) == Availability::Fails;
+        let may_requests_fail = aware.worst().min(unaware.worst()) == Availability::Fails;
         let first_suspect = maybe_down
             .first()
-            .filter(|_| fails && !maybe_down.iter().all(|instance| instance.is_starting()))?;
-        let request_text = match failing_share_range(aware, unaware) {
-            Some(share) if aware.query == Availability::Fails && unaware.query == Availability::Fails => {
-                format!("queries fail, and pushes fail for {share}")
+            .filter(|_| may_requests_fail && !maybe_down.iter().all(|instance| instance.is_starting()))?;
+        let request_text = match format_failing_share_range(aware, unaware) {
+            Some(share_range) if aware.query == Availability::Fails && unaware.query == Availability::Fails => {
+                format!("queries fail, and pushes fail for {share_range}")
             }
             _ => format!(
                 "what works depends on zone awareness. If it’s on, {}. If it’s off, {}",
@@ -135,27 +135,27 @@ impl ClusterEvidence<'_> {
 
     /// Reports ingesters that weren't queried, if it would matter that they are down: requests would fail, or
     /// one more loss would break them.
-    pub(super) fn check_unverified_ingesters(&self, availability: Availability) -> Option<Finding> {
+    pub(super) fn check_unverified_ingesters(&self, current_availability: Availability) -> Option<Finding> {
         let unverified = self.instances_where(InstanceEvidence::is_unverified);
         if unverified.is_empty() {
             return None;
         }
         let worst_case = self.worst_if_down(|instance| !instance.is_responding)?.outcome.worst();
-        if worst_case >= availability {
+        if worst_case >= current_availability {
             return None;
         }
-        let (missing, others) = self
+        let (missing, presumed_alive) = self
             .instances
             .iter()
             .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
-        let alive_text = self.describe_last_seen(&others, missing.is_empty())?;
-        let ids = format_names(&unverified);
+        let alive_text = self.describe_last_seen(&presumed_alive, missing.is_empty())?;
+        let unverified_names = format_names(&unverified);
         let subject_and_verb = if unverified.len() == 1 { "it is" } else { "they are" };
-        let no_response_text = match ids.rsplit_once(" and ") {
-            Some((first, last)) if unverified.len() > 1 => {
-                format!("There are no ring pages from {first} or {last}")
+        let no_response_text = match unverified_names.rsplit_once(" and ") {
+            Some((leading_names, last_name)) if unverified.len() > 1 => {
+                format!("There are no ring pages from {leading_names} or {last_name}")
             }
-            _ => format!("There’s no ring page from {ids}"),
+            _ => format!("There’s no ring page from {unverified_names}"),
         };
         let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
         let leaving_note =
@@ -175,10 +175,10 @@ impl ClusterEvidence<'_> {
                 let are_few_unverified = unverified.len() * 2 < self.instances.len();
                 let unqueried_note =
                     are_few_unverified.then(|| format!("{no_response_text}, which may be down."));
-                let rest = [alive_text, staleness_caveat(others.len(), "ingester")];
+                let closing_sentences = [alive_text, staleness_caveat(presumed_alive.len(), "ingester")];
                 (
                     Verdict::CantTell,
-                    Headline::from_sentences(unqueried_note.into_iter().chain(rest)),
+                    Headline::from_sentences(unqueried_note.into_iter().chain(closing_sentences)),
                     fetch_all_rings_step(),
                 )
             }
@@ -199,7 +199,7 @@ impl ClusterEvidence<'_> {
         // With `CantTell`, the first step already asks for the missing `/ring` responses.
         let paste_hint = match verdict {
             Verdict::CantTell => String::new(),
-            _ => format!(" To be sure, also paste /ring of {ids}."),
+            _ => format!(" To be sure, also paste /ring of {unverified_names}."),
         };
         let finding = Finding::new(
             "unasked",
@@ -217,16 +217,17 @@ impl ClusterEvidence<'_> {
         Some(finding.with_instances(down.iter().chain(&unresponsive)))
     }
 
-    /// Says how long ago the ingesters in `alive` were last known to run. `are_all` means that there are no others.
-    fn describe_last_seen(&self, alive: &[&InstanceEvidence], are_all: bool) -> Option<String> {
+    /// Returns a sentence that says how long ago the ingesters in `alive` were last known to be running.
+    /// `is_whole_ring` means that the ring has no other ingesters.
+    fn describe_last_seen(&self, alive: &[&InstanceEvidence], is_whole_ring: bool) -> Option<String> {
         let attribution = match self.views.as_slice() {
             [view] => format!("according to {}", view.name),
             views => format!("according to {} ring pages", views.len()),
         };
-        let oldest = alive.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
-        let age_text = format_age(Duration::from_secs(oldest.max(0) as u64));
+        let max_age_secs = alive.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
+        let age_text = format_age(Duration::from_secs(max_age_secs.max(0) as u64));
         let count = alive.len();
-        let subject = match (are_all, count) {
+        let subject = match (is_whole_ring, count) {
             (true, _) => all_instances_subject(count, "ingester", "ingesters"),
             (false, 1) => "The other".to_owned(),
             (false, _) => "The others".to_owned(),
@@ -236,9 +237,9 @@ impl ClusterEvidence<'_> {
     }
 }
 
-/// Formats the range of the share of streams for which pushes fail with and without zone awareness, if some
-/// fail in both cases.
-fn failing_share_range(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
+/// Formats the share of streams whose pushes fail as a range, from the better to the worse of the two zone
+/// awareness settings. Returns `None` unless some pushes fail with both settings.
+fn format_failing_share_range(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
     let shares =
         [aware.failing_share.min(unaware.failing_share), aware.failing_share.max(unaware.failing_share)];
     let [min, max] = shares.map(|share| format_short_percent(share * 100.0));

@@ -50,19 +50,20 @@ pub(super) fn describe_requests(outcome: &RequestOutcome) -> String {
     }
 }
 
-/// Limits a clause to a period, as in `Until it is ready, pushes fail`. If requests work, the limit only
-/// applies to the part about one more loss.
+/// Builds a sentence such as `Until it is ready, pushes fail` from a condition and a clause. If the clause
+/// says that requests work, "until" is attached only to the part about one more loss.
 pub(super) fn format_until(condition: &str, clause: &str) -> String {
     match clause.strip_prefix("pushes and queries work, but ") {
-        Some(loss) => format!("Pushes and queries work, but until {condition}, {loss}"),
+        Some(loss_clause) => format!("Pushes and queries work, but until {condition}, {loss_clause}"),
         None => format!("Until {condition}, {clause}"),
     }
 }
 
-/// The requests that the next loss breaks: `pushes`, `queries`, or the text in `both`.
-pub(super) fn requests_at_risk(outcome: &RequestOutcome, both: &'static str) -> &'static str {
+/// Names the requests that losing one more ingester would break: `pushes`, `queries`, or `both_text` for
+/// both.
+pub(super) fn requests_at_risk(outcome: &RequestOutcome, both_text: &'static str) -> &'static str {
     match (outcome.push, outcome.query) {
-        (Availability::NoSpare, Availability::NoSpare) => both,
+        (Availability::NoSpare, Availability::NoSpare) => both_text,
         (Availability::NoSpare, _) => "pushes",
         _ => "queries",
     }
@@ -73,7 +74,8 @@ pub(super) const fn not_responding_text(count: usize) -> &'static str {
     if count == 1 { "isn’t responding" } else { "aren’t responding" }
 }
 
-/// The caveat that follows a count of live instances. `noun` is the singular for an instance.
+/// The caveat that follows a count of live instances: one that has died since would still show as ACTIVE.
+/// `noun` is the kind of instance, in the singular, such as `ingester`.
 pub(super) fn staleness_caveat(count: usize, noun: &str) -> String {
     if count == 1 {
         return "If it died since then, it would still show as ACTIVE.".to_owned();
@@ -96,8 +98,9 @@ pub(super) fn fetch_ring_command(process: Option<&ProcessEvidence>) -> String {
     fetch_endpoint_command(process, "ring", "-m 5 -H 'Accept: application/json' ")
 }
 
-/// The command that fetches an endpoint from a process: by its address, or by its pod's name, or else with a
-/// placeholder. `curl_options` only apply to curl.
+/// The command that fetches an endpoint from a process. It uses curl if the process's address is known,
+/// kubectl if only its pod's name is known, and otherwise curl with a placeholder host. kubectl ignores
+/// `curl_options`.
 pub(super) fn fetch_endpoint_command(
     process: Option<&ProcessEvidence>,
     endpoint: &str,
@@ -112,7 +115,7 @@ pub(super) fn fetch_endpoint_command(
     }
 }
 
-/// The step that fetches the rings of all pods. Its output can be pasted as it is.
+/// The step that fetches the rings of all pods. The command's output can be pasted into Ringside unchanged.
 pub fn fetch_all_rings_step() -> NextStep {
     NextStep::with_command(
         "Ask all pods for their rings and paste the output",
@@ -120,15 +123,18 @@ pub fn fetch_all_rings_step() -> NextStep {
     )
 }
 
-/// A shell loop that fetches an endpoint from all pods through the Kubernetes API server. It works from
-/// anywhere, queries all pods at about the same time, and needs no tools in the images, which have had none
-/// since Loki 3.6. An error appears in place of the response, also in a file or on the clipboard, and a hung
-/// pod delays the others by 5 seconds.
-pub(super) fn all_pods_command(before: &str, endpoint: &str, after: &str) -> String {
+/// A shell loop that fetches an endpoint from all pods through the Kubernetes API server. `before_fetch` and
+/// `after_fetch` are shell code that surrounds each fetch.
+///
+/// The loop works from anywhere, queries all pods at about the same time, and needs no tools in the container
+/// images, which have had none since Loki 3.6. Errors are redirected to stdout, so they appear in place of
+/// the response even if the output goes to a file or the clipboard. A hung pod delays the others by 5
+/// seconds.
+pub(super) fn all_pods_command(before_fetch: &str, endpoint: &str, after_fetch: &str) -> String {
     let loop_header = "ns=loki; for pod in $(kubectl -n $ns get pods -o name)";
     let proxy = "/api/v1/namespaces/$ns/${pod/pod/pods}:3100/proxy";
     format!(
-        "{loop_header}; do {before}kubectl get --request-timeout=5s --raw {proxy}/{endpoint} 2>&1{after}; done"
+        "{loop_header}; do {before_fetch}kubectl get --request-timeout=5s --raw {proxy}/{endpoint} 2>&1{after_fetch}; done"
     )
 }
 

@@ -1,7 +1,7 @@
 //! Draws the cells of the belief matrix when they are large enough for shapes, symbols and sometimes text.
 
 use super::BeliefMatrix;
-use super::tints::{TINT_COUNT, cell_tints, is_highlighted, tint};
+use super::tints::{TINT_COUNT, cell_tints, is_highlighted, tint_for_index};
 use crate::draw::cluster::node_status;
 use crate::draw::geometry::Point;
 use crate::draw::interaction::BeliefCell;
@@ -27,14 +27,14 @@ const MIN_MARKER_WIDTH: f64 = 1.5;
 impl BeliefMatrix {
     pub(super) fn paint_cells(&self, snapshot: &Snapshot, scene: &mut Scene) {
         let beliefs = &snapshot.beliefs;
-        let base_layers =
-            scene.add_layers((0..TINT_COUNT as u8).map(|index| tint(index).0[0].0), Style::Fill);
-        let overlay_layers =
-            scene.add_layers((0..TINT_COUNT as u8).map(|index| tint(index).0[1].0), Style::Fill);
+        let first_base_layer =
+            scene.add_layers((0..TINT_COUNT as u8).map(|index| tint_for_index(index).0[0].0), Style::Fill);
+        let first_overlay_layer =
+            scene.add_layers((0..TINT_COUNT as u8).map(|index| tint_for_index(index).0[1].0), Style::Fill);
         for index in 0..TINT_COUNT {
-            let [(_, base_opacity), (_, overlay_opacity)] = tint(index as u8).0;
-            scene.layer_at(base_layers + index).with_opacity(base_opacity);
-            scene.layer_at(overlay_layers + index).with_opacity(overlay_opacity);
+            let [(_, base_opacity), (_, overlay_opacity)] = tint_for_index(index as u8).0;
+            scene.layer_at(first_base_layer + index).with_opacity(base_opacity);
+            scene.layer_at(first_overlay_layer + index).with_opacity(overlay_opacity);
         }
         let diagonal_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
         let halo_layer = scene.add_layers([Role::Surface].into_iter(), Style::Stroke(4.0));
@@ -59,9 +59,9 @@ impl BeliefMatrix {
                 for (tint_index, half) in
                     tints.into_iter().zip([rect.upper_triangle(0.0), rect.lower_triangle(0.0)])
                 {
-                    scene.layer_at(base_layers + usize::from(tint_index)).outline(half);
-                    if tint(tint_index).0[1].1 > 0.0 {
-                        scene.layer_at(overlay_layers + usize::from(tint_index)).outline(half);
+                    scene.layer_at(first_base_layer + usize::from(tint_index)).outline(half);
+                    if tint_for_index(tint_index).0[1].1 > 0.0 {
+                        scene.layer_at(first_overlay_layer + usize::from(tint_index)).outline(half);
                     }
                 }
                 if observer == Some(subject) {
@@ -80,7 +80,7 @@ impl BeliefMatrix {
         }
     }
 
-    /// Outlines wrong cells that are painted as pixels.
+    /// Outlines the cells with wrong beliefs, for a matrix that is painted pixel by pixel.
     pub(super) fn paint_outlines(&self, snapshot: &Snapshot, scene: &mut Scene) {
         if self.grid.cell_width < MIN_OUTLINED_WIDTH {
             return;
@@ -106,8 +106,8 @@ impl BeliefMatrix {
         }
     }
 
-    /// Draws markers beside rows with wrong beliefs, and above columns that any observer is wrong about.
-    /// Cells of a pixel or two are easy to miss.
+    /// Draws markers beside rows with wrong beliefs, and above columns that any observer is wrong about,
+    /// because a wrong cell of only a pixel or two is easy to miss.
     pub(super) fn paint_mismatch_markers(&self, scene: &mut Scene) {
         let grid = self.grid;
         let layer = scene.add_layers([Role::Bad].into_iter(), Style::Fill);
@@ -129,8 +129,8 @@ impl BeliefMatrix {
     /// Hatches the row of an observer that has no view of the cluster, such as a stopped node.
     fn paint_empty_row(&self, snapshot: &Snapshot, observer: u32, hatch_layer: usize, scene: &mut Scene) {
         let (grid, origin) = (self.grid, self.grid.cell_origin(Some(observer), 0));
-        let end = Point::new(origin.x + grid.total_width() - 1.5, origin.y + grid.cell_height - 1.5);
-        scene.layer_at(hatch_layer).hatch(origin, end, 7.0, false);
+        let bottom_right = Point::new(origin.x + grid.total_width() - 1.5, origin.y + grid.cell_height - 1.5);
+        scene.layer_at(hatch_layer).hatch(origin, bottom_right, 7.0, false);
         let status = snapshot.nodes.get(observer as usize).map_or("", node_status);
         let text = if snapshot.beliefs.only_newest {
             "no page yet".to_owned()
@@ -141,7 +141,7 @@ impl BeliefMatrix {
             && grid.total_width() > text.len() as f64 * CHAR_WIDTH + 16.0
         {
             let middle = Point::new(origin.x + grid.total_width() / 2.0, origin.y + grid.cell_height / 2.0);
-            scene.label(middle, Role::InkSoft, Anchor::Middle, format_args!("{text}")).halo = true;
+            scene.add_label(middle, Role::InkSoft, Anchor::Middle, format_args!("{text}")).halo = true;
         }
     }
 
@@ -152,17 +152,17 @@ impl BeliefMatrix {
         if has_room_for_text {
             let ring_text = belief.ring.map_or("not there", DisplayedState::name);
             let member_text = belief.member.map_or("unknown", member_state_label);
-            let upper = Point::new(origin.x + 6.0, origin.y + 11.0);
-            let lower = Point::new(origin.x + width - 6.0, origin.y + height - 11.0);
-            let label = scene.label(upper, text_role(tints[0]), Anchor::Start, format_args!("{ring_text}"));
+            let ring_text_pos = Point::new(origin.x + 6.0, origin.y + 11.0);
+            let member_text_pos = Point::new(origin.x + width - 6.0, origin.y + height - 11.0);
+            let label = scene.add_label(ring_text_pos, text_role(tints[0]), Anchor::Start, format_args!("{ring_text}"));
             (label.size, label.strong) = (11.0, is_highlighted(tints[0]));
-            let label = scene.label(lower, text_role(tints[1]), Anchor::End, format_args!("{member_text}"));
+            let label = scene.add_label(member_text_pos, text_role(tints[1]), Anchor::End, format_args!("{member_text}"));
             (label.size, label.strong) = (11.0, is_highlighted(tints[1]));
             return;
         }
         let font_size = (width.min(height) * 0.36).clamp(6.0, 12.0);
         let mut draw_symbol = |position: Point, tint_index: u8, text: &str| {
-            let label = scene.label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
+            let label = scene.add_label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong) = (font_size, is_highlighted(tint_index));
         };
         if let Some(state) = belief.ring
@@ -185,7 +185,7 @@ impl BeliefMatrix {
     }
 }
 
-/// The position of a cell on the canvas.
+/// The position and size of a cell on the canvas.
 #[derive(Clone, Copy)]
 struct CellRect {
     origin: Point,
@@ -197,22 +197,22 @@ impl CellRect {
     /// The upper left triangle, inset by `inset` on all sides.
     fn upper_triangle(&self, inset: f64) -> [Point; 3] {
         let (x, y) = (self.origin.x + inset, self.origin.y + inset);
-        let slant = inset * 2.4;
+        let diagonal_inset = inset * 2.4;
         [
             Point::new(x, y),
-            Point::new(self.origin.x + self.width - slant, y),
-            Point::new(x, self.origin.y + self.height - slant),
+            Point::new(self.origin.x + self.width - diagonal_inset, y),
+            Point::new(x, self.origin.y + self.height - diagonal_inset),
         ]
     }
 
     /// The lower right triangle, inset by `inset` on all sides.
     fn lower_triangle(&self, inset: f64) -> [Point; 3] {
         let (right, bottom) = (self.origin.x + self.width - inset, self.origin.y + self.height - inset);
-        let slant = inset * 2.4;
+        let diagonal_inset = inset * 2.4;
         [
             Point::new(right, bottom),
-            Point::new(self.origin.x + slant, bottom),
-            Point::new(right, self.origin.y + slant),
+            Point::new(self.origin.x + diagonal_inset, bottom),
+            Point::new(right, self.origin.y + diagonal_inset),
         ]
     }
 }

@@ -35,7 +35,8 @@ pub struct BeliefMatrix {
     grid: Grid,
     /// For each pixel column: its subject, and the position within that cell, from 0 to 1.
     pixel_columns: Vec<(u32, f32)>,
-    /// For each pixel column, the first subject that it covers.
+    /// For each pixel column, the first subject that it covers, followed by one more entry that ends the last
+    /// column's range.
     first_subjects: Vec<u32>,
     /// The tint indices of the row that is being painted, as `[ring, memberlist]` for each cell.
     row_tints: Vec<[u8; 2]>,
@@ -73,7 +74,7 @@ impl BeliefMatrix {
         let label_lengths = (self.labels.max_len(), snapshot.beliefs.top_row_label().len());
         self.grid = Grid::fit((row_count as u32, node_count as u32), label_lengths, size, scene.pixel_ratio);
         if node_count == 0 {
-            scene.label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
+            scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
             return;
         }
         if self.grid.is_drawn_as_shapes() {
@@ -108,7 +109,7 @@ impl BeliefMatrix {
                        origin: Point,
                        rect_width: f64,
                        rect_height: f64| {
-            let layer = scene.layer(role, Style::Stroke(stroke_width));
+            let layer = scene.add_layer(role, Style::Stroke(stroke_width));
             layer.rect(Point::new(origin.x - 1.0, origin.y - 1.0), rect_width + 2.0, rect_height + 2.0);
         };
         let outline_row = |scene: &mut Scene, role: Role, stroke_width: f64, node: u32| {
@@ -128,8 +129,8 @@ impl BeliefMatrix {
             if node < grid.row_count {
                 outline_row(scene, Role::Accent, 2.0, node);
             }
-            let top = grid.cell_origin(None, node);
-            outline(scene, Role::Accent, 2.0, top, grid.cell_width, grid.bottom() - top.y);
+            let column_origin = grid.cell_origin(None, node);
+            outline(scene, Role::Accent, 2.0, column_origin, grid.cell_width, grid.bottom() - column_origin.y);
         }
         if let Some(Hover::Cell(cell)) = interaction.hover
             && cell.subject < grid.node_count
@@ -153,7 +154,7 @@ impl BeliefMatrix {
         let label_right = grid.origin.x - 7.0;
         let top_row_label_pos = Point::new(label_right, grid.origin.y + grid.top_row_height / 2.0);
         scene
-            .label(
+            .add_label(
                 top_row_label_pos,
                 Role::Ink,
                 Anchor::End,
@@ -174,14 +175,14 @@ impl BeliefMatrix {
                 let has_view = snapshot.beliefs.row(node).is_some();
                 let role = if has_view || row_hovered { Role::Ink } else { Role::InkSoft };
                 // If there is no room to the left, the name is drawn over the cells.
-                let fits = text_width <= label_right;
-                let (position, anchor) = if fits {
+                let name_fits = text_width <= label_right;
+                let (position, anchor) = if name_fits {
                     (position, Anchor::End)
                 } else {
                     (Point::new(MARGIN, position.y), Anchor::Start)
                 };
-                let label = scene.label(position, role, anchor, format_args!("{name}"));
-                (label.strong, label.halo) = (row_hovered || is_selected, !fits || !has_row_labels);
+                let label = scene.add_label(position, role, anchor, format_args!("{name}"));
+                (label.strong, label.halo) = (row_hovered || is_selected, !name_fits || !has_row_labels);
             }
             if has_column_labels || column_hovered || is_selected {
                 let cell_origin = grid.cell_origin(None, node);
@@ -196,7 +197,7 @@ impl BeliefMatrix {
                     x.clamp(half_width, (size.width - half_width).max(half_width))
                 };
                 let position = Point::new(x, cell_origin.y - if is_horizontal { 11.0 } else { 6.0 });
-                let label = scene.label(position, Role::Ink, anchor, format_args!("{name}"));
+                let label = scene.add_label(position, Role::Ink, anchor, format_args!("{name}"));
                 (label.strong, label.halo) = (column_hovered || is_selected, !has_column_labels);
                 label.upwards = !is_horizontal;
             }
@@ -215,16 +216,17 @@ impl Grid {
         if node_count == 0 {
             return Self::default();
         }
-        // With few observers of many nodes, rows are as tall as possible, whatever the shape of the cells.
+        // A grid with far fewer observers than nodes is flat: its rows are as tall as possible, whatever that
+        // does to the cells' aspect ratio.
         let is_flat = row_count * 3 < node_count;
         let (name_width, top_label_width) =
             (max_name_len as f64 * CHAR_WIDTH, top_label_len as f64 * CHAR_WIDTH);
-        let left = (name_width.max(top_label_width) + 14.0).min(size.width * 0.34);
+        let left_margin = (name_width.max(top_label_width) + 14.0).min(size.width * 0.34);
         let cell_width_for =
-            |left: f64| ((size.width - left - MARGIN) / f64::from(node_count)).min(MAX_CELL_WIDTH);
+            |left_margin: f64| ((size.width - left_margin - MARGIN) / f64::from(node_count)).min(MAX_CELL_WIDTH);
         let gap = 7.0;
-        let cell_height_for = |top: f64| {
-            let available = size.height - top - gap - MARGIN;
+        let cell_height_for = |top_margin: f64| {
+            let available = size.height - top_margin - gap - MARGIN;
             let equal_height = available / f64::from(row_count + 1);
             let height = if equal_height < MIN_TOP_ROW_HEIGHT {
                 (available - MIN_TOP_ROW_HEIGHT) / f64::from(row_count.max(1))
@@ -233,26 +235,26 @@ impl Grid {
             };
             height.clamp(0.0, MAX_CELL_HEIGHT)
         };
-        let has_horizontal_labels = cell_width_for(left) >= name_width + 4.0;
-        let top = if has_horizontal_labels {
+        let has_horizontal_labels = cell_width_for(left_margin) >= name_width + 4.0;
+        let top_margin = if has_horizontal_labels {
             26.0
-        } else if cell_width_for(left) < MIN_LABELLED_SIZE {
+        } else if cell_width_for(left_margin) < MIN_LABELLED_SIZE {
             24.0
         } else {
             (name_width + 12.0).min(size.height * 0.3)
         };
-        let (mut width, mut height) = (cell_width_for(left), cell_height_for(top));
+        let (mut width, mut height) = (cell_width_for(left_margin), cell_height_for(top_margin));
         let has_labels = height >= MIN_LABELLED_SIZE && (width >= MIN_LABELLED_SIZE || is_flat);
         if !has_labels {
             // Without node labels, cells are square and only the top row's label needs room.
-            let left = top_label_width + 14.0;
-            width = cell_width_for(left).min(cell_height_for(24.0));
+            let left_margin = top_label_width + 14.0;
+            width = cell_width_for(left_margin).min(cell_height_for(24.0));
             height = width;
         }
         if !is_flat {
             (width, height) = (width.min(height * 2.4), height.min(width * 1.4));
         }
-        let (left, top) = if has_labels { (left, top) } else { (top_label_width + 14.0, 24.0) };
+        let (left_margin, top_margin) = if has_labels { (left_margin, top_margin) } else { (top_label_width + 14.0, 24.0) };
         let top_row_height = height.max(MIN_TOP_ROW_HEIGHT);
         let total_size =
             (width * f64::from(node_count), top_row_height + gap + height * f64::from(row_count));
@@ -262,8 +264,8 @@ impl Grid {
         // Aligned to screen pixels, so that images and shapes match.
         let snap_to_pixel = |length: f64| (length * pixel_ratio).round() / pixel_ratio;
         // Centre the grid together with its labels, slightly above the middle of the canvas.
-        let x = left + (centered_start(size.width, total_size.0, left) - left).min(size.width);
-        let y = top + ((centered_start(size.height, total_size.1, top) - top) * 0.6).max(0.0);
+        let x = left_margin + (centered_start(size.width, total_size.0, left_margin) - left_margin).min(size.width);
+        let y = top_margin + ((centered_start(size.height, total_size.1, top_margin) - top_margin) * 0.6).max(0.0);
         Self {
             node_count,
             row_count,
@@ -314,24 +316,24 @@ impl Grid {
 }
 
 /// Describes the matrix in a sentence or two, for screen readers.
-pub fn summary(snapshot: &Snapshot) -> String {
-    let (agreeing, total) = snapshot.beliefs.agreement_counts();
+pub fn describe_matrix(snapshot: &Snapshot) -> String {
+    let (agreeing_count, observer_count) = snapshot.beliefs.agreement_counts();
     let nodes_text = plural(snapshot.beliefs.node_count() as u64, "node");
-    let running_text = plural(total as u64, "running node");
+    let running_text = plural(observer_count as u64, "running node");
     if snapshot.beliefs.only_newest {
         let instances_text = plural(snapshot.beliefs.node_count() as u64, "instance");
-        let copies_text = if total == 1 { "1 copy".to_owned() } else { format!("{total} copies") };
-        return match total - agreeing {
-            _ if total == 0 => format!("{instances_text}. No copy of the ring yet."),
+        let copies_text = if observer_count == 1 { "1 copy".to_owned() } else { format!("{observer_count} copies") };
+        return match observer_count - agreeing_count {
+            _ if observer_count == 0 => format!("{instances_text}. No copy of the ring yet."),
             0 => format!("{instances_text} in {copies_text}, which agree."),
-            wrong => format!("{instances_text}. {wrong} of {copies_text} differ from the newest."),
+            wrong_count => format!("{instances_text}. {wrong_count} of {copies_text} differ from the newest."),
         };
     }
-    match total - agreeing {
-        _ if total == 0 => format!("{nodes_text}. None is running."),
+    match observer_count - agreeing_count {
+        _ if observer_count == 0 => format!("{nodes_text}. None is running."),
         0 => format!("{nodes_text}. The view of every running node is correct ({running_text})."),
         1 => format!("{nodes_text}. 1 of {running_text} has a wrong view."),
-        wrong => format!("{nodes_text}. {wrong} of {running_text} have a wrong view."),
+        wrong_count => format!("{nodes_text}. {wrong_count} of {running_text} have a wrong view."),
     }
 }
 

@@ -2,7 +2,7 @@
 //! takes priority.
 
 use super::BeliefMatrix;
-use super::tints::{BACKGROUND, HATCH, TINT_COUNT, cell_tints, is_highlighted, tint};
+use super::tints::{BACKGROUND, HATCH, TINT_COUNT, cell_tints, is_highlighted, tint_for_index};
 use crate::draw::geometry::Point;
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::{Belief, Snapshot};
@@ -11,17 +11,17 @@ use crate::draw::snapshot::{Belief, Snapshot};
 const MIN_SIZE_FOR_HALVES: f64 = 3.0;
 /// Cells of at least this many screen pixels are separated by a gap.
 const MIN_SIZE_FOR_GAP: f64 = 5.0;
-/// A position this close to a whole number counts as that number.
+/// The tolerance for floating-point error when a position is rounded down to a row or column index.
 const EPSILON: f64 = 1e-6;
 
 impl BeliefMatrix {
     pub(super) fn paint_pixels(&mut self, snapshot: &Snapshot, scene: &mut Scene) {
         let (grid, pixel_ratio) = (self.grid, scene.pixel_ratio);
-        let cell_px = grid.cell_width * pixel_ratio;
+        let cell_width_px = grid.cell_width * pixel_ratio;
         let width_px = (grid.total_width() * pixel_ratio).round().max(1.0) as usize;
-        let body_top = ((grid.body_top() - grid.origin.y) * pixel_ratio).round() as usize;
-        let top_row_height = ((grid.top_row_height * pixel_ratio).round() as usize).min(body_top);
-        let body_height = ((grid.bottom() - grid.body_top()) * pixel_ratio).round().max(1.0) as usize;
+        let body_top_px = ((grid.body_top() - grid.origin.y) * pixel_ratio).round() as usize;
+        let top_row_height_px = ((grid.top_row_height * pixel_ratio).round() as usize).min(body_top_px);
+        let body_height_px = ((grid.bottom() - grid.body_top()) * pixel_ratio).round().max(1.0) as usize;
         self.pixel_columns.clear();
         self.pixel_columns.extend((0..width_px).map(|x| {
             let position = (x as f64 + 0.5) * f64::from(grid.node_count) / width_px as f64;
@@ -31,8 +31,8 @@ impl BeliefMatrix {
         self.first_subjects.clear();
         self.first_subjects.extend((0..=width_px).map(|x| (x as f64 * nodes_per_pixel + EPSILON) as u32));
         let image =
-            scene.new_image(Point::new(grid.origin.x, grid.origin.y), width_px, body_top + body_height);
-        image.tints.extend((0..TINT_COUNT as u8).map(tint));
+            scene.new_image(Point::new(grid.origin.x, grid.origin.y), width_px, body_top_px + body_height_px);
+        image.tints.extend((0..TINT_COUNT as u8).map(tint_for_index));
         let beliefs = &snapshot.beliefs;
         let true_states = beliefs.true_states();
         for (flags, count) in self.mismatches.iter_mut().zip([grid.row_count.max(1), grid.node_count]) {
@@ -40,23 +40,23 @@ impl BeliefMatrix {
             flags.resize(count as usize, false);
         }
         self.compute_row_tints(std::iter::once((0, true_states)), true_states);
-        for y in 0..top_row_height {
-            self.draw_row(
+        for y in 0..top_row_height_px {
+            self.draw_pixel_line(
                 &mut image.texels[y * width_px..][..width_px],
-                cell_px,
-                y as f64 / top_row_height as f64,
+                cell_width_px,
+                y as f64 / top_row_height_px as f64,
                 1.0,
             );
         }
-        let rows_per_pixel = f64::from(grid.row_count) / body_height as f64;
-        let mut computed_range = None;
-        for y in 0..body_height {
+        let rows_per_pixel = f64::from(grid.row_count) / body_height_px as f64;
+        let mut cached_row_range = None;
+        for y in 0..body_height_px {
             let row_at = |y: usize| (y as f64 * rows_per_pixel + EPSILON) as u32;
             let (first_row, next_row) = (row_at(y), row_at(y + 1));
             let end_row = if rows_per_pixel > 1.0 { next_row.max(first_row + 1) } else { first_row + 1 };
-            let line = &mut image.texels[(body_top + y) * width_px..][..width_px];
-            if computed_range != Some((first_row, end_row)) {
-                computed_range = Some((first_row, end_row));
+            let line = &mut image.texels[(body_top_px + y) * width_px..][..width_px];
+            if cached_row_range != Some((first_row, end_row)) {
+                cached_row_range = Some((first_row, end_row));
                 self.row_tints.clear();
                 let rows =
                     (first_row..end_row).filter_map(|observer| Some((observer, beliefs.row(observer)?)));
@@ -67,7 +67,7 @@ impl BeliefMatrix {
                 continue;
             }
             let y_fraction = ((y as f64 + 0.5) * rows_per_pixel).fract();
-            self.draw_row(line, cell_px, y_fraction, cell_px);
+            self.draw_pixel_line(line, cell_width_px, y_fraction, cell_width_px);
         }
     }
 
@@ -81,20 +81,20 @@ impl BeliefMatrix {
     ) {
         self.row_tints.clear();
         self.row_tints.resize(true_states.len(), [BACKGROUND; 2]);
-        let [observers, subjects] = &mut self.mismatches;
+        let [is_observer_wrong, is_subject_mismatched] = &mut self.mismatches;
         let mut is_empty = true;
         for (observer, row) in rows {
             is_empty = false;
             let mut has_mismatch = false;
-            let cells = row.iter().zip(true_states).zip(self.row_tints.iter_mut().zip(subjects.iter_mut()));
+            let cells = row.iter().zip(true_states).zip(self.row_tints.iter_mut().zip(is_subject_mismatched.iter_mut()));
             for ((&belief, &true_state), (tints, subject_mismatch)) in cells {
-                let [ring, member] = cell_tints(belief, true_state);
-                if is_highlighted(ring) || is_highlighted(member) {
+                let [ring_tint, member_tint] = cell_tints(belief, true_state);
+                if is_highlighted(ring_tint) || is_highlighted(member_tint) {
                     (has_mismatch, *subject_mismatch) = (true, true);
                 }
-                *tints = [tints[0].max(ring), tints[1].max(member)];
+                *tints = [tints[0].max(ring_tint), tints[1].max(member_tint)];
             }
-            observers[observer as usize] |= has_mismatch;
+            is_observer_wrong[observer as usize] |= has_mismatch;
         }
         if is_empty {
             self.row_tints.clear();
@@ -102,16 +102,16 @@ impl BeliefMatrix {
     }
 
     /// Draws one line of pixels. `y_fraction` is its vertical position within the cells, from 0 to 1.
-    fn draw_row(&self, line: &mut [u8], cell_width: f64, y_fraction: f64, cell_height: f64) {
-        let single_tint = |[ring, member]: [u8; 2]| {
-            if is_highlighted(member) && !is_highlighted(ring) { member } else { ring }
+    fn draw_pixel_line(&self, line: &mut [u8], cell_width: f64, y_fraction: f64, cell_height: f64) {
+        let single_tint = |[ring_tint, member_tint]: [u8; 2]| {
+            if is_highlighted(member_tint) && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
         };
         if cell_width < 1.0 {
-            let last = self.row_tints.len() - 1;
+            let last_subject = self.row_tints.len() - 1;
             for (pixel, span) in line.iter_mut().zip(self.first_subjects.windows(2)) {
-                let first = (span[0] as usize).min(last);
-                let covered = &self.row_tints[first..(span[1] as usize).clamp(first + 1, last + 1)];
-                *pixel = covered.iter().map(|&tints| single_tint(tints)).max().unwrap_or(BACKGROUND);
+                let first_subject = (span[0] as usize).min(last_subject);
+                let covered_tints = &self.row_tints[first_subject..(span[1] as usize).clamp(first_subject + 1, last_subject + 1)];
+                *pixel = covered_tints.iter().map(|&tints| single_tint(tints)).max().unwrap_or(BACKGROUND);
             }
             return;
         }
@@ -121,16 +121,16 @@ impl BeliefMatrix {
             }
             return;
         }
-        let gap = if cell_width >= MIN_SIZE_FOR_GAP { 1.0 / cell_width } else { 0.0 } as f32;
-        if cell_height >= MIN_SIZE_FOR_GAP && y_fraction as f32 > 1.0 - gap {
+        let gap_fraction = if cell_width >= MIN_SIZE_FOR_GAP { 1.0 / cell_width } else { 0.0 } as f32;
+        if cell_height >= MIN_SIZE_FOR_GAP && y_fraction as f32 > 1.0 - gap_fraction {
             return;
         }
         for (pixel, &(subject, x_fraction)) in line.iter_mut().zip(&self.pixel_columns) {
-            if x_fraction > 1.0 - gap {
+            if x_fraction > 1.0 - gap_fraction {
                 continue;
             }
-            let [ring, member] = self.row_tints[subject as usize];
-            *pixel = if x_fraction + (y_fraction as f32) < 1.0 - gap { ring } else { member };
+            let [ring_tint, member_tint] = self.row_tints[subject as usize];
+            *pixel = if x_fraction + (y_fraction as f32) < 1.0 - gap_fraction { ring_tint } else { member_tint };
         }
     }
 }
@@ -153,11 +153,11 @@ mod tests {
         scene.pixel_ratio = pixel_ratio;
         let size = Size { width: 380.0, height: 300.0 };
         BeliefMatrix::new().paint(&snapshot, &Interaction::default(), size, &mut scene);
-        let highlighted =
+        let highlighted_count =
             scene.current_image().unwrap().texels.iter().filter(|&&texel| is_highlighted(texel)).count();
-        let markers =
+        let marker_count =
             scene.layers().filter(|layer| layer.role == Role::Bad).map(|layer| layer.starts.len()).sum();
-        (highlighted, markers)
+        (highlighted_count, marker_count)
     }
 
     #[test]

@@ -10,26 +10,27 @@ use crate::sim::member_state_label;
 /// The maximum number of observers that a sentence names. For a larger group it gives only the count.
 const MAX_NAMED_OBSERVERS: usize = 3;
 
-/// A kind of wrong belief about a subject.
+/// What an observer wrongly believes about a subject: its state in the ring or in memberlist. `None` means
+/// that the observer doesn't list the subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum WrongBelief {
     Ring(Option<DisplayedState>),
     Member(Option<MemberState>),
 }
 
-/// Returns up to `limit` sentences about wrong beliefs, such as `loki-2 sees loki-1 as suspect; it is alive`.
-/// Observers with the same wrong belief share a sentence.
-pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> {
+/// Returns up to `max_sentences` sentences about wrong beliefs, such as
+/// `loki-2 sees loki-1 as suspect; it is alive`. Observers with the same wrong belief share a sentence.
+pub fn describe_wrong_beliefs(snapshot: &Snapshot, max_sentences: usize) -> Vec<String> {
     let beliefs = &snapshot.beliefs;
     let mut sentences = Vec::new();
     for (subject, (node, &true_state)) in snapshot.nodes.iter().zip(beliefs.true_states()).enumerate() {
-        let mut groups: Vec<(WrongBelief, Vec<u32>)> = Vec::new();
-        let mut record = |wrong_belief: WrongBelief, observer: u32| match groups
+        let mut observers_by_belief: Vec<(WrongBelief, Vec<u32>)> = Vec::new();
+        let mut record = |wrong_belief: WrongBelief, observer: u32| match observers_by_belief
             .iter_mut()
             .find(|(other, _)| *other == wrong_belief)
         {
             Some((_, observers)) => observers.push(observer),
-            None => groups.push((wrong_belief, vec![observer])),
+            None => observers_by_belief.push((wrong_belief, vec![observer])),
         };
         for observer in 0..snapshot.nodes.len() as u32 {
             let Some(&belief) = beliefs.row(observer).and_then(|row| row.get(subject)) else { continue };
@@ -40,8 +41,8 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> 
                 record(WrongBelief::Member(belief.member), observer);
             }
         }
-        for (wrong_belief, observers) in groups {
-            if sentences.len() == limit {
+        for (wrong_belief, observers) in observers_by_belief {
+            if sentences.len() == max_sentences {
                 return sentences;
             }
             let observer_names = format_observers(snapshot, &observers);
@@ -52,27 +53,27 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> 
                     let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
                     format!(
                         "{observer_names} {do_or_does} not show {name}; the true state is {}",
-                        true_ring_state(node.process, true_state)
+                        true_ring_state_label(node.process, true_state)
                     )
                 }
                 WrongBelief::Ring(Some(state)) => {
                     format!(
                         "{observer_names} show{verb_suffix} {name} as {}; the true state is {}",
                         state.name(),
-                        true_ring_state(node.process, true_state)
+                        true_ring_state_label(node.process, true_state)
                     )
                 }
                 WrongBelief::Member(None) => {
                     let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
                     format!(
                         "{observer_names} {do_or_does} not know {name}; it is {}",
-                        true_member_state(node.process, true_state)
+                        true_member_state_label(node.process, true_state)
                     )
                 }
                 WrongBelief::Member(Some(state)) => format!(
                     "{observer_names} see{verb_suffix} {name} as {}; it is {}",
                     member_state_label(state),
-                    true_member_state(node.process, true_state)
+                    true_member_state_label(node.process, true_state)
                 ),
             });
         }
@@ -84,11 +85,11 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, limit: usize) -> Vec<String> 
 /// memberlist`.
 pub fn describe_cell(snapshot: &Snapshot, cell: BeliefCell) -> String {
     let (observer_name, row) = match cell.observer {
-        Some(observer) => (snapshot.name(observer), snapshot.beliefs.row(observer)),
+        Some(observer) => (snapshot.node_name(observer), snapshot.beliefs.row(observer)),
         None if snapshot.beliefs.only_newest => ("the newest copy", Some(snapshot.beliefs.true_states())),
         None => ("the truth", Some(snapshot.beliefs.true_states())),
     };
-    let subject = snapshot.name(cell.subject);
+    let subject = snapshot.node_name(cell.subject);
     let Some(&belief) = row.and_then(|row| row.get(cell.subject as usize)) else {
         return if snapshot.beliefs.only_newest {
             format!("{observer_name} has not sent its ring yet")
@@ -114,13 +115,13 @@ pub fn describe_cell(snapshot: &Snapshot, cell: BeliefCell) -> String {
 fn format_observers(snapshot: &Snapshot, observers: &[u32]) -> String {
     match observers.len() {
         0..=MAX_NAMED_OBSERVERS => {
-            format_list(&observers.iter().map(|node| snapshot.name(*node)).collect::<Vec<_>>())
+            format_list(&observers.iter().map(|node| snapshot.node_name(*node)).collect::<Vec<_>>())
         }
         count => format!("{count} nodes"),
     }
 }
 
-fn true_ring_state(process: ProcessState, true_state: Belief) -> &'static str {
+fn true_ring_state_label(process: ProcessState, true_state: Belief) -> &'static str {
     match process {
         ProcessState::Up => match true_state.ring {
             None | Some(DisplayedState::LEFT) => "not in the ring",
@@ -130,7 +131,7 @@ fn true_ring_state(process: ProcessState, true_state: Belief) -> &'static str {
     }
 }
 
-fn true_member_state(process: ProcessState, true_state: Belief) -> &'static str {
+fn true_member_state_label(process: ProcessState, true_state: Belief) -> &'static str {
     match process {
         ProcessState::Up => true_state.member.map_or("no member", member_state_label),
         process => process.name(),

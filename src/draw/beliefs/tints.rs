@@ -6,16 +6,18 @@ use crate::draw::snapshot::Belief;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
 
-/// One for each state, plus one for an instance that isn't in the ring.
+/// The number of ring states that have a tint: one for each state, plus one for an instance that isn't in the
+/// ring.
 const RING_STATE_COUNT: u8 = DisplayedState::ALL.len() as u8 + 1;
 /// The number of shades that show the age of a heartbeat.
 const AGE_STEP_COUNT: u8 = 9;
-/// One for each memberlist state, plus one for an unknown member.
+/// The number of memberlist states that have a tint: one for each state, plus one for an unknown member.
 const MEMBER_STATE_COUNT: u8 = 5;
-/// The surface colour, visible between cells.
+/// The tint index of the surface colour, which is visible between cells.
 pub(super) const BACKGROUND: u8 = 0;
-/// The hatching over rows of nodes without a view.
+/// The tint index of the hatching over rows of nodes without a view.
 pub(super) const HATCH: u8 = 1;
+/// The first tint index of the muted ring colours. The other `*_BASE` constants start the following groups.
 const MUTED_RING_BASE: u8 = 2;
 const MUTED_MEMBER_BASE: u8 = MUTED_RING_BASE + RING_STATE_COUNT * AGE_STEP_COUNT;
 const HIGHLIGHT_RING_BASE: u8 = MUTED_MEMBER_BASE + MEMBER_STATE_COUNT;
@@ -23,13 +25,13 @@ const HIGHLIGHT_MEMBER_BASE: u8 = HIGHLIGHT_RING_BASE + RING_STATE_COUNT;
 pub(super) const TINT_COUNT: usize = (HIGHLIGHT_MEMBER_BASE + MEMBER_STATE_COUNT) as usize;
 
 /// Whether a tint marks a wrong belief. If two tints compete for a pixel, the higher index wins.
-pub(super) const fn is_highlighted(tint: u8) -> bool {
-    tint >= HIGHLIGHT_RING_BASE
+pub(super) const fn is_highlighted(tint_index: u8) -> bool {
+    tint_index >= HIGHLIGHT_RING_BASE
 }
 
 /// The tint indices of a cell's two halves: ring, memberlist.
 pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
-    // Ordered from least to most important.
+    // A higher rank is a more important state, which wins if several cells share a pixel.
     let ring_rank = match belief.ring {
         None => 0,
         Some(DisplayedState::LEFT) => 1,
@@ -59,23 +61,23 @@ pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
 }
 
 /// The colour for a tint index.
-pub(super) fn tint(index: u8) -> Tint {
-    let plain = |role: Role, opacity: f64| Tint([(role, opacity), (Role::Surface, 0.0)]);
+pub(super) fn tint_for_index(index: u8) -> Tint {
+    let single_colour = |role: Role, opacity: f64| Tint([(role, opacity), (Role::Surface, 0.0)]);
     match index {
-        BACKGROUND => plain(Role::Surface, 1.0),
-        HATCH => plain(Role::LineStrong, 0.55),
+        BACKGROUND => single_colour(Role::Surface, 1.0),
+        HATCH => single_colour(Role::LineStrong, 0.55),
         index if index < MUTED_MEMBER_BASE => {
             let (ring_rank, age) =
                 ((index - MUTED_RING_BASE) / AGE_STEP_COUNT, (index - MUTED_RING_BASE) % AGE_STEP_COUNT);
-            let (role, opacity) = muted(ring_role(ring_rank));
+            let (role, opacity) = muted_colour(ring_role(ring_rank));
             Tint([(role, opacity), (Role::LineStrong, f64::from(age) / 8.0 * 0.6)])
         }
         index if index < HIGHLIGHT_RING_BASE => {
-            let (role, opacity) = muted(member_role(index - MUTED_MEMBER_BASE));
-            plain(role, opacity)
+            let (role, opacity) = muted_colour(member_role(index - MUTED_MEMBER_BASE));
+            single_colour(role, opacity)
         }
-        index if index < HIGHLIGHT_MEMBER_BASE => highlighted(ring_role(index - HIGHLIGHT_RING_BASE)),
-        index => highlighted(member_role(index - HIGHLIGHT_MEMBER_BASE)),
+        index if index < HIGHLIGHT_MEMBER_BASE => highlighted_tint(ring_role(index - HIGHLIGHT_RING_BASE)),
+        index => highlighted_tint(member_role(index - HIGHLIGHT_MEMBER_BASE)),
     }
 }
 
@@ -94,7 +96,8 @@ fn member_role(rank: u8) -> Role {
         [usize::from(rank.min(MEMBER_STATE_COUNT - 1))]
 }
 
-const fn muted(role: Role) -> (Role, f64) {
+/// The colour and opacity for a correct belief.
+const fn muted_colour(role: Role) -> (Role, f64) {
     match role {
         Role::Line => (Role::Line, 0.45),
         Role::LineStrong => (Role::LineStrong, 0.35),
@@ -105,7 +108,7 @@ const fn muted(role: Role) -> (Role, f64) {
 
 /// A strong colour, darkened with `Role::Ink` so that it differs from muted tints in lightness as well as in
 /// hue.
-const fn highlighted(role: Role) -> Tint {
+const fn highlighted_tint(role: Role) -> Tint {
     match role {
         Role::Line => Tint([(Role::Surface, 1.0), (Role::Ink, 0.7)]),
         other => Tint([(other, 1.0), (Role::Ink, 0.15)]),

@@ -27,8 +27,8 @@ pub fn to_wall_time(start: WallTime, at: Instant) -> WallTime {
     start.add_nanos(i64::try_from(at.nanos()).unwrap_or(i64::MAX))
 }
 
-/// Fills `snapshot` with what each source believed about each instance at time `at`. The sources come first,
-/// in their order, then the instances without a source.
+/// Fills `snapshot` with what each source believed about each instance at time `at`. The snapshot's nodes are
+/// the sources, in the given order, followed by the instances that aren't sources.
 pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Duration, snapshot: &mut Snapshot) {
     let start = time_range(sources).map_or(at, |(start, _)| start);
     snapshot.now = to_instant(start, at);
@@ -36,7 +36,7 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
     let frames = frames_at(sources, at);
     let newest_entries = compare::newest_entries(frames.iter().copied().flatten());
 
-    let source_ids = instance_ids(sources, &frames, &newest_entries);
+    let source_ids = source_instance_ids(sources, &frames, &newest_entries);
     snapshot.nodes.clear();
     snapshot.zones.clear();
     snapshot.zones.push("".into());
@@ -50,12 +50,12 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
 
     snapshot.beliefs.only_newest = true;
     snapshot.beliefs.resize(sources.len(), snapshot.nodes.len());
-    // Sorted by instance ID, so that each instance is only looked up once per source.
+    // Pairs of instance ID and node index, sorted by ID for binary search.
     let mut subjects: Vec<(&str, usize)> =
         snapshot.nodes.iter().enumerate().map(|(index, node)| (&*node.name, index)).collect();
     subjects.retain(|(_, index)| *index >= sources.len() || source_ids[*index].is_some());
     subjects.sort_unstable();
-    let index_of =
+    let node_index_of =
         |id: &str| subjects.binary_search_by(|(name, _)| (*name).cmp(id)).ok().map(|index| subjects[index].1);
 
     let member_state = |id: &str, addr: &str| {
@@ -68,7 +68,7 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
         let entry = frames.iter().flatten().find_map(|frame| {
             frame.roster.index_of(&newest_entry.id).map(|index| &frame.roster.entries()[index])
         });
-        let Some(index) = index_of(&newest_entry.id) else { continue };
+        let Some(index) = node_index_of(&newest_entry.id) else { continue };
         let age = at.since(WallTime::from_unix_secs(newest_entry.heartbeat));
         let addr = entry.map_or("", |entry| &*entry.addr);
         true_states[index] =
@@ -87,7 +87,7 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
             *cell = Belief { member, ..Belief::default() };
         }
         for (entry_index, entry) in frame.roster.entries().iter().enumerate() {
-            let Some(index) = index_of(&entry.id) else { continue };
+            let Some(index) = node_index_of(&entry.id) else { continue };
             let age = frame.now().since(WallTime::from_unix_secs(frame.heartbeat(entry_index)));
             let member = match &source.memberlist {
                 None => true_states[index].member,
@@ -112,17 +112,17 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
 }
 
 /// Returns the ID of each source’s own instance, if it has one.
-fn instance_ids<'a>(
+fn source_instance_ids<'a>(
     sources: &[&Source],
     frames: &[Option<&'a RingFrame>],
-    newest: &'a [compare::NewestEntry],
+    newest_entries: &'a [compare::NewestEntry],
 ) -> Vec<Option<&'a Arc<str>>> {
     let own_instance_id = |source_index: usize| {
         let Some(frame) = frames[source_index] else {
             // A source that never responded is matched by its name.
-            return newest.iter().map(|entry| &entry.id).find(|id| ***id == *sources[source_index].name);
+            return newest_entries.iter().map(|entry| &entry.id).find(|id| ***id == *sources[source_index].name);
         };
-        Some(&frame.roster.entries()[sources[source_index].own_index(frame)?].id)
+        Some(&frame.roster.entries()[sources[source_index].own_instance_index(frame)?].id)
     };
     // If two sources are the same process, the second one gets a separate node.
     let mut source_ids: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
@@ -165,40 +165,40 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
     };
     snapshot.now = to_instant(start, at);
     snapshot.zones.push("".into());
-    let mut names = std::collections::BTreeSet::<&Arc<str>>::new();
+    let mut instance_ids = std::collections::BTreeSet::<&Arc<str>>::new();
     let mut previous_frame: Option<&RingFrame> = None;
     for frame in source.history.frames() {
         if previous_frame.is_none_or(|previous| !Arc::ptr_eq(&previous.roster, &frame.roster)) {
-            names.extend(frame.roster.entries().iter().map(|entry| &entry.id));
+            instance_ids.extend(frame.roster.entries().iter().map(|entry| &entry.id));
         }
         previous_frame = Some(frame);
     }
-    let names: Vec<_> = names.into_iter().collect();
-    history.lanes = vec![Lane::default(); names.len()];
-    let mut has_appeared = vec![false; names.len()];
+    let instance_ids: Vec<_> = instance_ids.into_iter().collect();
+    history.lanes = vec![Lane::default(); instance_ids.len()];
+    let mut has_appeared = vec![false; instance_ids.len()];
     for frame in source.history.frames() {
         let at = to_instant(start, frame.at);
         let mut entries = frame.roster.entries().iter().enumerate().peekable();
-        for (index, name) in names.iter().enumerate() {
-            let entry_index = entries.next_if(|(_, entry)| entry.id == **name).map(|(entry, _)| entry);
+        for (index, id) in instance_ids.iter().enumerate() {
+            let entry_index = entries.next_if(|(_, entry)| entry.id == **id).map(|(entry, _)| entry);
             match entry_index {
-                Some(position) => history.lanes[index].enter(at, to_phase(frame.state(position))),
-                None if has_appeared[index] => history.lanes[index].enter(at, Phase::Down),
+                Some(position) => history.lanes[index].enter_phase(at, to_phase(frame.state(position))),
+                None if has_appeared[index] => history.lanes[index].enter_phase(at, Phase::Down),
                 None => {}
             }
             has_appeared[index] |= entry_index.is_some();
         }
         history.explored = at;
     }
-    // The last state is still current, so the lanes extend a little beyond the last response.
+    // The state in the last response is still current, so the lanes extend a little beyond that response.
     let last_response_at = history.explored;
     history.explored =
         last_response_at + (last_response_at.since(Instant::START) / 40).max(Duration::from_millis(500));
     if snapshot.now >= last_response_at {
         snapshot.now = history.explored;
     }
-    for name in &names {
-        snapshot.nodes.push(Node::from_name(name));
+    for id in &instance_ids {
+        snapshot.nodes.push(Node::from_name(id));
     }
     let mut milestones: Vec<_> = source
         .history
@@ -207,7 +207,7 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
         .take(MAX_MILESTONES)
         .map(|change| Milestone {
             at: to_instant(start, change.at),
-            node: names.binary_search(&&change.id).ok().map(|index| index as u32),
+            node: instance_ids.binary_search(&&change.id).ok().map(|index| index as u32),
             is_fault: change.what.is_problem(),
             text: milestone_text(&change.id, &change.what).into(),
             ..Milestone::default()
@@ -249,11 +249,11 @@ mod tests {
     fn source_with(name: &str, responses: &[TestResponse<'_>]) -> Source {
         let mut source = Source::new(name, "", SourceKind::Given);
         for (now, entries) in responses {
-            let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
+            let entry_json = |(id, state, heartbeat): &(&str, &str, i64)| {
                 format!(r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":[1]}}"#)
             };
-            let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
-            let response = ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap();
+            let entries_json = entries.iter().map(entry_json).collect::<Vec<_>>().join(",");
+            let response = ring::parse(&format!(r#"{{"shards":[{entries_json}],"now":{now}}}"#)).unwrap();
             source.history.record(WallTime::from_unix_secs(*now), &response, Duration::from_secs(30));
         }
         source
@@ -322,12 +322,12 @@ mod tests {
         let (snapshot, history) =
             build_timeline(&sources.iter().collect::<Vec<_>>(), 0, WallTime::from_unix_secs(110));
         assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["a", "b", "c"]);
-        let phase = |lane: usize, second: u64| {
+        let phase_at = |lane: usize, second: u64| {
             history.lanes[lane].phase_at(Instant::from_nanos(second * 1_000_000_000))
         };
-        assert_eq!([phase(0, 0), phase(0, 5), phase(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
-        assert_eq!([phase(1, 0), phase(1, 10)], [Phase::Joining, Phase::Active]);
-        assert_eq!([phase(2, 5), phase(2, 10)], [Phase::Waiting, Phase::Pending]);
+        assert_eq!([phase_at(0, 0), phase_at(0, 5), phase_at(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
+        assert_eq!([phase_at(1, 0), phase_at(1, 10)], [Phase::Joining, Phase::Active]);
+        assert_eq!([phase_at(2, 5), phase_at(2, 10)], [Phase::Waiting, Phase::Pending]);
         let texts: Vec<&str> = history.milestones.iter().map(|milestone| &*milestone.text).collect();
         assert_eq!(texts, ["a UNHEALTHY", "b ACTIVE", "a left", "c joined"]);
         assert_eq!(

@@ -1,5 +1,5 @@
-//! Diagram of the partition ring that Loki uses with Kafka. The band has a segment for each partition, and
-//! the ingesters that read a partition are next to its segment, inside the ring.
+//! Diagram of the partition ring that Loki uses with Kafka. The band (the ring's thick outline) has a segment
+//! for each partition, and the ingesters that read a partition are next to its segment, inside the ring.
 //!
 //! A partition has 512 tokens, so its real ranges would be too thin to see. All segments have the same size
 //! instead, as partitions own nearly the same share of the keys.
@@ -19,6 +19,7 @@ use crate::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, parti
 const SEGMENT_GAP: f64 = 3.0;
 /// How far the marker of a traced stream extends beyond the band.
 const STREAM_MARKER_LENGTH: f64 = 18.0;
+/// The space around an owner's disc that is reserved for its red rim, in pixels.
 const RIM_WIDTH: f64 = 4.0;
 
 /// One partition's segment of the band.
@@ -36,49 +37,49 @@ struct Segment {
 pub struct PartitionsView {
     segments: Vec<Segment>,
     /// The labels of the traced stream, and the ID of its partition.
-    stream: Option<(String, i32)>,
+    traced_stream: Option<(String, i32)>,
 }
 
 impl PartitionsView {
     /// Builds the view from a partition ring's partitions. Without the ingester ring, the health of their
     /// owners is unknown.
-    pub fn new(partitions: &[Partition], ingesters: Option<IngesterRingAt<'_>>) -> Self {
+    pub fn new(partitions: &[Partition], ingester_ring: Option<IngesterRingAt<'_>>) -> Self {
         let to_segment = |partition: &Partition| {
-            let readers = partition_readers(partition, ingesters);
-            let is_needed = ingesters.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
+            let readers = partition_readers(partition, ingester_ring);
+            let is_needed = ingester_ring.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
             let is_unreadable = is_needed && !readers.iter().any(PartitionReader::may_respond);
             Segment { id: partition.id, state: partition.state, readers, is_unreadable }
         };
-        Self { segments: partitions.iter().map(to_segment).collect(), stream: None }
+        Self { segments: partitions.iter().map(to_segment).collect(), traced_stream: None }
     }
 
     /// Marks a stream and the partition that it is written to.
-    pub fn set_traced_stream(&mut self, labels: &str, partition: i32) {
-        self.stream = Some((labels.to_owned(), partition));
+    pub fn set_traced_stream(&mut self, labels: &str, partition_id: i32) {
+        self.traced_stream = Some((labels.to_owned(), partition_id));
     }
 
     /// Describes the diagram in one sentence.
     pub fn summary(&self) -> String {
-        let unreadable = self
+        let unreadable_ids = self
             .segments
             .iter()
             .filter(|segment| segment.is_unreadable)
             .map(|segment| segment.id.to_string());
-        let unreadable: Vec<_> = unreadable.into_iter().collect();
+        let unreadable_ids: Vec<_> = unreadable_ids.into_iter().collect();
         let count_text = plural(self.segments.len() as u64, "partition");
         let mut readers = self.segments.iter().flat_map(|segment| &segment.readers);
-        match unreadable.len() {
+        match unreadable_ids.len() {
             0 if self.segments.is_empty() => "There are no partitions.".to_owned(),
             0 if readers.any(|reader| reader.health.is_none()) => {
                 format!("{count_text}. Each Active one has an owner.")
             }
             0 => format!("{count_text}. Each one that queries ask for has a healthy owner."),
             1 => {
-                format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable[0])
+                format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable_ids[0])
             }
             _ => format!(
                 "{count_text}. Queries fail: no healthy ingester reads partitions {}.",
-                format_short_list(&unreadable, 5)
+                format_short_list(&unreadable_ids, 5)
             ),
         }
     }
@@ -94,9 +95,9 @@ impl PartitionsView {
             };
             format!("Partition {} is {}; {owners_text}.", segment.id, segment.state)
         };
-        let stream = self.stream.as_ref();
+        let stream = self.traced_stream.as_ref();
         let stream_sentence =
-            stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
+            stream.map(|(labels, partition_id)| format!("{labels} goes to partition {partition_id}."));
         self.segments.iter().map(describe).chain(stream_sentence).collect()
     }
 
@@ -129,24 +130,24 @@ impl PartitionsView {
             }
             PartitionState::Unknown => (Role::Bad, Style::Dashed(layout.band_width), 0.28),
         };
-        draw_arc(scene.layer(role, style).with_opacity(opacity), layout.center, band_radius, from, to);
+        draw_arc(scene.add_layer(role, style).with_opacity(opacity), layout.center, band_radius, from, to);
         if segment.is_unreadable {
             for radius in [layout.radius + 1.0, layout.radius - layout.band_width - 1.0] {
-                draw_arc(scene.layer(Role::Bad, Style::Stroke(3.0)), layout.center, radius, from, to);
+                draw_arc(scene.add_layer(Role::Bad, Style::Stroke(3.0)), layout.center, radius, from, to);
             }
         }
-        if self.stream.as_ref().is_some_and(|(_, partition)| *partition == segment.id) {
+        if self.traced_stream.as_ref().is_some_and(|(_, partition_id)| *partition_id == segment.id) {
             let point_at = |distance| polar(layout.center, layout.mid_angle(index), distance);
             scene
-                .layer(Role::Ink, Style::Stroke(2.6))
+                .add_layer(Role::Ink, Style::Stroke(2.6))
                 .line(point_at(layout.radius + STREAM_MARKER_LENGTH), point_at(layout.radius));
-            scene.layer(Role::Ink, Style::Fill).disc(point_at(layout.radius + STREAM_MARKER_LENGTH), 5.0);
+            scene.add_layer(Role::Ink, Style::Fill).disc(point_at(layout.radius + STREAM_MARKER_LENGTH), 5.0);
         }
         let (text, font_size) = (segment.id.to_string(), (layout.band_width * 0.6).min(16.0).round());
         if font_size >= MIN_FONT_SIZE && text_width(&text, font_size, true) < (to - from) * band_radius {
             let role = if segment.state == PartitionState::Active { role.text_role() } else { Role::Ink };
-            let at = polar(layout.center, layout.mid_angle(index), band_radius);
-            let label = scene.label(at, role, Anchor::Middle, format_args!("{text}"));
+            let position = polar(layout.center, layout.mid_angle(index), band_radius);
+            let label = scene.add_label(position, role, Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong) = (font_size, true);
         }
     }
@@ -159,25 +160,25 @@ impl PartitionsView {
         for (index, segment) in self.segments.iter().enumerate() {
             let role = self.partition_colour(index);
             for (owner_index, reader) in segment.readers.iter().enumerate() {
-                let at = layout.owner_position(index, owner_index, segment.readers.len());
+                let position = layout.owner_position(index, owner_index, segment.readers.len());
                 let stroke = Style::Stroke((layout.disc_radius * 0.12).clamp(1.0, 2.5));
                 let text_role = match reader.health {
                     Some(Ok(())) => {
-                        scene.layer(role, Style::Fill).disc(at, layout.disc_radius);
+                        scene.add_layer(role, Style::Fill).disc(position, layout.disc_radius);
                         role.text_role()
                     }
                     None => {
-                        scene.layer(role, stroke).disc(at, layout.disc_radius - 1.0);
+                        scene.add_layer(role, stroke).disc(position, layout.disc_radius - 1.0);
                         Role::Ink
                     }
                     Some(Err(_)) => {
-                        scene.layer(Role::Bad, stroke).disc(at, layout.disc_radius + RIM_WIDTH / 2.0);
+                        scene.add_layer(Role::Bad, stroke).disc(position, layout.disc_radius + RIM_WIDTH / 2.0);
                         Role::Bad
                     }
                 };
                 let name = names.next().unwrap_or_default();
                 if let Some(font_size) = font_size_in_disc(name, layout.disc_radius) {
-                    let label = scene.label(at, text_role, Anchor::Middle, format_args!("{name}"));
+                    let label = scene.add_label(position, text_role, Anchor::Middle, format_args!("{name}"));
                     (label.size, label.strong) = (font_size, true);
                 }
             }
@@ -192,9 +193,9 @@ impl PartitionsView {
         if unreadable_count > 0 {
             lines.push((format!("{unreadable_count} without a healthy reader"), Role::Bad, false));
         }
-        if let Some((labels, partition)) = &self.stream {
+        if let Some((labels, partition_id)) = &self.traced_stream {
             lines.push((labels.clone(), Role::Ink, true));
-            lines.push((format!("goes to partition {partition}"), Role::InkSoft, false));
+            lines.push((format!("goes to partition {partition_id}"), Role::InkSoft, false));
         }
         let max_width = lines.iter().map(|(text, ..)| text_width(text, 1.0, false)).fold(1.0, f64::max);
         let max_owners = self.segments.iter().map(|segment| segment.readers.len()).max().unwrap_or(0);
@@ -204,8 +205,8 @@ impl PartitionsView {
         }
         let top = layout.center.y - (lines.len() - 1) as f64 * font_size * LINE_HEIGHT / 2.0;
         for (index, (text, role, is_mono)) in lines.iter().enumerate() {
-            let at = Point::new(layout.center.x, top + index as f64 * font_size * LINE_HEIGHT);
-            let label = scene.label(at, *role, Anchor::Middle, format_args!("{text}"));
+            let position = Point::new(layout.center.x, top + index as f64 * font_size * LINE_HEIGHT);
+            let label = scene.add_label(position, *role, Anchor::Middle, format_args!("{text}"));
             (label.size, label.mono, label.strong) = (font_size, *is_mono, index == 0);
         }
     }
@@ -268,8 +269,8 @@ impl Layout {
     /// The radius of the free space in the centre, if no partition has more than `max_owners` owners.
     fn free_radius(&self, max_owners: usize) -> f64 {
         let (owner_radius, spacing) = self.owner_radius_and_spacing();
-        let rows = if self.fits_side_by_side(max_owners) { 1 } else { max_owners.max(1) };
-        owner_radius - (rows - 1) as f64 * spacing - self.disc_radius - RIM_WIDTH
+        let row_count = if self.fits_side_by_side(max_owners) { 1 } else { max_owners.max(1) };
+        owner_radius - (row_count - 1) as f64 * spacing - self.disc_radius - RIM_WIDTH
     }
 }
 
@@ -277,7 +278,7 @@ impl Layout {
 mod tests {
     use super::*;
     use crate::base::time::WallTime;
-    use crate::draw::tests::scene_text::assert_scene;
+    use crate::draw::tests::scene_text::assert_scene_snapshot;
     use crate::dskit::ring::{InstanceDesc, Ring, RingConfig};
 
     const SIZE: Size = Size { width: 560.0, height: 520.0 };
@@ -287,7 +288,7 @@ mod tests {
     /// Pending.
     fn test_view(count: i32) -> PartitionsView {
         let now = WallTime::from_unix_secs(1_000_000);
-        let names = |id: i32| ["a", "b"].map(|zone| format!("ingester-zone-{zone}-{id}"));
+        let owner_ids = |id: i32| ["a", "b"].map(|zone| format!("ingester-zone-{zone}-{id}"));
         let partition = |id: i32| Partition {
             id,
             state: match count - id {
@@ -295,15 +296,15 @@ mod tests {
                 2 if count > 6 => PartitionState::Inactive,
                 _ => PartitionState::Active,
             },
-            owner_ids: Some(names(id).to_vec()),
+            owner_ids: Some(owner_ids(id).to_vec()),
             ..Partition::default()
         };
-        let dead = [names(1)[0].clone(), names(1)[1].clone(), names(2)[0].clone()];
+        let dead = [owner_ids(1)[0].clone(), owner_ids(1)[1].clone(), owner_ids(2)[0].clone()];
         let entry = |name: String| {
             let timestamp = now.unix_secs() - if dead.contains(&name) { 90 } else { 3 };
             (name, InstanceDesc { timestamp, ..InstanceDesc::default() })
         };
-        let ring = Ring::new(&(0..count).flat_map(names).map(entry).collect(), RingConfig::default());
+        let ring = Ring::new(&(0..count).flat_map(owner_ids).map(entry).collect(), RingConfig::default());
         PartitionsView::new(&(0..count).map(partition).collect::<Vec<_>>(), Some((&ring, now)))
     }
 
@@ -315,10 +316,10 @@ mod tests {
 
     #[test]
     fn scenes_match_the_snapshots_for_three_and_thirty_partitions() {
-        let mut three = test_view(3);
-        three.set_traced_stream("{app=\"api\"}", 2);
-        assert_scene(&render(&three), "partitions-3");
-        assert_scene(&render(&test_view(30)), "partitions-30");
+        let mut view = test_view(3);
+        view.set_traced_stream("{app=\"api\"}", 2);
+        assert_scene_snapshot(&render(&view), "partitions-3");
+        assert_scene_snapshot(&render(&test_view(30)), "partitions-30");
     }
 
     #[test]

@@ -9,7 +9,7 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    Area, FlightTiming, IngesterView, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
+    Rect, FlightTiming, IngesterView, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
@@ -57,14 +57,14 @@ pub struct RealRingDiagram {
     /// Instance indices in display order around the ring.
     display_order: Vec<u32>,
     /// Each instance's colour index, which stays stable when other instances join or leave.
-    colours: BTreeMap<Arc<str>, u32>,
+    colour_indices: BTreeMap<Arc<str>, u32>,
 }
 
 impl RealRingDiagram {
     /// Prepares `ring` for painting, with heartbeats evaluated at `now`.
     pub fn new(ring: Ring, now: WallTime) -> Self {
         let mut diagram =
-            Self { ring, view: RingView::default(), display_order: Vec::new(), colours: BTreeMap::new() };
+            Self { ring, view: RingView::default(), display_order: Vec::new(), colour_indices: BTreeMap::new() };
         diagram.update_tokens();
         diagram.update_ingesters(now);
         diagram
@@ -103,14 +103,14 @@ impl RealRingDiagram {
     /// Gives new instances the lowest unused colour indices.
     fn assign_colours(&mut self) {
         let instances = self.ring.instances();
-        self.colours.retain(|id, _| self.ring.index_of(id).is_some());
-        let used: BTreeSet<_> = self.colours.values().copied().collect();
+        self.colour_indices.retain(|id, _| self.ring.index_of(id).is_some());
+        let used_indices: BTreeSet<_> = self.colour_indices.values().copied().collect();
         let mut new_ids: Vec<_> = instances.iter().map(|(id, _)| id).collect();
-        new_ids.retain(|id| !self.colours.contains_key(*id));
+        new_ids.retain(|id| !self.colour_indices.contains_key(*id));
         new_ids.sort_by(|a, b| natural_cmp(a, b));
-        let free_indices = (0..).filter(|index| !used.contains(index));
-        self.colours.extend(new_ids.into_iter().cloned().zip(free_indices));
-        let colour_of = |instance: &u32| self.colours.get(&instances[*instance as usize].0).copied();
+        let free_indices = (0..).filter(|index| !used_indices.contains(index));
+        self.colour_indices.extend(new_ids.into_iter().cloned().zip(free_indices));
+        let colour_of = |instance: &u32| self.colour_indices.get(&instances[*instance as usize].0).copied();
         self.view.colours = self.display_order.iter().filter_map(colour_of).collect();
     }
 
@@ -163,7 +163,7 @@ impl RealRingDiagram {
 
     /// A camera that shows the whole ring on a canvas of this size.
     pub fn home_camera(&self, size: Size) -> Camera {
-        let layout = RingLayout::new(&self.view, full_area(size));
+        let layout = RingLayout::new(&self.view, canvas_rect(size));
         Camera::home(size, layout.center, layout.radius)
     }
 
@@ -178,7 +178,7 @@ impl RealRingDiagram {
     }
 
     /// The arc of the token at a position.
-    pub fn arc(&self, position: usize) -> Option<TokenArc> {
+    pub fn arc_at(&self, position: usize) -> Option<TokenArc> {
         token_arc(self.ring.topology(), position)
     }
 
@@ -193,7 +193,7 @@ impl RealRingDiagram {
 
     /// The element under `point`. `tolerance` enlarges the targets for touch input.
     pub fn hit_test(&self, camera: &Camera, point: Point, tolerance: f64) -> Option<RealRingTarget> {
-        let layout = RingLayout::new(&self.view, full_area(camera.size())).with_camera(camera);
+        let layout = RingLayout::new(&self.view, canvas_rect(camera.size())).with_camera(camera);
         match layout.hit_test(&self.view, point, tolerance)? {
             ring::RingTarget::Ingester(display_index) => {
                 Some(RealRingTarget::Instance(self.display_order[display_index as usize]))
@@ -211,20 +211,21 @@ impl RealRingDiagram {
         let topology = self.ring.topology();
         let token_count = topology.tokens().len();
         let Some(instance) = instance else {
-            let from = position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
-            return (token_count > 0).then(|| (from + delta).rem_euclid(token_count as isize) as usize);
+            let start_position = position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
+            return (token_count > 0).then(|| (start_position + delta).rem_euclid(token_count as isize) as usize);
         };
         let own_tokens = self.ring.instance(instance).tokens.as_slice();
         let current_token = position.map(|position| topology.tokens()[position]);
-        let from = match current_token {
+        let start_index = match current_token {
             Some(token) => own_tokens.partition_point(|&other| other < token) as isize,
             None if delta > 0 => -1,
             None => 0,
         };
-        // If the current token isn't the instance's, `from` already points at its next one.
-        let is_between =
-            current_token.is_some_and(|token| own_tokens.get(from as usize) != Some(&token)) && delta > 0;
-        let next_index = from + delta - isize::from(is_between);
+        // If the current token isn't the instance's, `start_index` already points at the instance's next
+        // token.
+        let is_one_step_ahead =
+            current_token.is_some_and(|token| own_tokens.get(start_index as usize) != Some(&token)) && delta > 0;
+        let next_index = start_index + delta - isize::from(is_one_step_ahead);
         let next_token = (!own_tokens.is_empty())
             .then(|| own_tokens[next_index.rem_euclid(own_tokens.len() as isize) as usize])?;
         self.position_of(instance, next_token)
@@ -242,7 +243,7 @@ impl RealRingDiagram {
     pub fn paint(&self, camera: &Camera, focus: RealRingFocus, scene: &mut Scene) {
         let display_index = |instance: u32| self.view.ingester_index(instance);
         // Any key of a token's arc identifies the arc, and its last key always exists.
-        let key_of = |position: usize| Some(self.arc(position)?.token.wrapping_sub(1));
+        let key_of = |position: usize| Some(self.arc_at(position)?.token.wrapping_sub(1));
         let hovered = match focus.hover {
             Some(RealRingTarget::Instance(instance)) => {
                 display_index(instance).map(ring::RingTarget::Ingester)
@@ -257,13 +258,13 @@ impl RealRingDiagram {
             ..RingInteraction::default()
         };
         scene.clear();
-        let area = full_area(camera.size());
-        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, area, Some(camera), scene);
+        let canvas = canvas_rect(camera.size());
+        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, canvas, Some(camera), scene);
     }
 }
 
-const fn full_area(size: Size) -> Area {
-    Area::new(Point::new(0.0, 0.0), size.width, size.height)
+const fn canvas_rect(size: Size) -> Rect {
+    Rect::new(Point::new(0.0, 0.0), size.width, size.height)
 }
 
 /// The arc of the token at `position`.
@@ -322,7 +323,7 @@ mod tests {
         let diagram = test_diagram(3, 128, 1);
         let camera = diagram.home_camera(SIZE);
         for position in [0, 1, 200, 383] {
-            let arc = diagram.arc(position).unwrap();
+            let arc = diagram.arc_at(position).unwrap();
             let middle = f64::from(arc.from) + arc.keys as f64 / 2.0;
             assert_eq!(
                 diagram.hit_test(&camera, camera.point_at(middle, -8.0), 0.0),
@@ -334,10 +335,10 @@ mod tests {
 
     #[test]
     fn hit_test_finds_every_instance_in_display_order() {
-        for zones in [1, 3] {
-            let diagram = test_diagram(12, 8, zones);
+        for zone_count in [1, 3] {
+            let diagram = test_diagram(12, 8, zone_count);
             let camera = diagram.home_camera(SIZE);
-            let layout = RingLayout::new(&diagram.view, full_area(SIZE));
+            let layout = RingLayout::new(&diagram.view, canvas_rect(SIZE));
             let mut hit_ids = Vec::new();
             for disc in &layout.discs {
                 let Some(RealRingTarget::Instance(instance)) = diagram.hit_test(&camera, *disc, 0.0) else {
@@ -346,7 +347,7 @@ mod tests {
                 hit_ids.push(diagram.ring().id(instance).to_string());
             }
             let first_four = hit_ids[..4].join(" ");
-            let expected = if zones == 1 {
+            let expected = if zone_count == 1 {
                 "ingester-0 ingester-1 ingester-2 ingester-3"
             } else {
                 "ingester-0 ingester-3 ingester-6 ingester-9"
@@ -374,20 +375,20 @@ mod tests {
         let colour =
             |diagram: &RealRingDiagram, name: &str| diagram.colour(diagram.ring().index_of(name).unwrap());
         let diagram = RealRingDiagram::new(ring_of(&["b", "c"]), now);
-        let before = [colour(&diagram, "b"), colour(&diagram, "c")];
+        let colours_before = [colour(&diagram, "b"), colour(&diagram, "c")];
         let diagram = diagram.with_ring(ring_of(&["a", "b", "c"]), now);
-        assert_eq!([colour(&diagram, "b"), colour(&diagram, "c")], before);
-        assert!(!before.contains(&colour(&diagram, "a")));
+        assert_eq!([colour(&diagram, "b"), colour(&diagram, "c")], colours_before);
+        assert!(!colours_before.contains(&colour(&diagram, "a")));
         let diagram = diagram.with_ring(ring_of(&["a", "c", "d"]), now);
-        assert_eq!(colour(&diagram, "d"), before[0], "b's colour is free again");
+        assert_eq!(colour(&diagram, "d"), colours_before[0], "b's colour is free again");
     }
 
     #[test]
     fn arcs_follow_each_other_and_cover_the_ring() {
         let diagram = test_diagram(3, 128, 1);
-        let total: u64 = (0..384).map(|position| diagram.arc(position).unwrap().keys).sum();
+        let total: u64 = (0..384).map(|position| diagram.arc_at(position).unwrap().keys).sum();
         assert_eq!(total, 1 << 32);
-        assert_eq!(diagram.arc(384), None);
+        assert_eq!(diagram.arc_at(384), None);
     }
 
     #[test]
@@ -399,7 +400,7 @@ mod tests {
         let mut position = None;
         for _ in 0..4 {
             position = diagram.step_token(position, Some(1), 1);
-            assert_eq!(diagram.arc(position.unwrap()).unwrap().owner, 1);
+            assert_eq!(diagram.arc_at(position.unwrap()).unwrap().owner, 1);
         }
         let first = diagram.step_token(None, Some(1), 1);
         assert_eq!(diagram.step_token(position, Some(1), 1), first, "four steps are once round");
@@ -408,7 +409,7 @@ mod tests {
     #[test]
     fn the_nearest_token_is_found_across_key_zero() {
         let diagram = test_diagram(3, 4, 1);
-        let token = |position: Option<usize>| diagram.arc(position.unwrap()).unwrap().token;
+        let token = |position: Option<usize>| diagram.arc_at(position.unwrap()).unwrap().token;
         let own_tokens: Vec<u32> = diagram.ring().instance(1).tokens.as_slice().to_vec();
         for &expected in &own_tokens {
             assert_eq!(token(diagram.nearest_token(1, expected.wrapping_add(3))), expected);
@@ -425,7 +426,7 @@ mod tests {
         diagram.set_traced_stream("{app=\"api\"}", 1_000_000_000, [(3, true), (4, false)].into_iter());
         let mut camera = diagram.home_camera(SIZE);
         camera.look_at(1e9, 50_000.0);
-        let arc = diagram.arc(diagram.ring().topology().search(1_000_000_000)).unwrap();
+        let arc = diagram.arc_at(diagram.ring().topology().search(1_000_000_000)).unwrap();
         let texts = painted_labels(&diagram, &camera, RealRingFocus::default());
         assert!(texts.contains(&diagram.ring().id(arc.owner).to_string()), "{texts:?}");
         assert!(texts.contains(&arc.token.to_string()), "{texts:?}");

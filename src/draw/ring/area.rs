@@ -5,17 +5,17 @@ use crate::draw::scene::Anchor;
 
 /// An axis-aligned rectangle.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Area {
+pub struct Rect {
     /// The upper left corner.
     pub from: Point,
     /// The lower right corner.
     pub to: Point,
 }
 
-impl Area {
+impl Rect {
     /// A negative width or height is treated as 0.
-    pub const fn new(from: Point, width: f64, height: f64) -> Self {
-        Self { from, to: Point::new(from.x + width.max(0.0), from.y + height.max(0.0)) }
+    pub const fn new(top_left: Point, width: f64, height: f64) -> Self {
+        Self { from: top_left, to: Point::new(top_left.x + width.max(0.0), top_left.y + height.max(0.0)) }
     }
 
     pub fn width(&self) -> f64 {
@@ -31,14 +31,14 @@ impl Area {
     }
 
     /// The bounding box of a line of text with this width and font size.
-    pub fn from_text(at: Point, anchor: Anchor, width: f64, font_size: f64) -> Self {
+    pub fn from_text(position: Point, anchor: Anchor, width: f64, font_size: f64) -> Self {
         let left_offset = match anchor {
             Anchor::Start => 0.0,
             Anchor::Middle => width / 2.0,
             Anchor::End => width,
         };
-        let from = Point::new(at.x - left_offset, at.y - font_size * 0.62);
-        Self { from, to: Point::new(from.x + width, at.y + font_size * 0.62) }
+        let top_left = Point::new(position.x - left_offset, position.y - font_size * 0.62);
+        Self { from: top_left, to: Point::new(top_left.x + width, position.y + font_size * 0.62) }
     }
 
     /// The distance from `point` to the rectangle; 0 if the point is inside.

@@ -33,25 +33,25 @@ pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
     interaction: &RingInteraction,
-    flight: FlightTiming,
+    flight_timing: FlightTiming,
     scene: &mut Scene,
 ) {
     let band_radius = layout.radius - layout.band / 2.0;
     // Paint the whole ring grey first, so that it is visible without tokens and there are no gaps between
     // slices.
-    let background = scene.layer(Role::Line, Style::Stroke(layout.band));
+    let background = scene.add_layer(Role::Line, Style::Stroke(layout.band));
     draw_key_range(background, layout, band_radius, layout.seen.from, layout.seen.len);
     if layout.scale == DetailLevel::Few && interaction.selected.is_none() && view.followed.is_none() {
         paint_all_coloured(view, layout, band_radius, scene);
     } else {
         paint_grey_with_highlights(view, layout, band_radius, interaction.selected, scene);
     }
-    paint_newcomer_slices(view, layout, interaction.selected, flight, scene);
+    paint_newcomer_slices(view, layout, interaction.selected, flight_timing, scene);
     for (key, role, width) in
         [(interaction.hovered_key(), Role::Ink, 1.6), (interaction.key, Role::Accent, 2.4)]
     {
         if let Some(slice) = key.and_then(|key| slice_containing(view, key)) {
-            outline_slice(scene.layer(role, Style::Stroke(width)), layout, slice);
+            outline_slice(scene.add_layer(role, Style::Stroke(width)), layout, slice);
         }
     }
 }
@@ -64,12 +64,12 @@ fn paint_all_coloured(view: &RingView, layout: &RingLayout, band_radius: f64, sc
         // Overlap the next slice by half a pixel to hide the seam.
         let (opacity, overlap) =
             if is_pale(owner) { (0.28, 0.0) } else { (1.0, 0.5 / layout.pixels_per_key()) };
-        let layer = scene.layer(view.colour(owner), Style::Stroke(layout.band)).with_opacity(opacity);
+        let layer = scene.add_layer(view.colour(owner), Style::Stroke(layout.band)).with_opacity(opacity);
         for slice in slices.iter().filter(|slice| slice.owner == owner) {
             draw_key_range(layer, layout, band_radius, slice.from, slice.key_count + overlap);
         }
     }
-    let unhealthy_edge = scene.layer(Role::Bad, Style::Stroke(1.6));
+    let unhealthy_edge = scene.add_layer(Role::Bad, Style::Stroke(1.6));
     for slice in slices.iter().filter(|slice| is_pale(slice.owner)) {
         draw_key_range(unhealthy_edge, layout, layout.radius - 0.8, slice.from, slice.key_count);
     }
@@ -81,26 +81,26 @@ fn paint_newcomer_slices(
     view: &RingView,
     layout: &RingLayout,
     selected: Option<u32>,
-    flight: FlightTiming,
+    flight_timing: FlightTiming,
     scene: &mut Scene,
 ) {
     /// The lowest point of the pulse, as a fraction of the full height.
-    const MIN_STRENGTH: f64 = 0.4;
+    const MIN_HEIGHT_FRACTION: f64 = 0.4;
 
-    let strength = MIN_STRENGTH + (1.0 - MIN_STRENGTH) * pulse(flight);
-    let highlighted: Vec<_> = view.highlighted(selected).collect();
-    let min_keys = 1.0 / layout.pixels_per_key();
+    let height_fraction = MIN_HEIGHT_FRACTION + (1.0 - MIN_HEIGHT_FRACTION) * pulse_value(flight_timing);
+    let highlighted: Vec<_> = view.highlighted_ingesters(selected).collect();
+    let min_key_count = 1.0 / layout.pixels_per_key();
     for newcomer in &view.newcomers {
-        let width = layout.rise * strength * newcomer.stands_out;
+        let width = layout.rise * height_fraction * newcomer.stands_out;
         let role = match highlighted.iter().find(|(index, _)| *index == newcomer.place) {
             Some((_, role)) => *role,
             None if layout.scale == DetailLevel::Few && selected.is_none() => view.colour(newcomer.place),
             None => Role::InkSoft,
         };
         // Overlap the edge of the band slightly to hide the seam.
-        let layer = scene.layer(role, Style::Stroke(width + 0.5));
+        let layer = scene.add_layer(role, Style::Stroke(width + 0.5));
         for slice in visible_slices(view, layout).filter(|slice| slice.owner == newcomer.place) {
-            let key_count = slice.key_count.max(min_keys);
+            let key_count = slice.key_count.max(min_key_count);
             draw_key_range(
                 layer,
                 layout,
@@ -112,9 +112,9 @@ fn paint_newcomer_slices(
     }
 }
 
-/// Goes from 0 to 1 and back in about a second of real time, at any simulation speed. Always 1 if motion is
-/// off.
-fn pulse(FlightTiming { now, least: min_flight_time }: FlightTiming) -> f64 {
+/// The current value of the pulse animation, which goes from 0 to 1 and back in about a second of real time,
+/// at any simulation speed. Always 1 with reduced motion.
+fn pulse_value(FlightTiming { now, least: min_flight_time }: FlightTiming) -> f64 {
     /// The period of the pulse, in message flight times.
     const PERIOD_IN_FLIGHTS: u32 = 4;
 
@@ -136,27 +136,27 @@ fn paint_grey_with_highlights(
     selected: Option<u32>,
     scene: &mut Scene,
 ) {
-    let (pixels_per_key, min_keys) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
-    let opacity = if view.highlighted(selected).next().is_some() { 0.18 } else { 0.45 };
-    let shade_layer = scene.layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
-    let (start, count) = visible_tokens(view, layout);
+    let (pixels_per_key, min_key_count) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
+    let opacity = if view.highlighted_ingesters(selected).next().is_some() { 0.18 } else { 0.45 };
+    let shade_layer = scene.add_layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
+    let (first_index, visible_count) = visible_token_range(view, layout);
     // With more than 8 tokens per pixel, hardly any slice would be wide enough.
-    if (count as f64) < layout.seen.len * pixels_per_key * 8.0 {
+    if (visible_count as f64) < layout.seen.len * pixels_per_key * 8.0 {
         for slice in visible_slices(view, layout)
-            .filter(|slice| slice.token_index % 2 == 0 && slice.key_count > min_keys)
+            .filter(|slice| slice.token_index % 2 == 0 && slice.key_count > min_key_count)
         {
             draw_key_range(shade_layer, layout, band_radius, slice.from, slice.key_count);
         }
     }
-    for (owner, role) in view.highlighted(selected) {
-        let layer = scene.layer(role, Style::Stroke(layout.band));
+    for (owner, role) in view.highlighted_ingesters(selected) {
+        let layer = scene.add_layer(role, Style::Stroke(layout.band));
         // There may be half a million tokens, so this loop does as little as it can.
-        let (tokens, mut index) = (&*view.tokens, start);
-        for _ in 0..count {
+        let (tokens, mut index) = (&*view.tokens, first_index);
+        for _ in 0..visible_count {
             let own_slice = if tokens[index].1 == owner { slice_at(view, index) } else { None };
             index = if index + 1 < tokens.len() { index + 1 } else { 0 };
             let Some(slice) = own_slice else { continue };
-            let key_count = slice.key_count.max(min_keys);
+            let key_count = slice.key_count.max(min_key_count);
             draw_key_range(layer, layout, band_radius, slice.from + slice.key_count - key_count, key_count);
         }
     }
@@ -169,8 +169,8 @@ fn outline_slice(layer: &mut Layer, layout: &RingLayout, slice: Slice) {
     for radius in [layout.inner_radius() - 1.5, layout.radius + 1.5] {
         draw_key_range(layer, layout, radius, from, key_count);
     }
-    for end in [from, from + key_count] {
-        let point_at = |radius| polar(layout.center, angle_of(end), radius);
+    for edge_key in [from, from + key_count] {
+        let point_at = |radius| polar(layout.center, angle_of(edge_key), radius);
         layer.line(point_at(layout.inner_radius() - 2.5), point_at(layout.radius + 2.5));
     }
 }
@@ -190,7 +190,7 @@ fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
 }
 
 /// Returns the index of the first token whose slice is visible, and the number of such tokens.
-pub(super) fn visible_tokens(view: &RingView, layout: &RingLayout) -> (usize, usize) {
+pub(super) fn visible_token_range(view: &RingView, layout: &RingLayout) -> (usize, usize) {
     let token_count = view.tokens.len();
     if token_count == 0 || layout.seen.is_all() {
         return (0, token_count);
@@ -211,18 +211,18 @@ pub(super) fn visible_slices<'v>(
     view: &'v RingView,
     layout: &RingLayout,
 ) -> impl Iterator<Item = Slice> + use<'v> {
-    let (start, count) = visible_tokens(view, layout);
-    (start..start + count).filter_map(move |index| slice_at(view, index))
+    let (first_index, visible_count) = visible_token_range(view, layout);
+    (first_index..first_index + visible_count).filter_map(move |index| slice_at(view, index))
 }
 
 /// The visible slices, with neighbours of the same owner merged. A slice that is too thin to see is merged
 /// into the previous one.
 fn merged_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
-    let min_keys = 0.2 / layout.pixels_per_key();
+    let min_key_count = 0.2 / layout.pixels_per_key();
     let mut merged: Vec<Slice> = Vec::new();
     for slice in visible_slices(view, layout) {
         match merged.last_mut() {
-            Some(previous) if previous.owner == slice.owner || slice.key_count < min_keys => {
+            Some(previous) if previous.owner == slice.owner || slice.key_count < min_key_count => {
                 previous.key_count += slice.key_count
             }
             _ => merged.push(slice),

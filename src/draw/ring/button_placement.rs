@@ -1,6 +1,6 @@
 //! Finds a free position for a button on a painted ring diagram.
 
-use super::area::Area;
+use super::area::Rect;
 use super::layout::RingLayout;
 use super::occupancy::Occupancy;
 use crate::draw::geometry::{Point, Size};
@@ -11,7 +11,7 @@ use crate::draw::text_width::text_width;
 #[derive(Debug)]
 pub struct ButtonPlacer {
     occupancies: Vec<Occupancy>,
-    canvas: Area,
+    canvas: Rect,
 }
 
 /// A button's font size. This and the padding and height below are in pixels.
@@ -26,14 +26,14 @@ const SEARCH_STEP: u32 = 6;
 impl ButtonPlacer {
     /// Collects the occupied areas of a canvas that shows these rings.
     pub fn new<'l>(layouts: impl Iterator<Item = &'l RingLayout>, size: Size, scene: &Scene) -> Self {
-        let canvas = Area::new(Point::default(), size.width, size.height);
-        let text_areas = scene.labels().map(|(label, text)| {
-            Area::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
+        let canvas = Rect::new(Point::default(), size.width, size.height);
+        let text_rects = scene.labels().map(|(label, text)| {
+            Rect::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
-        let text_areas: Vec<_> = text_areas.into_iter().collect();
+        let text_rects: Vec<_> = text_rects.into_iter().collect();
         let to_occupancy = |layout| {
             let mut occupancy = Occupancy::new(layout, canvas);
-            occupancy.texts.clone_from(&text_areas);
+            occupancy.text_bounds.clone_from(&text_rects);
             occupancy
         };
         Self { occupancies: layouts.map(to_occupancy).collect(), canvas }
@@ -41,7 +41,7 @@ impl ButtonPlacer {
 
     /// The centre for a button with this text, as near to an ingester's disc as possible, preferably below
     /// it.
-    pub fn place_beside(&self, layout: &RingLayout, index: u32, text: &str) -> Option<Point> {
+    pub fn place_beside(&self, layout: &RingLayout, ingester_index: u32, text: &str) -> Option<Point> {
         const DIRECTIONS: [(f64, f64); 8] = [
             (0.0, 1.0),
             (0.7, 0.7),
@@ -53,18 +53,18 @@ impl ButtonPlacer {
             (-0.7, -0.7),
         ];
 
-        let disc = *layout.discs.get(index as usize)?;
+        let disc_center = *layout.discs.get(ingester_index as usize)?;
         let min_distance = layout.disc + layout.rim_margin() + 4.0;
-        let half_width = button_bounds(disc, text).width() / 2.0;
+        let half_width = button_bounds(disc_center, text).width() / 2.0;
         (0..MAX_SEARCH_DISTANCE).step_by(SEARCH_STEP as usize).find_map(|distance| {
             let distance = min_distance + f64::from(distance);
             let mut candidates = DIRECTIONS.iter().map(|(dx, dy)| {
                 Point::new(
-                    disc.x + dx * (distance + half_width),
-                    disc.y + dy * (distance + BUTTON_HEIGHT / 2.0),
+                    disc_center.x + dx * (distance + half_width),
+                    disc_center.y + dy * (distance + BUTTON_HEIGHT / 2.0),
                 )
             });
-            candidates.find(|at| self.is_free(*at, text))
+            candidates.find(|center| self.has_room_for_button(*center, text))
         })
     }
 
@@ -80,16 +80,16 @@ impl ButtonPlacer {
             (0..max_offset).step_by(SEARCH_STEP as usize).map(f64::from).flat_map(|offset| {
                 [offset, -offset].map(|offset| Point::new(middle.x + dx * offset, middle.y + dy * offset))
             });
-        candidates.find(|at| self.is_free(*at, text))
+        candidates.find(|center| self.has_room_for_button(*center, text))
     }
 
-    fn is_free(&self, at: Point, text: &str) -> bool {
-        let bounds = button_bounds(at, text);
+    fn has_room_for_button(&self, center: Point, text: &str) -> bool {
+        let bounds = button_bounds(center, text);
         self.occupancies.iter().all(|occupancy| occupancy.is_free(&bounds))
     }
 }
 
-fn button_bounds(center: Point, text: &str) -> Area {
+fn button_bounds(center: Point, text: &str) -> Rect {
     let width = text_width(text, BUTTON_FONT_SIZE, true) + BUTTON_PADDING;
-    Area::new(Point::new(center.x - width / 2.0, center.y - BUTTON_HEIGHT / 2.0), width, BUTTON_HEIGHT)
+    Rect::new(Point::new(center.x - width / 2.0, center.y - BUTTON_HEIGHT / 2.0), width, BUTTON_HEIGHT)
 }

@@ -12,7 +12,7 @@ pub struct RingCut {
     /// The indices of the ingesters on the same side as the ring's centre. A process drawn in the centre
     /// stays with them.
     pub near: Vec<u32>,
-    /// The indices of the ingesters on the other side.
+    /// The indices of the ingesters on the far side of the line, away from the ring's centre.
     pub beyond: Vec<u32>,
 }
 
@@ -39,12 +39,12 @@ impl RingLayout {
         }
         let half_chord = (self.radius * self.radius - center_distance * center_distance).max(0.0).sqrt();
         // The point on the line that is nearest to the centre.
-        let foot = Point::new(
+        let nearest_to_center = Point::new(
             self.center.x + direction.y * center_distance,
             self.center.y - direction.x * center_distance,
         );
         let point_along =
-            |distance: f64| Point::new(foot.x + direction.x * distance, foot.y + direction.y * distance);
+            |distance: f64| Point::new(nearest_to_center.x + direction.x * distance, nearest_to_center.y + direction.y * distance);
         Some(RingCut { ends: (point_along(-half_chord), point_along(half_chord)), near, beyond: far })
     }
 }

@@ -29,17 +29,17 @@ pub(super) fn paint(
     scene: &mut Scene,
 ) {
     let radius = layout.disc;
-    let background = scene.layer(Role::Ground, Style::Fill);
+    let background_layer = scene.add_layer(Role::Ground, Style::Fill);
     for disc in &layout.discs {
-        background.disc(*disc, radius + layout.rim_margin());
+        background_layer.disc(*disc, radius + layout.rim_margin());
     }
     let roles = disc_roles(view, layout, selected);
-    // In a large cluster, one draw call per disc would be half of a frame's work. So the grey discs share a
-    // layer, as do those that have received the followed heartbeat.
+    // In a large cluster, one draw call per disc would be half of an animation frame's work. So the grey
+    // discs share a layer, as do the discs of ingesters that have received the followed heartbeat.
     let received_role = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
     let first_shared_layer = (view.ingesters.len() > SHARED_LAYER_THRESHOLD).then(|| {
         let first_layer = scene.add_layers([Role::Mute, received_role].into_iter(), Style::Fill);
-        scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH));
+        scene.add_layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH));
         first_layer
     });
     for (index, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
@@ -50,24 +50,24 @@ pub(super) fn paint(
                 Some(mute_layer) if role == received_role => {
                     scene.layer_at(mute_layer + 1).disc(center, radius)
                 }
-                _ => scene.layer(role, Style::Fill).disc(center, radius),
+                _ => scene.add_layer(role, Style::Fill).disc(center, radius),
             },
             ProcessState::Waiting => {
-                scene.layer(Role::LineStrong, Style::Dashed(1.5)).disc(center, radius - 1.0)
+                scene.add_layer(Role::LineStrong, Style::Dashed(1.5)).disc(center, radius - 1.0)
             }
             ProcessState::Down | ProcessState::Unknown => {
                 let width = (radius * 0.1).clamp(1.2, 2.5);
                 let role = if role == Role::Mute { Role::LineStrong } else { role };
-                scene.layer(role, Style::Stroke(width)).disc(center, radius - width / 2.0);
+                scene.add_layer(role, Style::Stroke(width)).disc(center, radius - width / 2.0);
             }
         }
         // A grey fill alone has too little contrast with the background.
         if role == Role::Mute && matches!(ingester.process, ProcessState::Up | ProcessState::Paused) {
-            let outlines = match first_shared_layer {
+            let outline_layer = match first_shared_layer {
                 Some(mute_layer) => scene.layer_at(mute_layer + 2),
-                None => scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH)),
+                None => scene.add_layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH)),
             };
-            outlines.disc(center, radius - OUTLINE_WIDTH / 2.0);
+            outline_layer.disc(center, radius - OUTLINE_WIDTH / 2.0);
         }
         match ingester.entry {
             Some(entry) if layout.scale == DetailLevel::Few => paint_dial(entry, center, radius, role, scene),
@@ -75,7 +75,7 @@ pub(super) fn paint(
             None => {}
         }
         if selected == Some(index) || hovered == Some(index) {
-            let focus_outline = scene.layer(Role::Ink, Style::Stroke(2.0));
+            let focus_outline = scene.add_layer(Role::Ink, Style::Stroke(2.0));
             focus_outline.disc(center, radius + layout.rim_margin() + 2.0);
             if selected != Some(index) {
                 focus_outline.with_opacity(0.4);
@@ -89,7 +89,7 @@ pub(super) fn paint(
 /// The colour of each disc. An ingester keeps its colour whether it is dead or alive. In a large cluster,
 /// only highlighted ingesters are coloured, and the rest are grey.
 fn disc_roles(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<Role> {
-    let highlighted: Vec<_> = view.highlighted(selected).collect();
+    let highlighted: Vec<_> = view.highlighted_ingesters(selected).collect();
     let role_of = |index: u32| match &view.followed {
         Some(followed) if followed.heard.get(index as usize) == Some(&true) => view.colour(followed.of),
         Some(_) => Role::Mute,
@@ -105,15 +105,15 @@ fn paint_dial(entry: RingEntry, center: Point, radius: f64, role: Role, scene: &
 
     let dial_radius = radius + 5.5;
     match entry.state {
-        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius),
+        _ if entry.is_unhealthy() => scene.add_layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius),
         InstanceState::Joining | InstanceState::Pending => {
-            scene.layer(role, Style::Dashed(WIDTH)).disc(center, dial_radius);
+            scene.add_layer(role, Style::Dashed(WIDTH)).disc(center, dial_radius);
         }
-        InstanceState::Leaving => scene.layer(role, Style::Dotted(WIDTH)).disc(center, dial_radius),
+        InstanceState::Leaving => scene.add_layer(role, Style::Dotted(WIDTH)).disc(center, dial_radius),
         _ => {
-            scene.layer(Role::Line, Style::Stroke(WIDTH)).disc(center, dial_radius);
+            scene.add_layer(Role::Line, Style::Stroke(WIDTH)).disc(center, dial_radius);
             let role = if entry.left < DIAL_WARN_FRACTION { Role::Warn } else { role };
-            draw_arc(scene.layer(role, Style::Stroke(WIDTH)), center, dial_radius, 0.0, entry.left * TAU);
+            draw_arc(scene.add_layer(role, Style::Stroke(WIDTH)), center, dial_radius, 0.0, entry.left * TAU);
         }
     }
 }
@@ -122,11 +122,11 @@ fn paint_dial(entry: RingEntry, center: Point, radius: f64, role: Role, scene: &
 fn paint_rim(entry: RingEntry, center: Point, radius: f64, scene: &mut Scene) {
     let rim_radius = radius + 1.8;
     match entry.state {
-        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(2.0)).disc(center, rim_radius),
+        _ if entry.is_unhealthy() => scene.add_layer(Role::Bad, Style::Stroke(2.0)).disc(center, rim_radius),
         InstanceState::Joining | InstanceState::Pending => {
-            scene.layer(Role::Ink, Style::Dashed(1.4)).disc(center, rim_radius);
+            scene.add_layer(Role::Ink, Style::Dashed(1.4)).disc(center, rim_radius);
         }
-        InstanceState::Leaving => scene.layer(Role::Ink, Style::Dotted(1.4)).disc(center, rim_radius),
+        InstanceState::Leaving => scene.add_layer(Role::Ink, Style::Dotted(1.4)).disc(center, rim_radius),
         _ => {}
     }
 }
@@ -143,12 +143,12 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
     }
     let badge_radius = (radius * 0.36).max(6.0);
     let badge_center = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
-    scene.layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
-    scene.layer(role, Style::Fill).disc(badge_center, badge_radius);
+    scene.add_layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
+    scene.add_layer(role, Style::Fill).disc(badge_center, badge_radius);
     let symbol_radius = badge_radius * 0.42;
     let symbol_point =
         |x: f64, y: f64| Point::new(badge_center.x + x * symbol_radius, badge_center.y + y * symbol_radius);
-    let symbol_layer = scene.layer(Role::Ground, Style::Stroke((badge_radius * 0.28).max(1.6)));
+    let symbol_layer = scene.add_layer(Role::Ground, Style::Stroke((badge_radius * 0.28).max(1.6)));
     match ingester.process {
         ProcessState::Down => symbol_layer.cross(badge_center, symbol_radius),
         ProcessState::Paused => {
@@ -156,7 +156,7 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
             symbol_layer.line(symbol_point(0.7, -1.1), symbol_point(0.7, 1.1));
         }
         _ => {
-            let label = scene.label(
+            let label = scene.add_label(
                 Point::new(badge_center.x, badge_center.y + 0.5),
                 Role::Ground,
                 Anchor::Middle,
@@ -177,7 +177,7 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene
         let role = if is_filled { roles[index].text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
         let label =
-            scene.label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
+            scene.add_label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
         (label.size, label.strong) = (font_size, true);
     }
 }

@@ -5,7 +5,7 @@
 use std::f64::consts::{PI, TAU};
 
 use super::annotations::{LINE_HEIGHT, TextLine, draw_lines};
-use super::area::Area;
+use super::area::Rect;
 use super::layout::{DetailLevel, RingLayout, angle_at, polar};
 use super::occupancy::{Callout, Occupancy, bent_curve};
 use super::view::RingView;
@@ -15,15 +15,15 @@ use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::text_width::text_width;
 
 /// Pixels between the rim of a disc and its label.
-const GAP: f64 = 5.0;
+const LABEL_GAP: f64 = 5.0;
 /// A label farther from its disc than this needs a leader line.
 pub(super) const MAX_ADJACENT_DISTANCE: f64 = 12.0;
 /// A label without a leader line must be at least this much farther from every other disc than from its own.
 const MIN_CLEARANCE: f64 = 6.0;
 /// The distances from its disc that are tried, in order, for a label with a leader line.
 const LEADER_DISTANCES: [f64; 6] = [16.0, 24.0, 34.0, 46.0, 60.0, 80.0];
-/// The directions that are tried for a label, in sixteenths of a turn from 12 o'clock: below, above, beside,
-/// then in between.
+/// The directions that are tried for a label, in sixteenths of a turn from 12 o'clock, in order: below,
+/// above, beside, then in between.
 const DIRECTIONS: [u8; 16] = [8, 0, 4, 12, 6, 10, 2, 14, 7, 9, 5, 11, 1, 15, 3, 13];
 
 /// Labels the selected ingester and those with a problem, with their full name and status.
@@ -39,8 +39,8 @@ pub(super) fn paint(
         let (status, has_problem) = (ingester.status_text(), ingester.has_problem());
         let role = if has_problem { Role::Bad } else { Role::InkSoft };
         let lines = [
-            TextLine { text: &ingester.name, size: 13.0, strong: true, mono: false, role: Role::Ink },
-            TextLine { text: &status, size: 12.0, strong: false, mono: false, role },
+            TextLine { text: &ingester.name, font_size: 13.0, is_bold: true, is_monospace: false, role: Role::Ink },
+            TextLine { text: &status, font_size: 12.0, is_bold: false, is_monospace: false, role },
         ];
         let try_adjacent = |lines| Some((lines, place_adjacent(lines, layout, occupancy, index)?));
         let try_with_leader = || Some((&lines[..], place_with_leader(&lines, layout, occupancy, index)?));
@@ -48,21 +48,21 @@ pub(super) fn paint(
         let placement =
             try_adjacent(&lines[..]).or_else(try_with_leader).or_else(|| try_adjacent(&lines[..1]));
         let Some((lines, callout)) = placement else { continue };
-        if let [from, .., to] = callout.line[..] {
-            scene.layer(Role::LineStrong, Style::Stroke(1.0)).line(from, to);
+        if let [from, .., to] = callout.leader_line[..] {
+            scene.add_layer(Role::LineStrong, Style::Stroke(1.0)).line(from, to);
         }
-        let (area, disc) = (callout.area, layout.discs[callout.index]);
+        let (bounds, disc) = (callout.bounds, layout.discs[callout.index]);
         // Align the lines on the side that faces the disc.
-        let (x, anchor) = if area.from.x >= disc.x {
-            (area.from.x, Anchor::Start)
-        } else if area.to.x <= disc.x {
-            (area.to.x, Anchor::End)
+        let (x, anchor) = if bounds.from.x >= disc.x {
+            (bounds.from.x, Anchor::Start)
+        } else if bounds.to.x <= disc.x {
+            (bounds.to.x, Anchor::End)
         } else {
-            (area.center().x, Anchor::Middle)
+            (bounds.center().x, Anchor::Middle)
         };
-        draw_lines(lines, Point::new(x, area.center().y), anchor, scene);
-        occupancy.texts.push(area);
-        occupancy.lines.push(callout.line.clone());
+        draw_lines(lines, Point::new(x, bounds.center().y), anchor, scene);
+        occupancy.text_bounds.push(bounds);
+        occupancy.lines.push(callout.leader_line.clone());
         occupancy.callouts.push(callout);
     }
 }
@@ -73,22 +73,23 @@ fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32
     const MAX_LABELS: usize = 8;
     /// The maximum number of labels when ingesters are drawn as dots.
     const MAX_DOT_LABELS: usize = 3;
-    /// A smaller ring has no room to label dots.
-    const MIN_RADIUS_FOR_LABELS: f64 = 200.0;
+    /// In a ring with a smaller radius, there is no room to label the traced stream's replicas when they are
+    /// drawn as dots.
+    const MIN_RADIUS_FOR_REPLICA_LABELS: f64 = 200.0;
 
     // While a heartbeat is followed, only the selected ingester is labelled.
     if view.followed.is_some() {
         return selected.map(|index| index as usize).into_iter().collect();
     }
-    let is_dots = layout.scale == DetailLevel::Dots;
+    let is_drawn_as_dots = layout.scale == DetailLevel::Dots;
     let with_problem = view.ingesters.iter().enumerate().filter(|(_, ingester)| ingester.has_problem());
     let with_problem = with_problem.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
     let selected = selected.map(|index| index as usize);
     let mut indices: Vec<_> = selected.into_iter().chain(with_problem).take(MAX_LABELS + 1).collect();
-    if indices.len() > if is_dots { MAX_DOT_LABELS } else { MAX_LABELS } {
+    if indices.len() > if is_drawn_as_dots { MAX_DOT_LABELS } else { MAX_LABELS } {
         indices.truncate(usize::from(selected.is_some()));
     }
-    if is_dots && layout.radius > MIN_RADIUS_FOR_LABELS {
+    if is_drawn_as_dots && layout.radius > MIN_RADIUS_FOR_REPLICA_LABELS {
         let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index as usize);
         let replicas: Vec<_> = replicas.filter(|index| !indices.contains(index)).collect();
         indices.extend(replicas);
@@ -104,17 +105,17 @@ fn place_adjacent(
     index: usize,
 ) -> Option<Callout> {
     let (disc, outer_radius) = (layout.discs[index], layout.disc + layout.rim_margin());
-    let areas = DIRECTIONS
+    let candidates = DIRECTIONS
         .iter()
-        .map(|direction| text_bounds(lines, disc, f64::from(*direction) / 16.0 * TAU, outer_radius + GAP));
-    let mut areas = areas.filter(|area| {
-        let gap = area.distance(disc) - outer_radius;
+        .map(|direction| text_bounds(lines, disc, f64::from(*direction) / 16.0 * TAU, outer_radius + LABEL_GAP));
+    let mut candidates = candidates.filter(|bounds| {
+        let gap = bounds.distance(disc) - outer_radius;
         gap <= MAX_ADJACENT_DISTANCE
-            && other_discs(layout, index)
-                .all(|other| area.distance(other) - outer_radius >= gap + MIN_CLEARANCE)
+            && other_disc_centers(layout, index)
+                .all(|other| bounds.distance(other) - outer_radius >= gap + MIN_CLEARANCE)
     });
-    let area = areas.find(|area| occupancy.is_free(area))?;
-    Some(Callout { index, area, line: Vec::new() })
+    let bounds = candidates.find(|bounds| occupancy.is_free(bounds))?;
+    Some(Callout { index, bounds, leader_line: Vec::new() })
 }
 
 /// Finds a free position farther away, with a leader line to the disc, and far enough from all other discs to
@@ -127,23 +128,23 @@ fn place_with_leader(
 ) -> Option<Callout> {
     let (disc, outer_radius) = (layout.discs[index], layout.disc + layout.rim_margin());
     // Most of the free space is inside the ring.
-    let inwards = angle_at(layout.center, disc) + PI;
-    let angles = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|step| inwards + step / 16.0 * TAU);
-    let areas = LEADER_DISTANCES
+    let inward_angle = angle_at(layout.center, disc) + PI;
+    let angles = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|step| inward_angle + step / 16.0 * TAU);
+    let candidates = LEADER_DISTANCES
         .iter()
         .flat_map(|distance| angles.map(|angle| text_bounds(lines, disc, angle, outer_radius + distance)));
-    areas.into_iter().find_map(|area| {
-        let is_unambiguous = other_discs(layout, index)
-            .all(|other| area.distance(other) - outer_radius > MAX_ADJACENT_DISTANCE);
-        if !is_unambiguous || !occupancy.is_free(&area) {
+    candidates.into_iter().find_map(|bounds| {
+        let is_unambiguous = other_disc_centers(layout, index)
+            .all(|other| bounds.distance(other) - outer_radius > MAX_ADJACENT_DISTANCE);
+        if !is_unambiguous || !occupancy.is_free(&bounds) {
             return None;
         }
-        let from = Point::new(disc.x.clamp(area.from.x, area.to.x), disc.y.clamp(area.from.y, area.to.y));
-        let length = from.distance(disc);
+        let nearest_label_point = Point::new(disc.x.clamp(bounds.from.x, bounds.to.x), disc.y.clamp(bounds.from.y, bounds.to.y));
+        let length = nearest_label_point.distance(disc);
         let point_on_line = |distance: f64| {
             Point::new(
-                disc.x + (from.x - disc.x) * distance / length,
-                disc.y + (from.y - disc.y) * distance / length,
+                disc.x + (nearest_label_point.x - disc.x) * distance / length,
+                disc.y + (nearest_label_point.y - disc.y) * distance / length,
             )
         };
         let line = bent_curve(point_on_line(length - 3.0), point_on_line(outer_radius + 1.5), 0.0);
@@ -152,32 +153,32 @@ fn place_with_leader(
         let is_clear =
             layout.scale == DetailLevel::Dots || occupancy.clear_prefix_len(&line, index) == line.len();
         let is_clear = is_clear && line.iter().all(|point| occupancy.is_point_clear(*point));
-        is_clear.then_some(Callout { index, area, line })
+        is_clear.then_some(Callout { index, bounds, leader_line: line })
     })
 }
 
-fn other_discs(layout: &RingLayout, index: usize) -> impl Iterator<Item = Point> {
+fn other_disc_centers(layout: &RingLayout, index: usize) -> impl Iterator<Item = Point> {
     let others = layout.discs.iter().enumerate().filter(move |(other, _)| *other != index);
     others.map(|(_, disc)| *disc)
 }
 
-/// The width to reserve for a line. A one-digit count of seconds gets room for a second digit, so that the
-/// label doesn't move.
+/// The width to reserve for a line of text. A one-digit count of seconds gets room for a second digit, so
+/// that the label doesn't move when the count reaches 10.
 fn reserved_width(line: &TextLine<'_>) -> f64 {
-    let may_gain_digit = !line.strong && line.text.chars().filter(char::is_ascii_digit).count() == 1;
-    line.width() + if may_gain_digit { text_width("0", line.size, false) } else { 0.0 }
+    let may_gain_digit = !line.is_bold && line.text.chars().filter(char::is_ascii_digit).count() == 1;
+    line.width() + if may_gain_digit { text_width("0", line.font_size, false) } else { 0.0 }
 }
 
 /// The bounding box of `lines`, placed in direction `angle` at `distance` from the disc's centre.
-fn text_bounds(lines: &[TextLine<'_>], disc: Point, angle: f64, distance: f64) -> Area {
+fn text_bounds(lines: &[TextLine<'_>], disc: Point, angle: f64, distance: f64) -> Rect {
     let width = lines.iter().map(reserved_width).fold(0.0, f64::max);
-    let height = lines.iter().map(|line| line.size * LINE_HEIGHT).sum::<f64>();
+    let height = lines.iter().map(|line| line.font_size * LINE_HEIGHT).sum::<f64>();
     let direction = polar(Point::default(), angle, 1.0);
     let center_distance =
         ((distance + width / 2.0) / direction.x.abs()).min((distance + height / 2.0) / direction.y.abs());
-    let from = Point::new(
+    let top_left = Point::new(
         disc.x + direction.x * center_distance - width / 2.0,
         disc.y + direction.y * center_distance - height / 2.0,
     );
-    Area::new(from, width, height)
+    Rect::new(top_left, width, height)
 }

@@ -3,7 +3,7 @@
 use std::f64::consts::TAU;
 
 use super::MIN_STREAM_LABEL_WIDTH;
-use super::area::Area;
+use super::area::Rect;
 use super::view::RingView;
 use crate::draw::camera::Camera;
 use crate::draw::geometry::{KEY_COUNT, KeySpan, Point, angle_of};
@@ -34,7 +34,7 @@ pub struct RingLayout {
     pub rise: f64,
     /// The centres of the discs, by ingester index.
     pub discs: Vec<Point>,
-    /// The radius of a disc, without its rim.
+    /// The radius of each ingester's disc, without its rim.
     pub disc: f64,
     /// One sector for each zone; empty if there is only one zone.
     pub sectors: Vec<Sector>,
@@ -43,7 +43,7 @@ pub struct RingLayout {
     /// The positions of the messages in flight, with their IDs.
     pub heads: Vec<(Point, u64)>,
     /// The bounding boxes of the zone labels, with their zone indices.
-    pub zones: Vec<(Area, u16)>,
+    pub zones: Vec<(Rect, u16)>,
     /// The visible range of the hash space: the keys that may be on the canvas.
     pub seen: KeySpan,
     /// The zoom factor; 1 when the whole ring is shown.
@@ -64,15 +64,15 @@ pub struct Sector {
 }
 
 /// With up to this many ingesters, each has its own colour.
-pub const MAX_COLOURED: usize = palette::OWNER_HUES as usize;
-/// The space around a large disc for a gap and its dial.
+pub const MAX_COLOURED: usize = palette::OWNER_HUE_COUNT as usize;
+/// The space around a large disc for its heartbeat dial and the gap before the dial.
 pub(super) const DIAL_MARGIN: f64 = 8.0;
 /// The space around a small disc for its rim.
 pub(super) const RIM_MARGIN: f64 = 3.0;
 /// How far the ring may shift sideways to make room for a stream's labels.
 const MAX_STREAM_SHIFT: f64 = 56.0;
-/// A disc of this radius has room for its number.
-const MIN_NUMBERED_RADIUS: f64 = 10.0;
+/// The minimum radius at which a disc has room for its number.
+const MIN_NUMBERED_DISC_RADIUS: f64 = 10.0;
 /// The preferred centre-to-centre distance of dots that are arranged in several rows.
 const DOT_SPACING: f64 = 7.5;
 /// The minimum spacing of dots in a single row. It is a little tighter than `DOT_SPACING`, because a few
@@ -91,22 +91,23 @@ pub(super) fn angle_at(center: Point, point: Point) -> f64 {
 }
 
 impl RingLayout {
-    /// Lays out the diagram within `frame`.
-    pub fn new(view: &RingView, frame: Area) -> Self {
-        let half_size = frame.width().min(frame.height()) / 2.0;
+    /// Lays out the diagram within `viewport`.
+    pub fn new(view: &RingView, viewport: Rect) -> Self {
+        let half_size = viewport.width().min(viewport.height()) / 2.0;
         let marker_length = (half_size * 0.085).clamp(10.0, 22.0);
         let radius = (half_size - marker_length - 8.0).max(20.0);
-        let count = view.ingesters.len();
-        let detail_level = match count {
-            few if few <= MAX_COLOURED => DetailLevel::Few,
+        let ingester_count = view.ingesters.len();
+        let detail_level = match ingester_count {
+            count if count <= MAX_COLOURED => DetailLevel::Few,
             ..=30 => DetailLevel::Numbered,
             _ => DetailLevel::Dots,
         };
         let band_width = radius * if detail_level == DetailLevel::Dots { 0.06 } else { 0.09 };
-        let mut center = frame.center();
-        if let Some(stream) = view.stream.as_ref().filter(|_| frame.width() >= MIN_STREAM_LABEL_WIDTH) {
-            // Shift away from the side where the stream arrives, to make room for its labels.
-            let shift = ((frame.width() - 2.0 * half_size) / 2.0).min(MAX_STREAM_SHIFT);
+        let mut center = viewport.center();
+        if let Some(stream) = view.stream.as_ref().filter(|_| viewport.width() >= MIN_STREAM_LABEL_WIDTH) {
+            // Shift the ring away from the side with the stream's marker, to make room for the stream's
+            // labels.
+            let shift = ((viewport.width() - 2.0 * half_size) / 2.0).min(MAX_STREAM_SHIFT);
             center.x += if stream.key < 1 << 31 { -shift } else { shift };
         }
         let mut layout = Self {
@@ -115,7 +116,7 @@ impl RingLayout {
             radius,
             band: band_width,
             rise: if view.newcomers.is_empty() { 0.0 } else { band_width * 0.5 },
-            discs: vec![center; count],
+            discs: vec![center; ingester_count],
             disc: 0.0,
             sectors: Vec::new(),
             stub: marker_length,
@@ -152,30 +153,30 @@ impl RingLayout {
     }
 
     fn place_discs(&mut self, view: &RingView) {
-        let groups = group_by_zone(view);
+        let zone_groups = group_by_zone(view);
         let gap_slots =
-            if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
-        let slot_count = view.ingesters.len() as f64 + gap_slots * groups.len() as f64;
+            if zone_groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
+        let slot_count = view.ingesters.len() as f64 + gap_slots * zone_groups.len() as f64;
         let mut row_radius = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
         if self.scale == DetailLevel::Few {
             // In a small diagram, keep the discs clear of the band.
-            let outer_radius = (self.radius * 0.115).max(MIN_NUMBERED_RADIUS) + DIAL_MARGIN + 1.0;
+            let outer_radius = (self.radius * 0.115).max(MIN_NUMBERED_DISC_RADIUS) + DIAL_MARGIN + 1.0;
             row_radius = row_radius.min(self.inner_radius() - outer_radius).max(self.radius * 0.3);
         }
         let spacing = row_radius * TAU / slot_count.max(1.0);
         self.disc = match self.scale {
             // In a small diagram, keep the dials from touching.
             DetailLevel::Few => {
-                (self.radius * 0.115).max(MIN_NUMBERED_RADIUS).min((spacing / 2.0 - DIAL_MARGIN).max(7.0))
+                (self.radius * 0.115).max(MIN_NUMBERED_DISC_RADIUS).min((spacing / 2.0 - DIAL_MARGIN).max(7.0))
             }
             DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
             DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
         let mut slot = gap_slots / 2.0;
-        for (zone, indices) in &groups {
-            let (from, to) = (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
+        for (zone, indices) in &zone_groups {
+            let (start_angle, end_angle) = (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
             let innermost_radius = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_SPACING {
-                self.place_rows(indices, from, to, row_radius)
+                self.place_discs_in_rows(indices, start_angle, end_angle, row_radius)
             } else {
                 for (position, &index) in indices.iter().enumerate() {
                     let angle = (slot + position as f64 + 0.5) / slot_count * TAU;
@@ -183,16 +184,17 @@ impl RingLayout {
                 }
                 row_radius
             };
-            if groups.len() > 1 {
+            if zone_groups.len() > 1 {
                 let sector_radius = innermost_radius - self.disc - self.rim_margin();
-                self.sectors.push(Sector { zone: *zone, from, to, inner: sector_radius });
+                self.sectors.push(Sector { zone: *zone, from: start_angle, to: end_angle, inner: sector_radius });
             }
             slot += indices.len() as f64 + gap_slots;
         }
     }
 
-    /// Fills a sector row by row from the outside. Returns the distance of the last row from the centre.
-    fn place_rows(&mut self, indices: &[usize], start_angle: f64, end_angle: f64, row_radius: f64) -> f64 {
+    /// Places the discs of `indices` in a sector, row by row from the outside in. Returns the distance of the
+    /// innermost row from the centre.
+    fn place_discs_in_rows(&mut self, indices: &[usize], start_angle: f64, end_angle: f64, row_radius: f64) -> f64 {
         let mut spacing = DOT_SPACING;
         let row_capacity = |spacing: f64, row: usize| {
             (((end_angle - start_angle) * (row_radius - row as f64 * spacing) / spacing) as usize).max(1)

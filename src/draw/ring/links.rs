@@ -31,13 +31,13 @@ pub(super) fn paint_other_processes<'v>(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> Vec<(&'v OtherProcess, Point)> {
-    let count = view.outsiders.len().min(MAX_OTHER_PROCESSES);
-    let center_distance = if count > 1 { layout.radius * 0.2 } else { 0.0 };
-    let position_of = |index: usize| polar(layout.center, TAU * index as f64 / count as f64, center_distance);
+    let marker_count = view.outsiders.len().min(MAX_OTHER_PROCESSES);
+    let center_distance = if marker_count > 1 { layout.radius * 0.2 } else { 0.0 };
+    let position_of = |index: usize| polar(layout.center, TAU * index as f64 / marker_count as f64, center_distance);
     let markers: Vec<_> = view
         .outsiders
         .iter()
-        .take(count)
+        .take(marker_count)
         .enumerate()
         .map(|(index, process)| (process, position_of(index)))
         .collect();
@@ -46,7 +46,7 @@ pub(super) fn paint_other_processes<'v>(
             let disc = (layout.discs[*index as usize], layout.disc + layout.rim_margin() + 2.0);
             paint_link([(*position, MARKER_RADIUS + 2.0), disc], *fault, occupancy, scene);
         }
-        scene.layer(Role::InkSoft, Style::Fill).disc(*position, MARKER_RADIUS);
+        scene.add_layer(Role::InkSoft, Style::Fill).disc(*position, MARKER_RADIUS);
         occupancy.discs.push((*position, MARKER_RADIUS));
     }
     markers
@@ -64,10 +64,10 @@ fn paint_link(
     let Some(middle) = line.get(line.len() / 2).copied() else { return };
     let is_cut = fault == LinkFaultKind::Cut;
     let role = if is_cut { Role::Bad } else { Role::Warn };
-    scene.layer(role, Style::Dotted(1.6)).line(line[0], line[line.len() - 1]);
+    scene.add_layer(role, Style::Dotted(1.6)).line(line[0], line[line.len() - 1]);
     if is_cut {
-        scene.layer(Role::Ground, Style::Fill).disc(middle, 8.0);
-        scene.layer(role, Style::Stroke(2.2)).cross(middle, 4.5);
+        scene.add_layer(Role::Ground, Style::Fill).disc(middle, 8.0);
+        scene.add_layer(role, Style::Stroke(2.2)).cross(middle, 4.5);
     }
     occupancy.lines.push(line);
 }

@@ -21,7 +21,7 @@ mod tests;
 mod traffic;
 mod view;
 
-pub use area::Area;
+pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
 pub use cut::RingCut;
@@ -36,7 +36,7 @@ pub use view::{
 };
 
 use super::camera::Camera;
-use super::geometry::{Point, key_at};
+use super::geometry::{Point, key_at_angle};
 use super::palette::Role;
 use super::scene::{Scene, Style};
 use super::snapshot::Message;
@@ -85,22 +85,22 @@ const MIN_WIDTH_FOR_PINGS: f64 = 560.0;
 /// On a narrower canvas, the stream's labels go into the caption instead.
 const MIN_STREAM_LABEL_WIDTH: f64 = 420.0;
 
-/// Draws the diagram into `frame`, leaving the rest of the scene unchanged. A `camera` always covers the
-/// whole canvas. Returns the layout, for hit testing.
+/// Draws the diagram into `viewport`, leaving the rest of the scene unchanged. If a `camera` is given,
+/// `viewport` must be the whole canvas. Returns the layout, for hit testing.
 pub fn paint(
     view: &RingView,
     messages: (&[Message], FlightTiming),
     interaction: RingInteraction,
-    frame: Area,
+    viewport: Rect,
     camera: Option<&Camera>,
     scene: &mut Scene,
 ) -> RingLayout {
     scene.ground = Role::Ground;
-    let mut layout = RingLayout::new(view, frame);
+    let mut layout = RingLayout::new(view, viewport);
     if let Some(camera) = camera.filter(|camera| !camera.is_home()) {
         layout = layout.with_camera(camera);
     }
-    let mut occupancy = Occupancy::new(&layout, frame);
+    let mut occupancy = Occupancy::new(&layout, viewport);
     paint_layers(view, messages, interaction, &mut layout, &mut occupancy, scene);
     layout
 }
@@ -115,7 +115,7 @@ fn paint_layers(
 ) {
     let RingInteraction { pointed: hover_target, selected, message: selected_message, drag, .. } =
         interaction;
-    let (hovered, highlighted_message) = match hover_target {
+    let (hovered_ingester, highlighted_message) = match hover_target {
         Some(RingTarget::Ingester(index)) => (Some(index), selected_message),
         Some(RingTarget::Message(id)) => (None, Some(id)),
         _ => (None, selected_message),
@@ -124,27 +124,27 @@ fn paint_layers(
     let traffic_focus = traffic::TrafficFocus {
         ingester: selected,
         message: highlighted_message,
-        is_wide: occupancy.frame.width() >= MIN_WIDTH_FOR_PINGS,
+        has_room_for_pings: occupancy.viewport.width() >= MIN_WIDTH_FOR_PINGS,
     };
     layout.heads = traffic::paint(view, layout, messages, timing, traffic_focus, scene);
     if let Some((from, to)) = drag {
-        scene.layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
+        scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
     }
     let stream = view.stream.as_ref().filter(|_| view.followed.is_none());
     let marker_end = stream.map(|stream| stream::paint(stream, layout, occupancy, scene));
     links::paint(view, layout, occupancy, scene);
     let other_processes = links::paint_other_processes(view, layout, occupancy, scene);
-    discs::paint(view, layout, selected, hovered, scene);
+    discs::paint(view, layout, selected, hovered_ingester, scene);
     if let Some(followed) = &view.followed {
         annotations::label_heartbeat_progress(view, followed, layout, occupancy, scene);
     }
     if let Some((stream, marker_end)) =
-        stream.zip(marker_end).filter(|_| occupancy.frame.width() >= MIN_STREAM_LABEL_WIDTH)
+        stream.zip(marker_end).filter(|_| occupancy.viewport.width() >= MIN_STREAM_LABEL_WIDTH)
     {
         annotations::label_stream(stream, marker_end, layout.center, occupancy, scene);
     }
     annotations::label_other_processes(&other_processes, occupancy, scene);
-    labels::paint(view, layout, selected.or(hovered), occupancy, scene);
+    labels::paint(view, layout, selected.or(hovered_ingester), occupancy, scene);
     annotations::label_slices(view, layout, occupancy, scene);
     layout.zones = annotations::label_zones(view, layout, occupancy, scene);
     if view.followed.is_none() {
@@ -174,13 +174,13 @@ impl RingLayout {
         {
             return Some(RingTarget::Message(id));
         }
-        if let Some((_, zone)) = self.zones.iter().find(|(area, _)| area.distance(point) <= tolerance) {
+        if let Some((_, zone)) = self.zones.iter().find(|(bounds, _)| bounds.distance(point) <= tolerance) {
             return Some(RingTarget::Zone(*zone));
         }
         let distance = point.distance(self.center);
         let is_on_band =
             (self.inner_radius() - 2.0 - tolerance..=self.radius + 2.0 + tolerance).contains(&distance);
-        is_on_band.then(|| RingTarget::Key(key_at(layout::angle_at(self.center, point)) as u32))
+        is_on_band.then(|| RingTarget::Key(key_at_angle(layout::angle_at(self.center, point)) as u32))
     }
 }
 

@@ -22,8 +22,9 @@ pub struct Newcomer {
 }
 
 impl Newcomer {
-    /// The newcomers in `ring`. `view_indices` maps each instance to its index in the view. Instances that
-    /// started the ring together don't count.
+    /// Finds the newcomers in `ring`. `view_indices` maps each instance to its index in the view. Instances
+    /// that registered within `HIGHLIGHT_DURATION` of the first one count as founding members, not as
+    /// newcomers.
     pub fn find_all(ring: &Ring, view_indices: &[u32], now: WallTime) -> Vec<Self> {
         let to_wall_time = |seconds: i64| (seconds > 0).then(|| WallTime::from_unix_secs(seconds));
         let registrations = ring.instances().iter().zip(view_indices);
@@ -38,10 +39,10 @@ impl Newcomer {
             let remaining = HIGHLIGHT_DURATION
                 .checked_sub(now.since(registered_at)?)
                 .filter(|remaining| !remaining.is_zero())?;
-            let joined_later =
+            let joined_running_ring =
                 registered_at.since(ring_started_at).is_some_and(|delay| delay >= HIGHLIGHT_DURATION);
             let strength = (remaining.as_secs_f64() / FADE_DURATION.as_secs_f64()).min(1.0);
-            joined_later.then_some(Self { place: index, stands_out: strength })
+            joined_running_ring.then_some(Self { place: index, stands_out: strength })
         });
         newcomers.collect()
     }

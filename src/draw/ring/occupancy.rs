@@ -1,7 +1,7 @@
 //! Tracks which parts of the ring diagram are occupied, so that text and lines don't overlap anything. Also
 //! samples Bézier curves.
 
-use super::area::Area;
+use super::area::Rect;
 use super::layout::RingLayout;
 use crate::draw::geometry::Point;
 
@@ -9,27 +9,27 @@ use crate::draw::geometry::Point;
 #[derive(Debug, Clone)]
 pub(super) struct Occupancy {
     /// The part of the canvas that the diagram may use.
-    pub frame: Area,
+    pub viewport: Rect,
     /// The centre and radius of each disc, including its rim.
     pub discs: Vec<(Point, f64)>,
-    /// The bounding boxes of the texts.
-    pub texts: Vec<Area>,
+    pub text_bounds: Vec<Rect>,
     /// Lines, as points no farther apart than `SAMPLE_STEP`.
     pub lines: Vec<Vec<Point>>,
-    /// The texts that label an ingester.
+    /// The labels of the ingesters.
     pub callouts: Vec<Callout>,
     /// The band's centre, inner radius and outer radius.
     band: (Point, f64, f64),
 }
 
-/// An ingester's name beside its disc.
+/// An ingester's label, placed beside its disc.
 #[derive(Debug, Clone)]
 pub(super) struct Callout {
     /// The ingester's index in the view.
     pub index: usize,
-    pub area: Area,
-    /// The leader line from the text to the disc; empty if none is needed.
-    pub line: Vec<Point>,
+    /// The bounding box of the text.
+    pub bounds: Rect,
+    /// The line from the text to the disc; empty if none is needed.
+    pub leader_line: Vec<Point>,
 }
 
 /// Pixels between the sample points of a line.
@@ -39,40 +39,40 @@ const TEXT_MARGIN: f64 = 2.0;
 
 impl Occupancy {
     /// Starts with the band and all discs occupied.
-    pub(super) fn new(layout: &RingLayout, frame: Area) -> Self {
+    pub(super) fn new(layout: &RingLayout, viewport: Rect) -> Self {
         let outer_radius = layout.disc + layout.rim_margin();
         Self {
-            frame,
+            viewport,
             discs: layout.discs.iter().map(|disc| (*disc, outer_radius)).collect(),
-            texts: Vec::new(),
+            text_bounds: Vec::new(),
             lines: Vec::new(),
             callouts: Vec::new(),
             band: (layout.center, layout.inner_radius(), layout.radius + layout.rise),
         }
     }
 
-    /// Whether `area` is inside the frame and overlaps nothing.
-    pub(super) fn is_free(&self, area: &Area) -> bool {
-        let is_inside = area.from.x >= self.frame.from.x + TEXT_MARGIN
-            && area.from.y >= self.frame.from.y + TEXT_MARGIN
-            && area.to.x <= self.frame.to.x - TEXT_MARGIN
-            && area.to.y <= self.frame.to.y - TEXT_MARGIN;
+    /// Whether `bounds` is inside the viewport and overlaps nothing.
+    pub(super) fn is_free(&self, bounds: &Rect) -> bool {
+        let is_inside = bounds.from.x >= self.viewport.from.x + TEXT_MARGIN
+            && bounds.from.y >= self.viewport.from.y + TEXT_MARGIN
+            && bounds.to.x <= self.viewport.to.x - TEXT_MARGIN
+            && bounds.to.y <= self.viewport.to.y - TEXT_MARGIN;
         let corners =
-            [area.from, Point::new(area.to.x, area.from.y), area.to, Point::new(area.from.x, area.to.y)];
+            [bounds.from, Point::new(bounds.to.x, bounds.from.y), bounds.to, Point::new(bounds.from.x, bounds.to.y)];
         let (center, inner_radius, outer_radius) = self.band;
-        let farthest = corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
+        let farthest_corner_distance = corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
         let is_off_band =
-            farthest + TEXT_MARGIN < inner_radius || area.distance(center) > outer_radius + TEXT_MARGIN;
+            farthest_corner_distance + TEXT_MARGIN < inner_radius || bounds.distance(center) > outer_radius + TEXT_MARGIN;
         is_inside
             && is_off_band
-            && self.discs.iter().all(|(disc, radius)| area.distance(*disc) > radius + TEXT_MARGIN)
-            && self.texts.iter().all(|text| !text.overlaps(area))
-            && self.lines.iter().flatten().all(|point| area.distance(*point) > TEXT_MARGIN)
+            && self.discs.iter().all(|(disc, radius)| bounds.distance(*disc) > radius + TEXT_MARGIN)
+            && self.text_bounds.iter().all(|text| !text.overlaps(bounds))
+            && self.lines.iter().flatten().all(|point| bounds.distance(*point) > TEXT_MARGIN)
     }
 
     /// Whether a point is clear of all texts and lines.
     pub(super) fn is_point_clear(&self, point: Point) -> bool {
-        self.texts.iter().all(|text| text.distance(point) > TEXT_MARGIN)
+        self.text_bounds.iter().all(|text| text.distance(point) > TEXT_MARGIN)
             && self.lines.iter().flatten().all(|other| other.distance(point) > TEXT_MARGIN)
     }
 
@@ -82,33 +82,33 @@ impl Occupancy {
         /// one chunk.
         const CHUNK_LEN: usize = 12;
 
-        let (mut total, mut nearby) = (0, Vec::new());
+        let (mut prefix_len, mut nearby_discs) = (0, Vec::new());
         for chunk in line.chunks(CHUNK_LEN) {
             let chunk_radius = chunk.iter().map(|point| point.distance(chunk[0])).fold(0.0, f64::max) + 3.0;
-            nearby.clear();
+            nearby_discs.clear();
             for (index, &(disc, radius)) in self.discs.as_slice().iter().enumerate() {
                 let max_distance = radius + chunk_radius;
                 if (disc.x - chunk[0].x).abs() <= max_distance
                     && (disc.y - chunk[0].y).abs() <= max_distance
                     && index != own_index
                 {
-                    nearby.push((disc, radius));
+                    nearby_discs.push((disc, radius));
                 }
             }
             let is_clear =
-                |point: &&Point| nearby.iter().all(|(disc, radius)| disc.distance(**point) > radius + 2.0);
+                |point: &&Point| nearby_discs.iter().all(|(disc, radius)| disc.distance(**point) > radius + 2.0);
             let clear_count = chunk.iter().take_while(is_clear).count();
-            total += clear_count;
+            prefix_len += clear_count;
             if clear_count < chunk.len() {
                 break;
             }
         }
-        total
+        prefix_len
     }
 }
 
-/// Samples a curve with one bend, at most `SAMPLE_STEP` apart. `bend` is the control point's distance from
-/// the straight line, as a fraction of its length.
+/// Samples a curve with one bend, as points at most `SAMPLE_STEP` apart. `bend` is the control point's
+/// distance from the straight line between `from` and `to`, as a fraction of that line's length.
 pub(super) fn bent_curve(from: Point, to: Point, bend: f64) -> Vec<Point> {
     let (dx, dy) = (to.x - from.x, to.y - from.y);
     quadratic_curve(
@@ -120,13 +120,13 @@ pub(super) fn bent_curve(from: Point, to: Point, bend: f64) -> Vec<Point> {
 
 /// Samples a quadratic Bézier curve, at most `SAMPLE_STEP` apart.
 pub(super) fn quadratic_curve(from: Point, control: Point, to: Point) -> Vec<Point> {
-    let steps = ((from.distance(control) + control.distance(to)) / SAMPLE_STEP).ceil().max(2.0) as usize;
-    (0..=steps).map(|step| quadratic_point(from, control, to, step as f64 / steps as f64)).collect()
+    let step_count = ((from.distance(control) + control.distance(to)) / SAMPLE_STEP).ceil().max(2.0) as usize;
+    (0..=step_count).map(|step| quadratic_point(from, control, to, step as f64 / step_count as f64)).collect()
 }
 
 /// Samples a cubic Bézier curve, about `SAMPLE_STEP` apart.
 pub(super) fn cubic_curve(from: Point, controls: [Point; 2], to: Point) -> Vec<Point> {
-    let steps = ((from.distance(controls[0]) + controls[0].distance(controls[1]) + controls[1].distance(to))
+    let step_count = ((from.distance(controls[0]) + controls[0].distance(controls[1]) + controls[1].distance(to))
         / SAMPLE_STEP)
         .ceil()
         .max(2.0);
@@ -137,7 +137,7 @@ pub(super) fn cubic_curve(from: Point, controls: [Point; 2], to: Point) -> Vec<P
         );
         Point::new(a.x + (b.x - a.x) * t, a.y + (b.y - a.y) * t)
     };
-    (0..=steps as usize).map(|step| point_at(step as f64 / steps)).collect()
+    (0..=step_count as usize).map(|step| point_at(step as f64 / step_count)).collect()
 }
 
 /// The point at `t`, from 0 to 1, on a quadratic Bézier curve.

@@ -27,38 +27,38 @@ pub(super) fn paint(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> Point {
-    let outside = layout.point_at_key(stream.key, layout.radius + layout.stub);
-    let inside = layout.point_at_key(stream.key, layout.inner_radius() - 2.0);
+    let marker_outer_end = layout.point_at_key(stream.key, layout.radius + layout.stub);
+    let marker_inner_end = layout.point_at_key(stream.key, layout.inner_radius() - 2.0);
     // When zoomed in, the ingesters are far outside the canvas.
     let replicas = if layout.zoom < MAX_ZOOM_FOR_LINES { &stream.copies[..] } else { &[] };
     let sweep_to = |index: u32| start_and_sweep_angle(layout, stream.key, layout.discs[index as usize]).1;
-    for &(index, is_accepting) in replicas {
+    for &(index, is_available) in replicas {
         // If two lines go around in the same direction, the one to the farther ingester passes outside.
         let sweep_angle = sweep_to(index);
-        let count_beyond = |min_angle: f64| {
+        let count_replicas_beyond = |min_angle: f64| {
             replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count()
                 as f64
         };
-        let lane = 1.0 - (count_beyond(sweep_angle.abs()) + 1.0) / (count_beyond(0.0) + 1.0);
+        let lane = 1.0 - (count_replicas_beyond(sweep_angle.abs()) + 1.0) / (count_replicas_beyond(0.0) + 1.0);
         let line = route_to_replica(layout, occupancy, stream.key, index as usize, lane);
-        let layer = if is_accepting {
-            scene.layer(Role::Ink, Style::Stroke(1.6))
+        let layer = if is_available {
+            scene.add_layer(Role::Ink, Style::Stroke(1.6))
         } else {
-            scene.layer(Role::Bad, Style::Dashed(1.6))
+            scene.add_layer(Role::Bad, Style::Dashed(1.6))
         };
         draw_polyline(layer, &line);
         occupancy.lines.push(line);
         // With small discs, a line alone doesn't show which ingester it ends at.
         if layout.scale != DetailLevel::Few {
-            let role = if is_accepting { Role::Ink } else { Role::Bad };
+            let role = if is_available { Role::Ink } else { Role::Bad };
             let disc = layout.discs[index as usize];
-            scene.layer(role, Style::Stroke(1.8)).disc(disc, layout.disc + 2.0);
+            scene.add_layer(role, Style::Stroke(1.8)).disc(disc, layout.disc + 2.0);
         }
     }
-    scene.layer(Role::Ink, Style::Stroke(2.6)).line(outside, inside);
-    scene.layer(Role::Ink, Style::Fill).disc(outside, 5.0);
-    occupancy.discs.push((outside, 6.0));
-    outside
+    scene.add_layer(Role::Ink, Style::Stroke(2.6)).line(marker_outer_end, marker_inner_end);
+    scene.add_layer(Role::Ink, Style::Fill).disc(marker_outer_end, 5.0);
+    occupancy.discs.push((marker_outer_end, 6.0));
+    marker_outer_end
 }
 
 /// Routes a line to an ingester without crossing another ingester, which would wrongly suggest that ingesters
@@ -81,13 +81,13 @@ fn route_to_replica(
         let end = line.iter().position(|point| point.distance(to) < outer_radius).unwrap_or(line.len());
         line[..end.max(1)].to_vec()
     };
-    let bent = BENDS.iter().map(|bend| bent_curve(from, to, *bend));
+    let bent_curves = BENDS.iter().map(|bend| bent_curve(from, to, *bend));
     let detours = DETOUR_ANGLES.iter().map(|detour_angle| {
         let start =
             polar(layout.center, angle_of(f64::from(key)) + detour_angle, layout.inner_radius() - 2.0);
         cubic_curve(from, [start, Point::new((start.x + to.x) / 2.0, (start.y + to.y) / 2.0)], to)
     });
-    for line in bent.chain(detours).map(trim_at_rim) {
+    for line in bent_curves.chain(detours).map(trim_at_rim) {
         let is_inside = line.iter().all(|point| point.distance(layout.center) < layout.inner_radius());
         if is_inside && occupancy.clear_prefix_len(&line, index) == line.len() {
             return line;
@@ -96,21 +96,21 @@ fn route_to_replica(
     if let Some(line) = route_through_center(layout, key, to) {
         return trim_at_rim(line);
     }
-    let outermost =
+    let outermost_disc_edge =
         layout.discs.iter().map(|disc| disc.distance(layout.center)).fold(0.0, f64::max) + outer_radius;
-    let corridor_width = (layout.inner_radius() - outermost).max(0.0);
-    let lane_radius = outermost + corridor_width * lane;
-    let (start, sweep_angle) = start_and_sweep_angle(layout, key, to);
+    let corridor_width = (layout.inner_radius() - outermost_disc_edge).max(0.0);
+    let lane_radius = outermost_disc_edge + corridor_width * lane;
+    let (start_angle, sweep_angle) = start_and_sweep_angle(layout, key, to);
     // Round the corners where the line leaves the band and where it turns to its ingester.
     let corner_angle =
         |depth: f64| sweep_angle.signum() * (2.0 * depth / lane_radius).min(sweep_angle.abs() / 2.0);
-    let point_at = |angle: f64| polar(layout.center, start + angle, lane_radius);
+    let point_at = |angle: f64| polar(layout.center, start_angle + angle, lane_radius);
     let arc_start = corner_angle(layout.inner_radius() - lane_radius);
     let arc_end = sweep_angle - corner_angle(lane_radius - to.distance(layout.center));
     let mut line = quadratic_curve(from, point_at(0.0), point_at(arc_start));
-    let steps = ((arc_end - arc_start).abs() * lane_radius / SAMPLE_STEP).ceil().max(1.0) as usize;
+    let step_count = ((arc_end - arc_start).abs() * lane_radius / SAMPLE_STEP).ceil().max(1.0) as usize;
     line.extend(
-        (1..=steps).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / steps as f64)),
+        (1..=step_count).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / step_count as f64)),
     );
     line.extend(quadratic_curve(point_at(arc_end), point_at(sweep_angle), to).into_iter().skip(1));
     let mut line = trim_at_rim(line);
@@ -120,21 +120,22 @@ fn route_to_replica(
 
 /// The angle of `key`, and the signed angle of the shorter way from there around the ring to `to`.
 fn start_and_sweep_angle(layout: &RingLayout, key: u32, to: Point) -> (f64, f64) {
-    let (start, end) = (angle_of(f64::from(key)), angle_at(layout.center, to));
-    (start, (end - start + PI).rem_euclid(TAU) - PI)
+    let (start_angle, end_angle) = (angle_of(f64::from(key)), angle_at(layout.center, to));
+    (start_angle, (end_angle - start_angle + PI).rem_euclid(TAU) - PI)
 }
 
-/// A line that enters the circle of ingesters between the two that are nearest to `key`; `None` if they are
-/// too close together, or arranged in several rows.
+/// Routes a line that enters the circle of ingesters between the two that are nearest to `key`, and crosses
+/// the centre to reach `to`. Returns `None` if those two are too close together, or if the ingesters are
+/// arranged in several rows.
 fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<Point>> {
     /// The gap that a line needs between two discs.
     const MIN_GAP: f64 = 3.6;
 
     let row_radius = to.distance(layout.center);
-    let (start, sweep_angle) = start_and_sweep_angle(layout, key, to);
+    let (start_angle, sweep_angle) = start_and_sweep_angle(layout, key, to);
     let angles = layout.discs.iter().map(|disc| {
         let is_same_row = (disc.distance(layout.center) - row_radius).abs() < 0.5;
-        is_same_row.then(|| (angle_at(layout.center, *disc) - start).rem_euclid(TAU))
+        is_same_row.then(|| (angle_at(layout.center, *disc) - start_angle).rem_euclid(TAU))
     });
     let angles = angles.collect::<Option<Vec<_>>>()?;
     let next_disc_angle = angles.iter().copied().fold(TAU, f64::min);
@@ -142,7 +143,7 @@ fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<
     if (next_disc_angle - previous_disc_angle) * row_radius < 2.0 * layout.disc + MIN_GAP {
         return None;
     }
-    let gap_angle = start + (next_disc_angle + previous_disc_angle) / 2.0;
+    let gap_angle = start_angle + (next_disc_angle + previous_disc_angle) / 2.0;
     let point_at = |angle: f64, distance: f64| polar(layout.center, angle, distance);
     let outer_radius = layout.disc + layout.rim_margin();
     let (band_radius, outside_radius, inside_radius) =
@@ -152,14 +153,14 @@ fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<
     // neighbour.
     let control_radius = row_radius * (0.7 - 0.55 * sweep_angle.abs() / PI);
     let mut line = cubic_curve(
-        point_at(start, band_radius),
-        [point_at(start, mid_radius), point_at(gap_angle, mid_radius)],
+        point_at(start_angle, band_radius),
+        [point_at(start_angle, mid_radius), point_at(gap_angle, mid_radius)],
         point_at(gap_angle, outside_radius),
     );
     line.extend(bent_curve(point_at(gap_angle, outside_radius), point_at(gap_angle, inside_radius), 0.0));
     line.extend(cubic_curve(
         point_at(gap_angle, inside_radius),
-        [point_at(gap_angle, control_radius), point_at(start + sweep_angle, control_radius)],
+        [point_at(gap_angle, control_radius), point_at(start_angle + sweep_angle, control_radius)],
         to,
     ));
     Some(line)

@@ -37,8 +37,8 @@ fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> R
     tokens.sort_unstable();
     let key = prng.next_u64() as u32;
     let mut replicas: Vec<(u32, bool)> = Vec::new();
-    let from = tokens.partition_point(|(token, _)| *token <= key);
-    for (_, owner) in tokens.iter().cycle().skip(from).take(tokens.len()) {
+    let first_token_index = tokens.partition_point(|(token, _)| *token <= key);
+    for (_, owner) in tokens.iter().cycle().skip(first_token_index).take(tokens.len()) {
         if replicas.len() < 3.min(count) && !replicas.iter().any(|(replica, _)| replica == owner) {
             replicas.push((*owner, *owner as usize >= dead_count));
         }
@@ -55,9 +55,9 @@ fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> R
 
 /// Paints the view, and returns its layout and the occupied areas.
 fn render(view: &RingView, width: f64, height: f64, selected: Option<u32>) -> (RingLayout, Occupancy) {
-    let frame = Area::new(Point::new(0.0, 0.0), width, height);
-    let mut layout = RingLayout::new(view, frame);
-    let mut occupancy = Occupancy::new(&layout, frame);
+    let viewport = Rect::new(Point::new(0.0, 0.0), width, height);
+    let mut layout = RingLayout::new(view, viewport);
+    let mut occupancy = Occupancy::new(&layout, viewport);
     let interaction = RingInteraction { selected, ..RingInteraction::default() };
     paint_layers(view, (&[], TIMING), interaction, &mut layout, &mut occupancy, &mut Scene::default());
     (layout, occupancy)
@@ -69,33 +69,33 @@ const SIZES: [(f64, f64); 4] = [(1040.0, 600.0), (560.0, 520.0), (350.0, 330.0),
 fn no_text_overlaps_anything_and_no_line_crosses_an_ingester() {
     for count in [3, 4, 5, 6, 7, 12, 24, 30, 31, 60, 100, 200, 300] {
         for (size_index, (width, height)) in SIZES.into_iter().enumerate() {
-            for (zones, dead, selected) in [(1, 0, None), (3, 1, Some(2)), (3, 2, None)] {
-                let seed = (size_index + dead) as u64;
-                let view = test_view(count, zones, dead, seed);
+            for (zone_count, dead_count, selected) in [(1, 0, None), (3, 1, Some(2)), (3, 2, None)] {
+                let seed = (size_index + dead_count) as u64;
+                let view = test_view(count, zone_count, dead_count, seed);
                 let (layout, occupancy) = render(&view, width, height, selected);
                 let case = format!(
-                    "{count} ingesters, {zones} zones, {dead} dead, {width} by {height}, seed {seed}"
+                    "{count} ingesters, {zone_count} zones, {dead_count} dead, {width} by {height}, seed {seed}"
                 );
-                for (index, text) in occupancy.texts.iter().enumerate() {
+                for (index, text) in occupancy.text_bounds.iter().enumerate() {
                     let is_on_canvas =
                         text.from.x >= 0.0 && text.from.y >= 0.0 && text.to.x <= width && text.to.y <= height;
                     assert!(is_on_canvas, "{case}: a text leaves the picture: {text:?}");
                     assert!(
-                        !occupancy.texts[..index].iter().any(|other| other.overlaps(text)),
+                        !occupancy.text_bounds[..index].iter().any(|other| other.overlaps(text)),
                         "{case}: two texts meet"
                     );
-                    let on_disc = layout.discs.iter().any(|disc| text.distance(*disc) < layout.disc);
-                    assert!(!on_disc, "{case}: a text lies on an ingester");
-                    let on_line = occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
-                    assert!(!on_line, "{case}: a text lies on a line");
+                    let is_on_disc = layout.discs.iter().any(|disc| text.distance(*disc) < layout.disc);
+                    assert!(!is_on_disc, "{case}: a text lies on an ingester");
+                    let is_on_line = occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
+                    assert!(!is_on_line, "{case}: a text lies on a line");
                 }
                 for (line, (owner, _)) in occupancy.lines.iter().zip(&view.stream.as_ref().unwrap().copies) {
                     let others =
                         layout.discs.iter().enumerate().filter(|(index, _)| *index != *owner as usize);
                     let mut others = others.map(|(_, disc)| disc);
-                    let crosses =
+                    let crosses_disc =
                         others.any(|disc| line.iter().any(|point| point.distance(*disc) < layout.disc));
-                    assert!(!crosses, "{case}: a line runs through an ingester");
+                    assert!(!crosses_disc, "{case}: a line runs through an ingester");
                 }
             }
         }
@@ -108,13 +108,13 @@ fn ingesters_never_overlap_each_other_or_the_band() {
         for (width, height) in SIZES {
             let (layout, _) = render(&test_view(count, 3, 0, 1), width, height, None);
             for (index, disc) in layout.discs.iter().enumerate() {
-                let nearest =
+                let nearest_distance =
                     layout.discs[..index].iter().map(|other| other.distance(*disc)).fold(f64::MAX, f64::min);
                 // A thousand dots on a small canvas may touch, but must not coincide.
                 let min_distance = if count > 300 { 0.0 } else { layout.disc * 1.6 };
                 assert!(
-                    nearest > min_distance,
-                    "{count} ingesters, {width} by {height}: {nearest} between two of {}",
+                    nearest_distance > min_distance,
+                    "{count} ingesters, {width} by {height}: {nearest_distance} between two of {}",
                     layout.disc
                 );
                 let outer_radius = layout.disc
@@ -135,8 +135,8 @@ fn ingesters_never_overlap_each_other_or_the_band() {
 /// The distance from a callout (its text and its leader line) to the rim of the disc at `index`.
 fn distance_to_rim(callout: &Callout, layout: &RingLayout, index: usize) -> f64 {
     let disc = layout.discs[index];
-    let line_distances = callout.line.iter().map(|point| point.distance(disc));
-    line_distances.fold(callout.area.distance(disc), f64::min) - layout.disc - layout.rim_margin()
+    let line_distances = callout.leader_line.iter().map(|point| point.distance(disc));
+    line_distances.fold(callout.bounds.distance(disc), f64::min) - layout.disc - layout.rim_margin()
 }
 
 #[test]
@@ -145,9 +145,9 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
     let mut random_below = |limit: u64| prng.below(limit);
     let mut label_count = 0;
     for seed in 0..600 {
-        let (count, zones) = (2 + random_below(29) as usize, 1 + random_below(3) as usize);
+        let (count, zone_count) = (2 + random_below(29) as usize, 1 + random_below(3) as usize);
         let (width, height) = (320.0 + random_below(1081) as f64, 320.0 + random_below(581) as f64);
-        let mut view = test_view(count, zones.min(count), 0, seed);
+        let mut view = test_view(count, zone_count.min(count), 0, seed);
         for _ in 0..=random_below(4) {
             let dead = &mut view.ingesters[random_below(count as u64) as usize];
             let heartbeat_age = Duration::from_secs(random_below(90));
@@ -161,9 +161,9 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
         }
         let selected = (random_below(2) == 0).then(|| random_below(count as u64) as u32);
         let (layout, occupancy) = render(&view, width, height, selected);
-        let case = format!("layout {seed}: {count} ingesters, {zones} zones, {width} by {height}");
+        let case = format!("layout {seed}: {count} ingesters, {zone_count} zones, {width} by {height}");
         for callout in &occupancy.callouts {
-            let Callout { index, area, line } = callout;
+            let Callout { index, bounds, leader_line } = callout;
             let own_distance = distance_to_rim(callout, &layout, *index);
             assert!(own_distance <= labels::MAX_ADJACENT_DISTANCE, "{case}: {own_distance} from its disc");
             for other in (0..count).filter(|other| other != index) {
@@ -172,20 +172,20 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
                     other_distance > own_distance,
                     "{case}: {index} is named {other_distance} from {other}, and {own_distance} from itself"
                 );
-                let is_unambiguous = line.is_empty()
-                    || area.distance(layout.discs[other]) > layout.disc + labels::MAX_ADJACENT_DISTANCE;
+                let is_unambiguous = leader_line.is_empty()
+                    || bounds.distance(layout.discs[other]) > layout.disc + labels::MAX_ADJACENT_DISTANCE;
                 assert!(is_unambiguous, "{case}: the name of {index} stands beside {other}");
             }
-            let on_disc =
-                layout.discs.iter().any(|disc| area.distance(*disc) < layout.disc + layout.rim_margin());
-            assert!(!on_disc, "{case}: the name of {index} lies on an ingester");
-            let texts = occupancy.texts.iter().filter(|text| *text != area);
-            assert_eq!(texts.filter(|text| text.overlaps(area)).count(), 0, "{case}: two texts meet");
+            let is_on_disc =
+                layout.discs.iter().any(|disc| bounds.distance(*disc) < layout.disc + layout.rim_margin());
+            assert!(!is_on_disc, "{case}: the name of {index} lies on an ingester");
+            let texts = occupancy.text_bounds.iter().filter(|text| *text != bounds);
+            assert_eq!(texts.filter(|text| text.overlaps(bounds)).count(), 0, "{case}: two texts meet");
             let corners =
-                [area.from, Point::new(area.to.x, area.from.y), area.to, Point::new(area.from.x, area.to.y)];
+                [bounds.from, Point::new(bounds.to.x, bounds.from.y), bounds.to, Point::new(bounds.from.x, bounds.to.y)];
             let is_inside =
                 corners.iter().all(|corner| corner.distance(layout.center) < layout.inner_radius());
-            let is_outside = area.distance(layout.center) > layout.radius;
+            let is_outside = bounds.distance(layout.center) > layout.radius;
             assert!(is_inside || is_outside, "{case}: the name of {index} lies on the band");
         }
         label_count += occupancy.callouts.len();
@@ -203,9 +203,9 @@ fn a_failing_ingester_is_nearly_always_labelled() {
 
 /// The colours of the band's slices, excluding the raised parts.
 fn band_colours(view: &RingView) -> Vec<Role> {
-    let frame = Area::new(Point::default(), 700.0, 600.0);
+    let viewport = Rect::new(Point::default(), 700.0, 600.0);
     let mut scene = Scene::default();
-    let layout = paint(view, (&[], TIMING), RingInteraction::default(), frame, None, &mut scene);
+    let layout = paint(view, (&[], TIMING), RingInteraction::default(), viewport, None, &mut scene);
     let is_band = |layer: &&Layer| layer.style == Style::Stroke(layout.band) && layer.role != Role::Line;
     scene.layers().filter(is_band).map(|layer| layer.role).collect()
 }
@@ -213,14 +213,14 @@ fn band_colours(view: &RingView) -> Vec<Role> {
 #[test]
 fn a_join_keeps_existing_colours_and_raises_only_the_new_slices() {
     let view = test_view(6, 1, 0, 3);
-    let before = band_colours(&view);
+    let colours_before = band_colours(&view);
     // The new ingester sorts into the middle, as happens when names contain zones.
     let mut view = test_view(7, 1, 0, 3);
     view.colours = vec![0, 1, 2, 6, 3, 4, 5];
     view.newcomers = vec![Newcomer { place: 3, stands_out: 1.0 }];
-    let after = band_colours(&view);
-    assert_eq!(after.iter().filter(|role| **role != Role::owner(6)).copied().collect::<Vec<_>>(), before);
-    assert_eq!(after.len(), 7);
+    let colours_after = band_colours(&view);
+    assert_eq!(colours_after.iter().filter(|role| **role != Role::owner(6)).copied().collect::<Vec<_>>(), colours_before);
+    assert_eq!(colours_after.len(), 7);
     assert!(render(&view, 700.0, 600.0, None).0.rise > 0.0);
 }
 
@@ -232,8 +232,8 @@ fn hit_testing_matches_the_layout() {
         assert_eq!(layout.hit_test(&view, *disc, 0.0), Some(RingTarget::Ingester(index as u32)));
     }
     assert_eq!(layout.hit_test(&view, layout.center, 0.0), None);
-    let on_band = layout.point_at_key(1 << 30, layout.radius - layout.band / 2.0);
-    let Some(RingTarget::Key(key)) = layout.hit_test(&view, on_band, 0.0) else { panic!("no key") };
+    let point_on_band = layout.point_at_key(1 << 30, layout.radius - layout.band / 2.0);
+    let Some(RingTarget::Key(key)) = layout.hit_test(&view, point_on_band, 0.0) else { panic!("no key") };
     assert!(key.abs_diff(1 << 30) < 1 << 12, "{key}");
 }
 
@@ -248,8 +248,8 @@ fn only_a_line_through_the_ring_cuts_it() {
     let view = test_view(6, 1, 0, 1);
     let layout = render(&view, 1040.0, 600.0, None).0;
     let Point { x, y } = layout.center;
-    let line = |from: f64, to: f64| (Point::new(x - layout.radius, y + from), Point::new(x + 40.0, y + to));
-    let (from, to) = line(10.0, 10.0);
+    let drag_line = |from_y_offset: f64, to_y_offset: f64| (Point::new(x - layout.radius, y + from_y_offset), Point::new(x + 40.0, y + to_y_offset));
+    let (from, to) = drag_line(10.0, 10.0);
     let RingCut { near, beyond: far, ends } = layout.cut(from, to).unwrap();
     let is_below = |index: &u32| layout.discs[*index as usize].y > y + 10.0;
     assert!(far.iter().all(is_below) && !near.iter().any(is_below), "{near:?} {far:?}");
@@ -257,7 +257,7 @@ fn only_a_line_through_the_ring_cuts_it() {
     for end in [ends.0, ends.1] {
         assert!((end.distance(layout.center) - layout.radius).abs() < 1e-6, "{end:?}");
     }
-    let (from, to) = line(layout.radius, layout.radius);
+    let (from, to) = drag_line(layout.radius, layout.radius);
     assert_eq!(layout.cut(from, to), None, "all are above it");
     assert_eq!(layout.cut(from, Point::new(from.x + 9.0, from.y)), None, "it has only begun");
 }

@@ -29,13 +29,13 @@ pub struct FlightTiming {
     pub least: Duration,
 }
 
-/// The user's selection and the canvas width, which decide which extra messages are drawn.
+/// The user's selection and the canvas width, which decide whether probe messages such as pings are drawn,
+/// and which message is highlighted.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TrafficFocus {
     pub ingester: Option<u32>,
     pub message: Option<u64>,
-    /// Whether there is room for pings.
-    pub is_wide: bool,
+    pub has_room_for_pings: bool,
 }
 
 /// A message in flight along a curve.
@@ -55,7 +55,7 @@ pub(super) fn paint(
     layout: &RingLayout,
     messages: &[Message],
     timing: FlightTiming,
-    TrafficFocus { ingester: selected, message: selected_message, is_wide }: TrafficFocus,
+    TrafficFocus { ingester: selected, message: selected_message, has_room_for_pings }: TrafficFocus,
     scene: &mut Scene,
 ) -> Vec<(Point, u64)> {
     if let Some(followed) = &view.followed {
@@ -74,18 +74,18 @@ pub(super) fn paint(
         let is_relevant = is_unresponsive(to)
             || is_unresponsive(from)
             || selected.is_some_and(|index| index == from || index == to);
-        if !is_gossip && (!is_wide || layout.scale != DetailLevel::Few || !is_relevant) {
+        if !is_gossip && (!has_room_for_pings || layout.scale != DetailLevel::Few || !is_relevant) {
             continue;
         }
         if comet.is_lost { lost.push(comet) } else { delivered.push(comet) }
     }
     // Lines of one pixel are drawn several times faster than wider ones, and there are hundreds of them.
-    let width = [2.0, 1.5, 1.0][layout.scale as usize];
+    let stroke_width = [2.0, 1.5, 1.0][layout.scale as usize];
     let opacity = [0.9, 0.5, 0.35][layout.scale as usize];
-    draw_comets(&delivered, Role::Traffic, width, opacity, scene);
-    draw_comets(&lost, Role::Bad, width, opacity.max(0.6), scene);
+    draw_comets(&delivered, Role::Traffic, stroke_width, opacity, scene);
+    draw_comets(&lost, Role::Bad, stroke_width, opacity.max(0.6), scene);
     delivered.append(&mut lost);
-    highlight_selected(&delivered, selected_message, width, scene)
+    highlight_selected(&delivered, selected_message, stroke_width, scene)
 }
 
 /// Draws only the messages that carry a followed heartbeat. Each one leaves a line, so that in the end the
@@ -98,9 +98,9 @@ fn paint_followed_heartbeat(
     scene: &mut Scene,
 ) -> Vec<(Point, u64)> {
     /// The number of straight segments that approximate a curved line.
-    const SEGMENTS: usize = 12;
+    const SEGMENT_COUNT: usize = 12;
 
-    let width = [3.0, 2.4, 1.8][layout.scale as usize];
+    let stroke_width = [3.0, 2.4, 1.8][layout.scale as usize];
     // Non-ingester processes are drawn in the centre.
     let position_of = |index: Option<u32>| index.map_or(layout.center, |index| layout.discs[index as usize]);
     let comets = followed
@@ -108,39 +108,39 @@ fn paint_followed_heartbeat(
         .iter()
         .map(|hop| Comet::new(hop.message, (position_of(hop.from), position_of(hop.to)), hop.done, false));
     let mut comets: Vec<_> = comets.into_iter().collect();
-    let lines =
-        scene.layer(role, Style::Stroke(width / 2.0)).with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
+    let trail_layer =
+        scene.add_layer(role, Style::Stroke(stroke_width / 2.0)).with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
     for comet in &comets {
-        lines.move_to(comet.from);
+        trail_layer.move_to(comet.from);
         let progress = comet.progress.min(1.0);
-        (1..=SEGMENTS)
-            .for_each(|segment| lines.line_to(comet.point_at(progress * segment as f64 / SEGMENTS as f64)));
+        (1..=SEGMENT_COUNT)
+            .for_each(|segment| trail_layer.line_to(comet.point_at(progress * segment as f64 / SEGMENT_COUNT as f64)));
     }
     // A ripple spreads from the sender at the start, and then from each receiver.
     let sender_ripple = comets.first().map(|comet| (comet.from, comet.progress));
     let receiver_ripples = comets.iter().map(|comet| (comet.to, comet.progress - 1.0));
-    for (at, progress) in sender_ripple
+    for (center, progress) in sender_ripple
         .into_iter()
         .chain(receiver_ripples)
         .filter(|(_, progress)| (0.0..1.0).contains(progress))
     {
         let radius = layout.disc + layout.rim_margin() + progress * (layout.disc * 0.8 + 4.0);
-        scene.layer(role, Style::Stroke(width * 0.8)).with_opacity(0.7 * (1.0 - progress)).disc(at, radius);
+        scene.add_layer(role, Style::Stroke(stroke_width * 0.8)).with_opacity(0.7 * (1.0 - progress)).disc(center, radius);
     }
     comets.retain(|comet| comet.progress <= 1.0 + TAIL_LENGTH);
-    draw_comets(&comets, role, width, 1.0, scene);
-    highlight_selected(&comets, selected_message, width, scene)
+    draw_comets(&comets, role, stroke_width, 1.0, scene);
+    highlight_selected(&comets, selected_message, stroke_width, scene)
 }
 
 /// Circles the selected message. Returns the positions and IDs of all messages that are still in flight.
 fn highlight_selected(
     comets: &[Comet],
     selected_message: Option<u64>,
-    width: f64,
+    stroke_width: f64,
     scene: &mut Scene,
 ) -> Vec<(Point, u64)> {
     if let Some(comet) = comets.iter().find(|comet| Some(comet.id) == selected_message) {
-        scene.layer(Role::Ink, Style::Stroke(1.6)).disc(comet.head_position(), width * 1.5 + 4.0);
+        scene.add_layer(Role::Ink, Style::Stroke(1.6)).disc(comet.head_position(), stroke_width * 1.5 + 4.0);
     }
     comets
         .iter()
@@ -173,6 +173,8 @@ impl Comet {
     }
 }
 
+/// The comet for a message between the ingesters `from` and `to`, or `None` if the message isn't visible at
+/// this time.
 fn comet_for(
     layout: &RingLayout,
     message: &Message,
@@ -190,27 +192,27 @@ fn comet_for(
     Some(comet).filter(|comet| progress <= comet.max_progress() + TAIL_LENGTH)
 }
 
-fn draw_comets(comets: &[Comet], role: Role, width: f64, opacity: f64, scene: &mut Scene) {
-    let steps = if comets.len() > BUSY_THRESHOLD { FADE_STEPS_WHEN_BUSY } else { FADE_STEPS };
-    for step in 0..steps {
-        let step_opacity = opacity * (step + 1) as f64 / steps as f64;
-        let layer = scene.layer(role, Style::Stroke(width)).with_opacity(step_opacity);
+fn draw_comets(comets: &[Comet], role: Role, stroke_width: f64, opacity: f64, scene: &mut Scene) {
+    let step_count = if comets.len() > BUSY_THRESHOLD { FADE_STEPS_WHEN_BUSY } else { FADE_STEPS };
+    for step in 0..step_count {
+        let step_opacity = opacity * (step + 1) as f64 / step_count as f64;
+        let layer = scene.add_layer(role, Style::Stroke(stroke_width)).with_opacity(step_opacity);
         for comet in comets {
-            let (tail, head) =
+            let (tail_progress, head_progress) =
                 ((comet.progress - TAIL_LENGTH).max(0.0), comet.progress.min(comet.max_progress()));
-            let length = (head - tail).max(0.0);
-            let point_along_tail = |t: f64| comet.point_at(tail + length * t);
-            let (start, stop) = (step as f64 / steps as f64, (step + 1) as f64 / steps as f64);
+            let length = (head_progress - tail_progress).max(0.0);
+            let point_along_tail = |t: f64| comet.point_at(tail_progress + length * t);
+            let (start, stop) = (step as f64 / step_count as f64, (step + 1) as f64 / step_count as f64);
             layer.line(point_along_tail(start), point_along_tail(stop));
         }
     }
-    let heads = scene.layer(role, Style::Fill).with_opacity(opacity);
+    let head_layer = scene.add_layer(role, Style::Fill).with_opacity(opacity);
     for comet in comets.iter().filter(|comet| !comet.is_lost && comet.progress < 1.0) {
-        heads.disc(comet.head_position(), width * 1.5);
+        head_layer.disc(comet.head_position(), stroke_width * 1.5);
     }
     // A lost message ends in a cross.
-    let crosses = scene.layer(role, Style::Stroke(width.max(1.5))).with_opacity(opacity);
+    let cross_layer = scene.add_layer(role, Style::Stroke(stroke_width.max(1.5))).with_opacity(opacity);
     for comet in comets.iter().filter(|comet| comet.is_lost) {
-        crosses.cross(comet.head_position(), width * 1.8);
+        cross_layer.cross(comet.head_position(), stroke_width * 1.8);
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::newcomers::Newcomer;
 use crate::base::text::{common_prefix, format_list};
 use crate::base::time::WallTime;
-use crate::draw::palette::{OWNER_HUES, Role};
+use crate::draw::palette::{OWNER_HUE_COUNT, Role};
 use crate::draw::snapshot::ProcessState;
 use crate::draw::table::natural_cmp;
 use crate::dskit::ring::{InstanceState, Ring, Topology};
@@ -37,13 +37,13 @@ pub struct RingView {
     pub links: Vec<FaultyLink>,
     /// Non-ingester processes that have faulty links to ingesters.
     pub outsiders: Vec<OtherProcess>,
-    /// The ingester index of each node, indexed by the node indices that messages use; `None` for a node that
-    /// isn't in the diagram.
+    /// Maps the node indices that messages use to ingester indices; `None` for a node that isn't in the
+    /// diagram.
     pub places: Vec<Option<u32>>,
 }
 
 impl RingView {
-    /// The display order of two ingesters around the ring, given their zones and names.
+    /// Compares two ingesters, each given as `(zone index, name)`, in their display order around the ring.
     pub fn cmp_display_order(a: (usize, &str), b: (usize, &str)) -> Ordering {
         a.0.cmp(&b.0).then_with(|| natural_cmp(a.1, b.1))
     }
@@ -55,8 +55,8 @@ impl RingView {
 
     /// Copies the tokens from `topology`. `view_indices` maps each of its instances to an ingester index.
     pub fn set_tokens(&mut self, topology: &Topology, view_indices: &[u32]) {
-        let claims = topology.tokens().iter().zip(topology.owners());
-        self.tokens = claims.map(|(token, owner)| (*token, view_indices[*owner as usize])).collect();
+        let token_owners = topology.tokens().iter().zip(topology.owners());
+        self.tokens = token_owners.map(|(token, owner)| (*token, view_indices[*owner as usize])).collect();
     }
 }
 
@@ -91,7 +91,7 @@ pub struct TracedStream {
     pub labels: Arc<str>,
     /// The ring key.
     pub key: u32,
-    /// The indices of the replicas, and whether each one accepts the stream.
+    /// The replicas: each one's ingester index, and whether it is available to accept the stream.
     pub copies: Vec<(u32, bool)>,
 }
 
@@ -169,12 +169,12 @@ impl RingEntry {
         let instance = ring.instance(instance);
         let heartbeat_age = now.since(WallTime::from_unix_secs(instance.timestamp)).unwrap_or_default();
         let timeout = ring.config().heartbeat_timeout;
-        let remaining = if ring.health_at(now).is_recent(instance.timestamp) {
+        let remaining_fraction = if ring.health_at(now).is_recent(instance.timestamp) {
             (1.0 - heartbeat_age.as_secs_f64() / timeout.as_secs_f64().max(1e-9)).max(f64::MIN_POSITIVE)
         } else {
             0.0
         };
-        Self { state: instance.state, silent: heartbeat_age, left: remaining }
+        Self { state: instance.state, silent: heartbeat_age, left: remaining_fraction }
     }
 
     /// Whether ring clients see the instance as UNHEALTHY.
@@ -217,9 +217,9 @@ impl RingView {
         self.colours.get(index as usize).copied().unwrap_or(index)
     }
 
-    /// The ingesters that keep a colour when there are too many for one each: the selected one, or else the
-    /// traced stream's replicas and the newcomers.
-    pub(super) fn highlighted(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
+    /// The ingesters that are coloured in a cluster too large to give each a colour, with their colours: the
+    /// selected ingester, or else the traced stream's replicas and the newcomers.
+    pub(super) fn highlighted_ingesters(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
         /// With more newcomers than this, none is coloured, because colours wouldn't single them out.
         const MAX_COLOURED_NEWCOMERS: usize = 3;
 
@@ -231,12 +231,12 @@ impl RingView {
             let newcomers = self.newcomers.iter().map(|newcomer| newcomer.place);
             let newcomers = newcomers.filter(|_| self.newcomers.len() <= MAX_COLOURED_NEWCOMERS);
             for index in replicas.chain(newcomers) {
-                let preferred = self.colour_index(index);
+                let preferred_colour_index = self.colour_index(index);
                 let is_free = |role: &Role| highlights.iter().all(|(_, used)| used != role);
                 // Two ingesters with the same colour can't be told apart, so the second takes the next free
-                // one.
+                // colour.
                 let role =
-                    (0..u32::from(OWNER_HUES)).map(|offset| Role::owner(preferred + offset)).find(is_free);
+                    (0..u32::from(OWNER_HUE_COUNT)).map(|offset| Role::owner(preferred_colour_index + offset)).find(is_free);
                 if let Some(role) = role.filter(|_| highlights.iter().all(|(other, _)| *other != index)) {
                     highlights.push((index, role));
                 }
@@ -246,18 +246,18 @@ impl RingView {
     }
 
     /// How much of the hash space each ingester owns, from 0 to 1.
-    pub fn ownership(&self) -> Vec<f64> {
-        let mut owned = vec![0.0; self.ingesters.len()];
-        let mut previous = self.tokens.last().map_or(0, |(token, _)| *token);
+    pub fn ownership_fractions(&self) -> Vec<f64> {
+        let mut fractions = vec![0.0; self.ingesters.len()];
+        let mut previous_token = self.tokens.last().map_or(0, |(token, _)| *token);
         for &(token, owner) in self.tokens.iter() {
-            let fraction = match token.wrapping_sub(previous) {
+            let fraction = match token.wrapping_sub(previous_token) {
                 0 if self.tokens.len() == 1 => 1.0,
                 key_count => f64::from(key_count) / 4_294_967_296.0,
             };
-            owned[owner as usize] += fraction;
-            previous = token;
+            fractions[owner as usize] += fraction;
+            previous_token = token;
         }
-        owned
+        fractions
     }
 
     /// The prefix that all ingester names share, such as `ingester-`. The discs omit it.
@@ -267,7 +267,7 @@ impl RingView {
 
     /// A text alternative for the diagram, as a list of sentences.
     pub fn descriptions(&self) -> Vec<String> {
-        let fractions = self.ownership();
+        let fractions = self.ownership_fractions();
         let describe = |(ingester, fraction): (&IngesterView, f64)| {
             let process_text = match ingester.process {
                 ProcessState::Up => "runs",
@@ -295,9 +295,9 @@ impl RingView {
             }
         }
         if let Some(stream) = &self.stream {
-            let replicas = stream.copies.iter().map(|(index, is_accepting)| {
+            let replicas = stream.copies.iter().map(|(index, is_available)| {
                 let name = &self.ingesters[*index as usize].name;
-                if *is_accepting { name.to_string() } else { format!("{name} (does not take it)") }
+                if *is_available { name.to_string() } else { format!("{name} (does not take it)") }
             });
             sentences.push(format!(
                 "Copies of {} go to {}.",

@@ -23,8 +23,8 @@ pub struct Beliefs {
     /// For each observer, whether it has a view, which requires a running process.
     has_view: Vec<bool>,
     true_states: Vec<Belief>,
-    /// Whether the true state is unknown, as in a real cluster, and the newest state that any observer knows
-    /// takes its place.
+    /// Whether the true state is unknown, as in a real cluster. The top row then shows the newest state that
+    /// any observer knows instead.
     pub only_newest: bool,
 }
 

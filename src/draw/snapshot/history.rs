@@ -92,13 +92,13 @@ impl Milestone {
 }
 
 impl Lane {
-    /// The start of each phase, oldest first. Before the first one, the node is `Waiting`.
+    /// Each phase with its start time, oldest first. Before the first one, the node is `Waiting`.
     pub fn phases(&self) -> &[(Instant, Phase)] {
         &self.phases
     }
 
     /// Records that the node is in `phase` from `at` on, unless it already is.
-    pub fn enter(&mut self, at: Instant, phase: Phase) {
+    pub fn enter_phase(&mut self, at: Instant, phase: Phase) {
         if self.phase_at(at) != phase {
             self.phases.push((at, phase));
         }
@@ -107,17 +107,17 @@ impl Lane {
     /// Returns the node to the phase that it had before the pause.
     pub fn resume(&mut self, at: Instant) {
         let phase_before_pause = self.phases.iter().rev().find(|(_, phase)| *phase != Phase::Paused);
-        self.enter(at, phase_before_pause.map_or(Phase::Up, |(_, phase)| *phase));
+        self.enter_phase(at, phase_before_pause.map_or(Phase::Up, |(_, phase)| *phase));
     }
 
     pub fn phase_at(&self, at: Instant) -> Phase {
-        let next_index = self.phases.partition_point(|(since, _)| *since <= at);
+        let next_index = self.phases.partition_point(|(started_at, _)| *started_at <= at);
         next_index.checked_sub(1).map_or(Phase::Waiting, |index| self.phases[index].1)
     }
 
     /// Whether the node has neither been ACTIVE nor failed up to `now`.
     pub fn is_starting(&self, now: Instant) -> bool {
-        let phases = self.phases.iter().take_while(|(since, _)| *since <= now);
+        let phases = self.phases.iter().take_while(|(started_at, _)| *started_at <= now);
         phases.map(|(_, phase)| *phase).all(|phase| phase <= Phase::Joining)
     }
 
@@ -135,7 +135,7 @@ impl Lane {
 
     /// Removes the phases that start later than `cutoff`.
     pub fn truncate(&mut self, cutoff: Instant) {
-        self.phases.retain(|(since, _)| *since <= cutoff);
+        self.phases.retain(|(started_at, _)| *started_at <= cutoff);
     }
 }
 
@@ -185,15 +185,15 @@ mod tests {
     fn a_lane_keeps_its_latest_phase_until_truncated() {
         let mut lane = Lane::default();
         let at = Instant::from_nanos;
-        lane.enter(at(5), Phase::Up);
-        lane.enter(at(7), Phase::Active);
-        lane.enter(at(8), Phase::Active);
+        lane.enter_phase(at(5), Phase::Up);
+        lane.enter_phase(at(7), Phase::Active);
+        lane.enter_phase(at(8), Phase::Active);
         assert_eq!(
             [4, 5, 6, 7, 9].map(|nanos| lane.phase_at(at(nanos))),
             [Phase::Waiting, Phase::Up, Phase::Up, Phase::Active, Phase::Active]
         );
         assert_eq!(lane.phases().len(), 2, "nothing new is no phase");
-        lane.enter(at(9), Phase::Paused);
+        lane.enter_phase(at(9), Phase::Paused);
         lane.resume(at(10));
         assert_eq!(lane.phase_at(at(10)), Phase::Active);
         lane.truncate(at(6));

@@ -33,7 +33,7 @@ pub struct Snapshot {
 
 impl Snapshot {
     /// The name of a node; `?` if the index is out of range.
-    pub fn name(&self, node: u32) -> &str {
+    pub fn node_name(&self, node: u32) -> &str {
         self.nodes.get(node as usize).map_or("?", |node| &node.name)
     }
 
@@ -50,6 +50,7 @@ pub struct Node {
     pub name: Arc<str>,
     /// The index in `Snapshot::zones`.
     pub zone: u16,
+    /// The index of the group of identically configured pods that the node belongs to.
     pub group: u32,
     /// The true state of the node's process.
     pub process: ProcessState,

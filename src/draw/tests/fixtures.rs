@@ -9,7 +9,7 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
 use crate::sim::MessageKind;
 
-const ACTIVE: Belief =
+const ACTIVE_BELIEF: Belief =
     Belief { ring: Some(DisplayedState::ACTIVE), age: 1, member: Some(MemberState::Alive) };
 
 /// A healthy cluster at 42 s in which all nodes agree.
@@ -36,10 +36,10 @@ pub(crate) fn healthy_cluster(node_count: u32, zone_count: u16) -> Snapshot {
         .map(|zone| Arc::from(format!("zone-{}", char::from(b'a' + zone as u8))));
     snapshot.zones = std::iter::once(Arc::from("")).chain(zone_names).collect();
     snapshot.beliefs.resize(node_count as usize, node_count as usize);
-    snapshot.beliefs.true_states_mut().fill(ACTIVE);
+    snapshot.beliefs.true_states_mut().fill(ACTIVE_BELIEF);
     for observer in 0..node_count {
         for (subject, belief) in (0..node_count).zip(snapshot.beliefs.row_mut(observer)) {
-            *belief = Belief { age: ((observer + subject * 3) % 5) as u8, ..ACTIVE };
+            *belief = Belief { age: ((observer + subject * 3) % 5) as u8, ..ACTIVE_BELIEF };
         }
     }
     snapshot
@@ -85,7 +85,7 @@ pub(crate) fn kill(snapshot: &mut Snapshot, node: u32) {
             continue;
         }
         snapshot.beliefs.row_mut(observer)[node as usize] = match observer % 4 {
-            0 => Belief { age: 7, member: Some(MemberState::Suspect), ..ACTIVE },
+            0 => Belief { age: 7, member: Some(MemberState::Suspect), ..ACTIVE_BELIEF },
             _ => true_state,
         };
     }
@@ -97,11 +97,11 @@ pub(crate) fn startup_history(node_count: u32, end: Instant) -> History {
     let mut history = History { explored: end, ..History::default() };
     for node in 0..node_count {
         let mut lane = Lane::default();
-        let start = 1_000 + u64::from(node) * 12_000 / u64::from(node_count);
-        lane.enter(at_millis(start), Phase::Up);
-        lane.enter(at_millis(start + 600), Phase::Pending);
-        lane.enter(at_millis(start + 1_200), Phase::Joining);
-        lane.enter(at_millis(start + 6_000), Phase::Active);
+        let start_millis = 1_000 + u64::from(node) * 12_000 / u64::from(node_count);
+        lane.enter_phase(at_millis(start_millis), Phase::Up);
+        lane.enter_phase(at_millis(start_millis + 600), Phase::Pending);
+        lane.enter_phase(at_millis(start_millis + 1_200), Phase::Joining);
+        lane.enter_phase(at_millis(start_millis + 6_000), Phase::Active);
         history.lanes.push(lane);
     }
     let mut add_milestone = |millis: u64, node: Option<u32>, is_fault: bool, text: &str| {
@@ -111,7 +111,7 @@ pub(crate) fn startup_history(node_count: u32, end: Instant) -> History {
     add_milestone(18_000, None, false, "all ACTIVE");
     if node_count > 1 {
         add_milestone(30_000, Some(1), true, "kill loki-1");
-        history.lanes[1].enter(at_millis(30_000), Phase::Down);
+        history.lanes[1].enter_phase(at_millis(30_000), Phase::Down);
         add_milestone(33_400, Some(1), false, "loki-1 suspected");
     }
     history

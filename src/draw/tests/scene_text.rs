@@ -11,8 +11,8 @@ use crate::draw::scene::{Image, Scene};
 fn to_text(scene: &Scene) -> String {
     let mut text = String::new();
     if let Some(image) = scene.current_image() {
-        let rows = image.texels.len() / image.columns;
-        let _ = writeln!(text, "image {:.0},{:.0} {}x{rows}", image.at.x, image.at.y, image.columns);
+        let row_count = image.texels.len() / image.columns;
+        let _ = writeln!(text, "image {:.0},{:.0} {}x{row_count}", image.at.x, image.at.y, image.columns);
         write_lines(&mut text, summarize_tints(image));
     }
     for layer in scene.layers() {
@@ -44,24 +44,25 @@ fn write_lines(text: &mut String, lines: impl Iterator<Item = String>) {
     }
 }
 
-/// For each colour, how many pixels have it, their bounds and their centre. The centre is precise enough to move when two cells swap their colours.
+/// For each colour, describes how many pixels have it, their bounds and their centroid. The centroid is
+/// printed precisely enough to change when two cells swap their colours.
 fn summarize_tints(image: &Image) -> impl Iterator<Item = String> {
-    let mut pixels = BTreeMap::<u8, (Vec<usize>, Vec<usize>)>::new();
+    let mut coordinates_by_tint = BTreeMap::<u8, (Vec<usize>, Vec<usize>)>::new();
     for (index, tint) in image.texels.iter().enumerate() {
-        let (xs, ys) = pixels.entry(*tint).or_default();
+        let (xs, ys) = coordinates_by_tint.entry(*tint).or_default();
         xs.push(index % image.columns);
         ys.push(index / image.columns);
     }
-    let extent = |values: &[usize]| {
+    let describe_extent = |values: &[usize]| {
         let (min, max) = (values.iter().min().unwrap(), values.iter().max().unwrap());
         format!("{min}..={max} around {:.4}", values.iter().sum::<usize>() as f64 / values.len() as f64)
     };
-    pixels.into_iter().map(move |(tint, (xs, ys))| {
+    coordinates_by_tint.into_iter().map(move |(tint, (xs, ys))| {
         let colour = image.tints[usize::from(tint)].0.map(|(role, opacity)| format!("{role:?} {opacity:.2}"));
-        format!("{}: {} pixels, x {}, y {}", colour.join(" + "), xs.len(), extent(&xs), extent(&ys))
+        format!("{}: {} pixels, x {}, y {}", colour.join(" + "), xs.len(), describe_extent(&xs), describe_extent(&ys))
     })
 }
 
-pub(crate) fn assert_scene(scene: &Scene, name: &str) {
+pub(crate) fn assert_scene_snapshot(scene: &Scene, name: &str) {
     assert_snapshot("scenes", name, &to_text(scene));
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::fixtures::{add_faults, add_messages, at_millis, healthy_cluster, kill, startup_history};
-use super::scene_text::assert_scene;
+use super::scene_text::assert_scene_snapshot;
 use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{BeliefCell, Hover, Interaction};
@@ -26,7 +26,7 @@ fn timeline_scene(history: &History, snapshot: &Snapshot, window: TimeWindow) ->
 }
 
 /// A cluster of three nodes, one of which has just died.
-fn three_nodes() -> Snapshot {
+fn three_node_cluster() -> Snapshot {
     let mut snapshot = healthy_cluster(3, 1);
     add_messages(&mut snapshot, 12);
     kill(&mut snapshot, 1);
@@ -34,7 +34,7 @@ fn three_nodes() -> Snapshot {
 }
 
 /// Thirty nodes in three zones with a variety of faults.
-fn thirty_nodes() -> Snapshot {
+fn thirty_node_cluster() -> Snapshot {
     let mut snapshot = healthy_cluster(30, 3);
     add_messages(&mut snapshot, 24);
     add_faults(&mut snapshot);
@@ -47,15 +47,15 @@ fn first_minute() -> TimeWindow {
 
 #[test]
 fn belief_matrix_with_3_nodes() {
-    assert_scene(&beliefs_scene(&three_nodes(), &Interaction::default()), "beliefs-3");
+    assert_scene_snapshot(&beliefs_scene(&three_node_cluster(), &Interaction::default()), "beliefs-3");
 }
 
 #[test]
 fn belief_matrix_with_30_nodes_and_faults() {
     let cell = BeliefCell { observer: Some(2), subject: 6 };
-    assert_scene(
+    assert_scene_snapshot(
         &beliefs_scene(
-            &thirty_nodes(),
+            &thirty_node_cluster(),
             &Interaction { hover: Some(Hover::Cell(cell)), ..Interaction::default() },
         ),
         "beliefs-30",
@@ -66,13 +66,13 @@ fn belief_matrix_with_30_nodes_and_faults() {
 fn belief_matrix_with_300_nodes() {
     let mut snapshot = healthy_cluster(300, 3);
     add_faults(&mut snapshot);
-    assert_scene(&beliefs_scene(&snapshot, &Interaction::default()), "beliefs-300");
+    assert_scene_snapshot(&beliefs_scene(&snapshot, &Interaction::default()), "beliefs-300");
 }
 
 #[test]
 fn timeline_with_3_nodes() {
-    assert_scene(
-        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), first_minute()),
+    assert_scene_snapshot(
+        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_node_cluster(), first_minute()),
         "timeline-3",
     );
 }
@@ -80,8 +80,8 @@ fn timeline_with_3_nodes() {
 #[test]
 fn zoomed_in_timeline_shows_messages() {
     let window = TimeWindow::new(at_millis(41_996), Duration::from_millis(8));
-    assert_scene(
-        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_nodes(), window),
+    assert_scene_snapshot(
+        &timeline_scene(&startup_history(3, at_millis(55_000)), &three_node_cluster(), window),
         "timeline-3-close",
     );
 }
@@ -92,28 +92,28 @@ fn a_lane_has_no_hover_past_the_end_of_the_history() {
     let interaction = Interaction::default();
     timeline.paint(
         &startup_history(3, at_millis(45_000)),
-        &three_nodes(),
+        &three_node_cluster(),
         first_minute(),
         &interaction,
         SIZE,
         &mut Scene::default(),
     );
-    let hit = |millis| timeline.hit_test(Point::new(timeline.x_of(at_millis(millis)), timeline.y_of(2)), 0.0);
-    assert!(matches!(hit(44_000), Some(Hover::Lane { node: 2, .. })), "{:?}", hit(44_000));
-    assert_eq!(hit(50_000), None);
+    let hit_test_at = |millis| timeline.hit_test(Point::new(timeline.x_of(at_millis(millis)), timeline.y_of(2)), 0.0);
+    assert!(matches!(hit_test_at(44_000), Some(Hover::Lane { node: 2, .. })), "{:?}", hit_test_at(44_000));
+    assert_eq!(hit_test_at(50_000), None);
 }
 
 #[test]
 fn timeline_with_30_nodes() {
-    assert_scene(
-        &timeline_scene(&startup_history(30, at_millis(42_000)), &thirty_nodes(), first_minute()),
+    assert_scene_snapshot(
+        &timeline_scene(&startup_history(30, at_millis(42_000)), &thirty_node_cluster(), first_minute()),
         "timeline-30",
     );
 }
 
 #[test]
 fn timeline_with_300_nodes() {
-    assert_scene(
+    assert_scene_snapshot(
         &timeline_scene(&startup_history(300, at_millis(42_000)), &healthy_cluster(300, 3), first_minute()),
         "timeline-300",
     );

@@ -32,7 +32,7 @@ impl TimelineDiagram {
             // At both ends of the axis, the text is moved inwards so that it stays on the canvas.
             let label_x =
                 x.clamp(area.left.min(x + half_width), (area.right + 4.0 - half_width).max(area.left));
-            let label = scene.label(
+            let label = scene.add_label(
                 Point::new(label_x, FLAGS_HEIGHT + 6.0),
                 Role::InkSoft,
                 Anchor::Middle,
@@ -50,12 +50,12 @@ impl TimelineDiagram {
         scene: &mut Scene,
     ) {
         let area = self.area;
-        let pole_layers = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
-        (pole_layers..pole_layers + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
-        let marker_layers = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
+        let first_pole_layer = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
+        (first_pole_layer..first_pole_layer + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
+        let first_marker_layer = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
         let circle_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
-        let mut rows = LabelRows { occupied: Default::default(), width: size.width };
-        self.paint_divergence(&mut rows, scene);
+        let mut label_rows = LabelRows { occupied: Default::default(), canvas_width: size.width };
+        self.paint_divergence(&mut label_rows, scene);
         let mut flags = self.visible_flags(history, interaction);
         // Faults, failing requests and commands get their labels first.
         flags.sort_by_key(|&(_, index)| {
@@ -76,15 +76,15 @@ impl TimelineDiagram {
             let pole_bottom = pole_node.map_or(area.bottom(), |node| self.y_of(node));
             let has_label =
                 is_hovered || !matches!(milestone.topic, MilestoneTopic::Ready | MilestoneTopic::Detail);
-            let row = if has_label { rows.reserve(x, &milestone.text) } else { None };
-            let row = row.or_else(|| {
+            let label_slot = if has_label { label_rows.reserve(x, &milestone.text) } else { None };
+            let label_slot = label_slot.or_else(|| {
                 is_hovered.then(|| (LABEL_ROW_YS[1], ellipsize(&milestone.text, MAX_LABEL_CHARS[0])))
             });
-            let (y, half_size) = row.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
+            let (y, half_size) = label_slot.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
             scene
-                .layer_at(pole_layers + layer_offset)
+                .layer_at(first_pole_layer + layer_offset)
                 .line(Point::new(x, y + half_size), Point::new(x, pole_bottom));
-            let layer = scene.layer_at(marker_layers + layer_offset);
+            let layer = scene.layer_at(first_marker_layer + layer_offset);
             if milestone.is_fault {
                 layer.outline([
                     Point::new(x, y - half_size - 1.0),
@@ -97,34 +97,34 @@ impl TimelineDiagram {
             if is_hovered {
                 scene.layer_at(circle_layer).disc(Point::new(x, y), 8.0);
             }
-            if let Some((_, text)) = row {
+            if let Some((_, text)) = label_slot {
                 let role = if milestone.is_fault { Role::Bad } else { Role::Ink };
-                let fits = x + 9.0 + label_width(&text) < size.width;
-                let (label_x, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-                let label = scene.label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
+                let fits_on_right = x + 9.0 + label_width(&text) < size.width;
+                let (label_x, anchor) = if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
+                let label = scene.add_label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
                 (label.size, label.strong, label.halo) = (11.5, is_hovered, true);
             }
         }
         self.flags = flags;
         for (at, text) in self.coming.iter().filter(|(at, _)| area.window.contains(*at)) {
             let x = area.x_of(*at);
-            let Some((y, text)) = rows.reserve(x, text) else { continue };
-            scene.layer_at(pole_layers).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
+            let Some((y, text)) = label_rows.reserve(x, text) else { continue };
+            scene.layer_at(first_pole_layer).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
             scene.layer_at(circle_layer).disc(Point::new(x, y), 3.5);
             let label =
-                scene.label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
+                scene.add_label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
             (label.size, label.halo) = (11.5, true);
         }
     }
 
-    /// The x coordinate and milestone index of each flag in the window, by time. Of flags that are close
-    /// together only the first is kept, unless the others are important or hovered.
+    /// The x coordinate and milestone index of each flag in the window, sorted by time. If flags are close
+    /// together, only the first is kept, along with any that are important or hovered.
     fn visible_flags(&self, history: &History, interaction: &Interaction) -> Vec<(f64, usize)> {
         let window = self.area.window;
-        let first = history.milestones.partition_point(|milestone| milestone.at < window.from);
+        let first_index = history.milestones.partition_point(|milestone| milestone.at < window.from);
         let mut last_x = f64::MIN;
         let mut flags = Vec::new();
-        for (index, milestone) in history.milestones.iter().enumerate().skip(first) {
+        for (index, milestone) in history.milestones.iter().enumerate().skip(first_index) {
             if milestone.at > window.to {
                 break;
             }
@@ -140,20 +140,20 @@ impl TimelineDiagram {
     }
 
     /// Marks the time at which this run diverges from the run that it is compared with.
-    fn paint_divergence(&self, rows: &mut LabelRows, scene: &mut Scene) {
+    fn paint_divergence(&self, label_rows: &mut LabelRows, scene: &mut Scene) {
         const LABEL: &str = "the two runs part";
 
         let area = &self.area;
         let Some(at) = self.parts_at.filter(|at| area.window.contains(*at)) else { return };
         let x = area.x_of(at);
-        let y = rows.reserve(x, LABEL).map_or(LABEL_ROW_YS[0], |(y, _)| y);
-        scene.layer(Role::Ink, Style::Dashed(2.0)).line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
-        let fork_layer = scene.layer(Role::Ink, Style::Stroke(2.0));
+        let y = label_rows.reserve(x, LABEL).map_or(LABEL_ROW_YS[0], |(y, _)| y);
+        scene.add_layer(Role::Ink, Style::Dashed(2.0)).line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
+        let fork_layer = scene.add_layer(Role::Ink, Style::Stroke(2.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));
-        let fits = x + 9.0 + label_width(LABEL) < rows.width;
-        let (label_x, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-        let label = scene.label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));
+        let fits_on_right = x + 9.0 + label_width(LABEL) < label_rows.canvas_width;
+        let (label_x, anchor) = if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
+        let label = scene.add_label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));
         (label.size, label.strong, label.halo) = (11.5, true, true);
     }
 }
@@ -161,7 +161,7 @@ impl TimelineDiagram {
 /// The occupied x ranges in each row of flag labels.
 struct LabelRows {
     occupied: [Vec<(f64, f64)>; LABEL_ROW_YS.len()],
-    width: f64,
+    canvas_width: f64,
 }
 
 impl LabelRows {
@@ -172,7 +172,7 @@ impl LabelRows {
             let (from, to) = (x - 7.0, x + 18.0 + label_width(&text));
             let is_free =
                 |ranges: &Vec<(f64, f64)>| ranges.iter().all(|(start, end)| to <= *start || from >= *end);
-            let row = self.occupied.iter().position(is_free).filter(|_| to - 9.0 < self.width)?;
+            let row = self.occupied.iter().position(is_free).filter(|_| to - 9.0 < self.canvas_width)?;
             self.occupied[row].push((from, to));
             Some((LABEL_ROW_YS[row], text))
         })

@@ -19,8 +19,8 @@ const HATCH_SPACING: f64 = 6.0;
 /// `first_layer`.
 struct PhaseLayers {
     first_layer: usize,
-    /// Whether lanes are tall enough for patterns.
-    is_tall: bool,
+    /// Whether lanes are tall enough to show a phase's pattern as well as its colour.
+    shows_patterns: bool,
 }
 
 impl PhaseLayers {
@@ -34,8 +34,8 @@ impl PhaseLayers {
     const DOWN: usize = 7;
     const UNHEALTHY: usize = 8;
 
-    fn new(scene: &mut Scene, height: f64) -> Self {
-        let is_tall = height >= MIN_PATTERN_HEIGHT;
+    fn new(scene: &mut Scene, bar_height: f64) -> Self {
+        let shows_patterns = bar_height >= MIN_PATTERN_HEIGHT;
         let first_layer =
             scene.add_layers([Role::LineStrong, Role::LineStrong, Role::Warn].into_iter(), Style::Fill);
         scene.add_layers([Role::Warn].into_iter(), Style::Stroke(1.5));
@@ -44,11 +44,11 @@ impl PhaseLayers {
         scene.add_layers([Role::LineStrong].into_iter(), Style::Dotted(1.5));
         scene.add_layers([Role::Bad].into_iter(), Style::Stroke(1.5));
         scene.add_layers([Role::Bad].into_iter(), Style::Fill);
-        scene.layer_at(first_layer + Self::UNHEALTHY).with_opacity(if is_tall { 0.35 } else { 0.9 });
+        scene.layer_at(first_layer + Self::UNHEALTHY).with_opacity(if shows_patterns { 0.35 } else { 0.9 });
         scene.layer_at(first_layer + Self::ACTIVE).with_opacity(0.8);
-        scene.layer_at(first_layer + Self::TRANSITION_FILL).with_opacity(if is_tall { 0.25 } else { 0.9 });
+        scene.layer_at(first_layer + Self::TRANSITION_FILL).with_opacity(if shows_patterns { 0.25 } else { 0.9 });
         scene.layer_at(first_layer + Self::UP).with_opacity(0.6);
-        Self { first_layer, is_tall }
+        Self { first_layer, shows_patterns }
     }
 
     /// Draws a phase from `left` to `right`.
@@ -63,43 +63,43 @@ impl PhaseLayers {
         let middle = top + height / 2.0;
         let width = right - left;
         let top_left = Point::new(left, top);
-        let bar = |fraction: f64| (Point::new(left, middle - height * fraction / 2.0), height * fraction);
+        let centered_bar = |fraction: f64| (Point::new(left, middle - height * fraction / 2.0), height * fraction);
         match phase {
-            Phase::Waiting if self.is_tall => {
+            Phase::Waiting if self.shows_patterns => {
                 let layer = scene.layer_at(self.first_layer + Self::WAITING);
                 layer.line(Point::new(left, middle), Point::new(right, middle));
             }
             Phase::Waiting => {}
             Phase::Up => {
-                let (top_left, height) = bar(if self.is_tall { 0.3 } else { 1.0 });
+                let (top_left, height) = centered_bar(if self.shows_patterns { 0.3 } else { 1.0 });
                 scene.layer_at(self.first_layer + Self::UP).rect(top_left, width, height);
             }
             Phase::Active => {
                 let layer = match colour {
-                    Some(role) => scene.layer(role, Style::Fill),
+                    Some(role) => scene.add_layer(role, Style::Fill),
                     None => scene.layer_at(self.first_layer + Self::ACTIVE),
                 };
                 layer.rect(top_left, width, height);
             }
-            Phase::Pending | Phase::Joining | Phase::Leaving if !self.is_tall => {
+            Phase::Pending | Phase::Joining | Phase::Leaving if !self.shows_patterns => {
                 scene.layer_at(self.first_layer + Self::TRANSITION_FILL).rect(top_left, width, height);
             }
             Phase::Pending => self.draw_outline(scene, left, right, top, height),
             Phase::Joining | Phase::Leaving => {
                 scene.layer_at(self.first_layer + Self::TRANSITION_FILL).rect(top_left, width, height);
                 self.draw_outline(scene, left, right, top, height);
-                let end = Point::new(right, top + height);
+                let bottom_right = Point::new(right, top + height);
                 let is_descending = phase == Phase::Leaving;
                 scene.layer_at(self.first_layer + Self::HATCHED).hatch(
                     top_left,
-                    end,
+                    bottom_right,
                     HATCH_SPACING,
                     is_descending,
                 );
             }
             Phase::Unhealthy => {
                 scene.layer_at(self.first_layer + Self::UNHEALTHY).rect(top_left, width, height);
-                if self.is_tall {
+                if self.shows_patterns {
                     // Add crosses, so that the phase doesn't depend on colour alone.
                     let (half_size, cross_layer) = ((height * 0.22).min(4.0), self.first_layer + Self::DOWN);
                     let cross_count = ((width / (HATCH_SPACING * 2.5)) as u32).min(400);
@@ -109,9 +109,9 @@ impl PhaseLayers {
                     }
                 }
             }
-            Phase::Paused if self.is_tall => {
-                for y in [0.22, 0.62] {
-                    let top_left = Point::new(left, top + height * y);
+            Phase::Paused if self.shows_patterns => {
+                for y_fraction in [0.22, 0.62] {
+                    let top_left = Point::new(left, top + height * y_fraction);
                     scene.layer_at(self.first_layer + Self::PAUSED).rect(top_left, width, height * 0.16);
                 }
             }
@@ -119,7 +119,7 @@ impl PhaseLayers {
             Phase::Down => {
                 let layer = scene.layer_at(self.first_layer + Self::DOWN);
                 layer.line(Point::new(left, middle), Point::new(right, middle));
-                if self.is_tall {
+                if self.shows_patterns {
                     let half_size = (height * 0.3).min(5.0);
                     let cross_x = left + half_size + 2.0;
                     if cross_x + half_size <= right {
@@ -147,36 +147,36 @@ impl TimelineDiagram {
         let (inset, height) = (gap / 2.0, (area.lane_height - gap).max(1.0));
         let highlighted = [interaction.node, interaction.hovered_node()];
         for node in highlighted.into_iter().flatten().filter(|node| self.lane_nodes.contains(node)) {
-            let background = scene.layer(Role::Accent, Style::Fill);
-            let top = Point::new(0.0, area.y_of(self.lane_of(node)));
-            background.with_opacity(0.14).rect(top, area.right, area.lane_height.max(2.0));
+            let background = scene.add_layer(Role::Accent, Style::Fill);
+            let top_left = Point::new(0.0, area.lane_top(self.lane_of(node)));
+            background.with_opacity(0.14).rect(top_left, area.right, area.lane_height.max(2.0));
         }
         let layers = PhaseLayers::new(scene, height);
         let end_time = history.explored.min(area.window.to);
         // Nodes without their own lane share one, which shows the node whose phase changed last.
         let laneless_nodes = (0..self.node_count).filter(|node| self.lane_nodes.binary_search(node).is_err());
-        let last = laneless_nodes
-            .max_by_key(|node| history.lanes[*node as usize].phases().last().map(|last| last.0));
-        for (node, row) in self.lane_nodes.iter().copied().chain(last).zip(0..) {
+        let shared_lane_node = laneless_nodes
+            .max_by_key(|node| history.lanes[*node as usize].phases().last().map(|latest_phase| latest_phase.0));
+        for (node, row) in self.lane_nodes.iter().copied().chain(shared_lane_node).zip(0..) {
             let lane = &history.lanes[node as usize];
             // The shared lane gets no owner colour.
             let node_colour = self.colours.get(node as usize).copied().flatten();
             let colour = node_colour.filter(|_| self.lane_nodes.binary_search(&node).is_ok());
-            let top = area.y_of(row) + inset;
+            let top = area.lane_top(row) + inset;
             let phases = lane.phases();
-            let started_count = phases.partition_point(|(since, _)| *since <= area.window.from);
-            let mut since = area.window.from;
+            let started_count = phases.partition_point(|(phase_start, _)| *phase_start <= area.window.from);
+            let mut phase_start = area.window.from;
             let mut phase = started_count.checked_sub(1).map_or(Phase::Waiting, |index| phases[index].1);
             let clamped_x = |at: Instant| area.x_of(at.min(end_time));
-            for &(at, next) in &phases[started_count..] {
+            for &(at, next_phase) in &phases[started_count..] {
                 if at >= end_time {
                     break;
                 }
-                layers.draw(scene, colour, phase, (area.x_of(since), clamped_x(at)), (top, height));
-                (since, phase) = (at, next);
+                layers.draw(scene, colour, phase, (area.x_of(phase_start), clamped_x(at)), (top, height));
+                (phase_start, phase) = (at, next_phase);
             }
-            if end_time > since {
-                layers.draw(scene, colour, phase, (area.x_of(since), clamped_x(end_time)), (top, height));
+            if end_time > phase_start {
+                layers.draw(scene, colour, phase, (area.x_of(phase_start), clamped_x(end_time)), (top, height));
             }
         }
     }
@@ -193,13 +193,13 @@ impl TimelineDiagram {
             return;
         }
         let roles = MessageKind::ALL.map(message_role);
-        let line_layers = scene.add_layers(roles.into_iter(), Style::Stroke(1.25));
+        let first_line_layer = scene.add_layers(roles.into_iter(), Style::Stroke(1.25));
         let push_pull_layer =
             scene.add_layers([message_role(MessageKind::PushPull)].into_iter(), Style::Stroke(2.5));
         let lost_layer = scene.add_layers([Role::Bad].into_iter(), Style::Dashed(1.25));
         let cross_layer = scene.add_layers([Role::Bad].into_iter(), Style::Stroke(1.75));
-        let dot_layers = scene.add_layers(roles.into_iter(), Style::Fill);
-        let is_busy = snapshot.messages.len() > 600;
+        let first_dot_layer = scene.add_layers(roles.into_iter(), Style::Fill);
+        let has_many_messages = snapshot.messages.len() > 600;
         for message in &snapshot.messages {
             if [message.from, message.to].iter().any(|node| self.lane_nodes.binary_search(node).is_err()) {
                 continue;
@@ -215,11 +215,11 @@ impl TimelineDiagram {
                 let layer = if message.kind == MessageKind::PushPull {
                     push_pull_layer
                 } else {
-                    line_layers + layer_offset
+                    first_line_layer + layer_offset
                 };
                 scene.layer_at(layer).line(from, to);
-                if !is_busy {
-                    scene.layer_at(dot_layers + layer_offset).disc(to, 2.25);
+                if !has_many_messages {
+                    scene.layer_at(first_dot_layer + layer_offset).disc(to, 2.25);
                 }
                 to
             } else {
@@ -231,8 +231,8 @@ impl TimelineDiagram {
             };
             self.message_lines.push((from, to, message.id));
             if interaction.highlights_message(message.id) {
-                scene.layer(Role::Ink, Style::Stroke(2.5)).line(from, to);
-                scene.layer(Role::Ink, Style::Fill).disc(to, 3.5);
+                scene.add_layer(Role::Ink, Style::Stroke(2.5)).line(from, to);
+                scene.add_layer(Role::Ink, Style::Fill).disc(to, 3.5);
             }
         }
     }

@@ -24,8 +24,8 @@ const FLAGS_HEIGHT: f64 = 36.0;
 /// The height of the time axis, which is below the flags.
 const AXIS_HEIGHT: f64 = 18.0;
 const MAX_LANE_HEIGHT: f64 = 30.0;
-/// Lanes of at least this height have room for names. If not all lanes fit, the nodes that have had no
-/// problems share one lane.
+/// Lanes of at least this height have room for names. If not all lanes fit at this height, the nodes that
+/// have had no problems share one lane.
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
 const MARGIN: f64 = 6.0;
 
@@ -38,7 +38,7 @@ pub struct TimelineDiagram {
     pub parts_at: Option<Instant>,
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
-    names: NodeLabels,
+    node_labels: NodeLabels,
     /// The nodes that have a lane of their own, in order; the others share the last lane.
     lane_nodes: Vec<u32>,
     /// Each node's colour in the ring diagram; empty if there are more ingesters than colours.
@@ -47,9 +47,9 @@ pub struct TimelineDiagram {
     /// The latest time that has been simulated. Lanes are blank beyond it.
     simulated_until: Instant,
     area: LaneArea,
-    /// The flags that were painted last: x coordinate and index in the history's milestones.
+    /// The flags of the last `paint` call: x coordinate and index in the history's milestones.
     flags: Vec<(f64, usize)>,
-    /// The messages that were painted last: both ends and the ID.
+    /// The message lines of the last `paint` call: both ends and the message's ID.
     message_lines: Vec<(Point, Point, u64)>,
 }
 
@@ -87,24 +87,24 @@ impl TimelineDiagram {
         scene: &mut Scene,
     ) {
         scene.clear();
-        self.names.refresh(snapshot);
+        self.node_labels.refresh(snapshot);
         self.flags.clear();
         self.message_lines.clear();
         self.node_count = snapshot.nodes.len().min(history.lanes.len()) as u32;
         self.simulated_until = history.explored.max(snapshot.now);
         self.assign_lanes(history, interaction.node, size);
         self.assign_colours(history);
-        let lanes = self.lane_nodes.len() as u32 + u32::from(self.nodes_in_shared_lane() > 0);
-        let shared_label_len = if self.nodes_in_shared_lane() > 0 { "300 others".len() } else { 0 };
-        self.area = LaneArea::fit(lanes, self.names.max_len().max(shared_label_len), window, size);
+        let lane_count = self.lane_nodes.len() as u32 + u32::from(self.shared_lane_node_count() > 0);
+        let shared_label_len = if self.shared_lane_node_count() > 0 { "300 others".len() } else { 0 };
+        self.area = LaneArea::fit(lane_count, self.node_labels.max_len().max(shared_label_len), window, size);
         self.paint_axis(scene);
         if self.node_count == 0 {
-            scene.label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
+            scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
         }
         self.paint_lanes(history, interaction, scene);
         self.paint_messages(snapshot, interaction, scene);
         self.paint_flags(history, interaction, size, scene);
-        self.paint_future(history, snapshot, scene);
+        self.dim_after_cursor(history, snapshot, scene);
         self.paint_names(interaction, scene);
         self.paint_cursor(snapshot, size, scene);
     }
@@ -153,17 +153,17 @@ impl TimelineDiagram {
 
     /// The y coordinate of the middle of a node's lane.
     pub fn y_of(&self, node: u32) -> f64 {
-        self.area.y_of(self.lane_of(node)) + self.area.lane_height / 2.0
+        self.area.lane_top(self.lane_of(node)) + self.area.lane_height / 2.0
     }
 
     /// Decides which nodes get a lane of their own. If there isn't room for all, ingesters and nodes with
     /// problems are preferred.
     fn assign_lanes(&mut self, history: &History, selected: Option<u32>, size: Size) {
-        let available = size.height - FLAGS_HEIGHT - AXIS_HEIGHT - MARGIN;
+        let available_height = size.height - FLAGS_HEIGHT - AXIS_HEIGHT - MARGIN;
         self.lane_nodes.clear();
         self.lane_nodes.extend(0..self.node_count);
-        let height = |lanes: usize| available / lanes.max(1) as f64;
-        if height(self.lane_nodes.len()) >= MIN_LABELLED_HEIGHT {
+        let lane_height_for = |lane_count: usize| available_height / lane_count.max(1) as f64;
+        if lane_height_for(self.lane_nodes.len()) >= MIN_LABELLED_HEIGHT {
             return;
         }
         // Readable names matter more than separate lanes for processes that aren't ingesters.
@@ -172,11 +172,11 @@ impl TimelineDiagram {
             selected == Some(*node) || lane.has_been_in_ring() || lane.has_had_problem()
         };
         let relevant_count = self.lane_nodes.iter().filter(|node| is_relevant(node)).count();
-        if relevant_count > 0 && height(relevant_count + 1) >= MIN_LABELLED_HEIGHT {
+        if relevant_count > 0 && lane_height_for(relevant_count + 1) >= MIN_LABELLED_HEIGHT {
             self.lane_nodes.retain(is_relevant);
             return;
         }
-        let max_lanes = ((available / MIN_LABELLED_HEIGHT) as usize).saturating_sub(1);
+        let max_lanes = ((available_height / MIN_LABELLED_HEIGHT) as usize).saturating_sub(1);
         self.lane_nodes
             .retain(|&node| selected == Some(node) || history.lanes[node as usize].has_had_problem());
         self.lane_nodes.truncate(max_lanes);
@@ -184,8 +184,8 @@ impl TimelineDiagram {
 
     /// Gives the ingesters the colours that they have in the ring diagram.
     fn assign_colours(&mut self, history: &History) {
-        let mut next_indices = 0..;
-        let next_colour = |lane: &Lane| lane.has_been_in_ring().then(|| next_indices.next()).flatten();
+        let mut unused_indices = 0..;
+        let next_colour = |lane: &Lane| lane.has_been_in_ring().then(|| unused_indices.next()).flatten();
         let colour_indices = if self.owners.is_empty() {
             history.lanes.iter().map(next_colour).collect()
         } else {
@@ -197,8 +197,7 @@ impl TimelineDiagram {
         }
     }
 
-    /// How many nodes share the last lane.
-    fn nodes_in_shared_lane(&self) -> u32 {
+    fn shared_lane_node_count(&self) -> u32 {
         self.node_count - self.lane_nodes.len() as u32
     }
 
@@ -209,38 +208,39 @@ impl TimelineDiagram {
     fn paint_names(&self, interaction: &Interaction, scene: &mut Scene) {
         let area = &self.area;
         let noun = if self.lane_nodes.is_empty() { "node" } else { "other" };
-        let others = (self.nodes_in_shared_lane() > 0)
-            .then(|| (None, plural(u64::from(self.nodes_in_shared_lane()), noun)));
-        let named = self.lane_nodes.iter().map(|&node| (Some(node), self.names.get(node).to_owned()));
-        for ((node, name), lane) in named.chain(others).zip(0..) {
+        let shared_lane_label = (self.shared_lane_node_count() > 0)
+            .then(|| (None, plural(u64::from(self.shared_lane_node_count()), noun)));
+        let own_lane_labels = self.lane_nodes.iter().map(|&node| (Some(node), self.node_labels.get(node).to_owned()));
+        for ((node, name), lane) in own_lane_labels.chain(shared_lane_label).zip(0..) {
             let is_highlighted = node.is_some_and(|node| interaction.highlights_node(node));
             if area.lane_height < MIN_LABELLED_HEIGHT && !is_highlighted {
                 continue;
             }
-            let y = area.y_of(lane) + area.lane_height / 2.0;
+            let y = area.lane_top(lane) + area.lane_height / 2.0;
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
-            let fits = text_width <= area.left - 8.0;
-            let (x, anchor) = if fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
-            let label = scene.label(Point::new(x, y), Role::Ink, anchor, format_args!("{name}"));
-            (label.strong, label.halo) = (is_highlighted, !fits || area.lane_height < MIN_LABELLED_HEIGHT);
+            let name_fits = text_width <= area.left - 8.0;
+            let (x, anchor) = if name_fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
+            let label = scene.add_label(Point::new(x, y), Role::Ink, anchor, format_args!("{name}"));
+            (label.strong, label.halo) = (is_highlighted, !name_fits || area.lane_height < MIN_LABELLED_HEIGHT);
         }
     }
 
-    /// Dims the part after the cursor that has already been simulated, and marks where it ends.
-    fn paint_future(&self, history: &History, snapshot: &Snapshot, scene: &mut Scene) {
+    /// Dims the part of the timeline that is after the cursor but has already been simulated, and marks the
+    /// end of that part.
+    fn dim_after_cursor(&self, history: &History, snapshot: &Snapshot, scene: &mut Scene) {
         let area = &self.area;
-        let clamp = |at: Instant| area.x_of(at).clamp(area.left, area.right);
-        let (now, end) = (clamp(snapshot.now), clamp(history.explored.max(snapshot.now)));
+        let clamped_x = |at: Instant| area.x_of(at).clamp(area.left, area.right);
+        let (now_x, end_x) = (clamped_x(snapshot.now), clamped_x(history.explored.max(snapshot.now)));
         let bottom = area.bottom();
-        if end > now {
-            let overlay = scene.layer(Role::Surface, Style::Fill);
+        if end_x > now_x {
+            let overlay = scene.add_layer(Role::Surface, Style::Fill);
             overlay.with_opacity(0.62).rect(
-                Point::new(now, area.top - 1.0),
-                end - now,
+                Point::new(now_x, area.top - 1.0),
+                end_x - now_x,
                 bottom - area.top + 2.0,
             );
-            let edge = scene.layer(Role::LineStrong, Style::Dotted(1.0));
-            edge.line(Point::new(end, area.top), Point::new(end, bottom));
+            let edge = scene.add_layer(Role::LineStrong, Style::Dotted(1.0));
+            edge.line(Point::new(end_x, area.top), Point::new(end_x, bottom));
         }
     }
 
@@ -252,11 +252,11 @@ impl TimelineDiagram {
         let x = area.x_of(snapshot.now);
         let top = FLAGS_HEIGHT + AXIS_HEIGHT;
         scene
-            .layer(Role::Surface, Style::Stroke(4.0))
+            .add_layer(Role::Surface, Style::Stroke(4.0))
             .line(Point::new(x, top), Point::new(x, area.bottom().min(size.height)));
-        let line = scene.layer(Role::Accent, Style::Stroke(2.0));
-        line.line(Point::new(x, top - 4.0), Point::new(x, area.bottom().min(size.height)));
-        let handle = scene.layer(Role::Accent, Style::Fill);
+        let cursor_layer = scene.add_layer(Role::Accent, Style::Stroke(2.0));
+        cursor_layer.line(Point::new(x, top - 4.0), Point::new(x, area.bottom().min(size.height)));
+        let handle = scene.add_layer(Role::Accent, Style::Fill);
         handle.outline([
             Point::new(x - 6.0, top - 9.0),
             Point::new(x + 6.0, top - 9.0),
@@ -268,18 +268,18 @@ impl TimelineDiagram {
 }
 
 impl LaneArea {
-    fn fit(lanes: u32, max_name_len: usize, window: TimeWindow, size: Size) -> Self {
+    fn fit(lane_count: u32, max_name_len: usize, window: TimeWindow, size: Size) -> Self {
         let top = FLAGS_HEIGHT + AXIS_HEIGHT;
-        let available = (size.height - top - MARGIN).max(1.0);
-        let height = (available / f64::from(lanes.max(1))).min(MAX_LANE_HEIGHT);
+        let available_height = (size.height - top - MARGIN).max(1.0);
+        let lane_height = (available_height / f64::from(lane_count.max(1))).min(MAX_LANE_HEIGHT);
         let names_width = max_name_len as f64 * CHAR_WIDTH + 16.0;
-        let left = if height >= MIN_LABELLED_HEIGHT {
+        let left = if lane_height >= MIN_LABELLED_HEIGHT {
             names_width.min(size.width * 0.3)
         } else {
             names_width.min(size.width * 0.14)
         };
         let right = (size.width - MARGIN).max(left + 1.0);
-        Self { window, left, right, top, lane_height: height, lane_count: lanes }
+        Self { window, left, right, top, lane_height: lane_height, lane_count: lane_count }
     }
 
     fn x_of(&self, at: Instant) -> f64 {
@@ -287,13 +287,13 @@ impl LaneArea {
         self.left + elapsed / self.window.length_nanos() * (self.right - self.left)
     }
 
-    /// A lane's upper edge.
-    fn y_of(&self, lane: u32) -> f64 {
+    /// The y coordinate of a lane's upper edge.
+    fn lane_top(&self, lane: u32) -> f64 {
         self.top + self.lane_height * f64::from(lane)
     }
 
     fn bottom(&self) -> f64 {
-        self.y_of(self.lane_count)
+        self.lane_top(self.lane_count)
     }
 
     fn lane_at(&self, y: f64) -> Option<usize> {
@@ -315,7 +315,7 @@ fn distance_to_segment(point: Point, from: Point, to: Point) -> f64 {
 }
 
 /// Describes the timeline in a sentence or two, for screen readers.
-pub fn summary(history: &History, snapshot: &Snapshot) -> String {
+pub fn describe_timeline(history: &History, snapshot: &Snapshot) -> String {
     let mut counts = [0_u64; Phase::ALL.len()];
     for lane in &history.lanes {
         counts[lane.phase_at(snapshot.now) as usize] += 1;
@@ -326,10 +326,10 @@ pub fn summary(history: &History, snapshot: &Snapshot) -> String {
         .map(|phase| format!("{} {}", text::format_count(counts[phase as usize]), phase.name()))
         .collect();
     let now = snapshot.now.format_stopwatch(3);
-    let faults = history.milestones.iter().filter(|milestone| milestone.is_fault).count() as u64;
-    let lanes = plural(history.lanes.len() as u64, "node");
+    let fault_count = history.milestones.iter().filter(|milestone| milestone.is_fault).count() as u64;
+    let nodes_text = plural(history.lanes.len() as u64, "node");
     let breakdown = if parts.is_empty() { String::new() } else { format!(": {}", parts.join(", ")) };
-    format!("{lanes} at {now}{breakdown}. {} so far.", plural(faults, "fault"))
+    format!("{nodes_text} at {now}{breakdown}. {} so far.", plural(fault_count, "fault"))
 }
 
 #[doc(hidden)]

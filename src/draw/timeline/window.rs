@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use crate::base::time::Instant;
 
-/// One microsecond.
+/// The minimum length of a window: one microsecond.
 const MIN_LENGTH_NANOS: u64 = 1_000;
-/// 100 days.
+/// The maximum length of a window: 100 days.
 const MAX_LENGTH_NANOS: u64 = 100 * 86_400 * NANOS_PER_SECOND;
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
@@ -79,18 +79,18 @@ impl TimeWindow {
 /// window.
 fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
     let min_step = window.length_nanos() / max_ticks.max(1.0);
-    let mut decade = 1_u64;
-    while decade < NANOS_PER_SECOND {
+    let mut power_of_ten = 1_u64;
+    while power_of_ten < NANOS_PER_SECOND {
         for multiple in [1, 2, 5] {
-            if (decade * multiple) as f64 >= min_step {
-                return decade * multiple;
+            if (power_of_ten * multiple) as f64 >= min_step {
+                return power_of_ten * multiple;
             }
         }
-        decade *= 10;
+        power_of_ten *= 10;
     }
-    let seconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
+    let step_seconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
     let round_step =
-        seconds.into_iter().map(|seconds| seconds * NANOS_PER_SECOND).find(|&step| step as f64 >= min_step);
+        step_seconds.into_iter().map(|seconds| seconds * NANOS_PER_SECOND).find(|&step| step as f64 >= min_step);
     round_step.unwrap_or_else(|| {
         (min_step / (86_400 * NANOS_PER_SECOND) as f64).ceil() as u64 * 86_400 * NANOS_PER_SECOND
     })
@@ -108,8 +108,8 @@ fn format_tick(at: Instant, step: u64) -> String {
             _ => format!("+{}ns", sub_milli_nanos),
         };
     }
-    let digits = if step >= NANOS_PER_SECOND { 0 } else { 9 - step.ilog10() as usize };
-    at.format_stopwatch(digits)
+    let decimals = if step >= NANOS_PER_SECOND { 0 } else { 9 - step.ilog10() as usize };
+    at.format_stopwatch(decimals)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ pub struct DescView<'a>(ViewSource<'a>);
 enum ViewSource<'a> {
     Desc(&'a Desc),
     /// A node's copy, which is only assembled into a `Desc` for callers that read all of it.
-    Value(&'a StoredRing),
+    Stored(&'a StoredRing),
 }
 
 /// The change that one compare-and-swap wants to make.
@@ -46,14 +46,14 @@ impl<'a> DescView<'a> {
     }
 
     /// A view of a node's copy of the ring.
-    pub fn from_value(value: &'a StoredRing) -> Self {
-        Self(ViewSource::Value(value))
+    pub fn from_stored_ring(stored_ring: &'a StoredRing) -> Self {
+        Self(ViewSource::Stored(stored_ring))
     }
 
     fn desc(self) -> &'a Desc {
         match self.0 {
             ViewSource::Desc(desc) => desc,
-            ViewSource::Value(value) => value.desc(),
+            ViewSource::Stored(stored_ring) => stored_ring.desc(),
         }
     }
 
@@ -63,10 +63,10 @@ impl<'a> DescView<'a> {
 
     /// A clone of the instance with this ID. Cheaper than [`Self::get`] after heartbeats have arrived,
     /// because the ring isn't assembled.
-    pub fn entry(self, id: &str) -> Option<InstanceDesc> {
+    pub fn get_cloned(self, id: &str) -> Option<InstanceDesc> {
         let entry = match self.0 {
             ViewSource::Desc(desc) => desc.ingesters.get(id).cloned(),
-            ViewSource::Value(value) => value.entry(id),
+            ViewSource::Stored(stored_ring) => stored_ring.entry(id),
         };
         entry.filter(|entry| entry.state != InstanceState::Left)
     }
@@ -75,27 +75,28 @@ impl<'a> DescView<'a> {
     pub(crate) fn get_ignoring_heartbeat(self, id: &str) -> Option<&'a InstanceDesc> {
         let entry = match self.0 {
             ViewSource::Desc(desc) => desc.ingesters.get(id),
-            ViewSource::Value(value) => value.entry_ignoring_heartbeat(id),
+            ViewSource::Stored(stored_ring) => stored_ring.entry_ignoring_heartbeat(id),
         };
         entry.filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// All instances in ID order, each with its current heartbeat in Unix seconds. This is cheap because the
-    /// entries' own `timestamp` may be out of date.
-    pub fn heartbeats(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc, i64)> + Clone {
-        let (desc_entries, value) = match self.0 {
+    /// All instances in ID order, each with its current heartbeat in Unix seconds. Use that heartbeat,
+    /// because an entry's own `timestamp` may be out of date. In return, the ring doesn't have to be
+    /// assembled, which makes this cheap.
+    pub fn iter_with_heartbeats(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc, i64)> + Clone {
+        let (desc_entries, stored_ring) = match self.0 {
             ViewSource::Desc(desc) => (desc.ingesters.as_slice(), None),
-            ViewSource::Value(value) => (&[][..], Some(value)),
+            ViewSource::Stored(stored_ring) => (&[][..], Some(stored_ring)),
         };
         let desc_entries = desc_entries.iter().map(|(id, entry)| (id, entry, entry.timestamp));
-        let entries = desc_entries.chain(value.into_iter().flat_map(StoredRing::entries));
+        let entries = desc_entries.chain(stored_ring.into_iter().flat_map(StoredRing::entries_with_heartbeats));
         entries.filter(|(_, entry, _)| entry.state != InstanceState::Left)
     }
 
     /// Adds all instances to `counter`, except the instance that owns the counter.
-    pub(crate) fn count(self, counter: &mut InstanceCounter) {
+    pub(crate) fn count_instances(self, counter: &mut InstanceCounter) {
         match self.0 {
-            ViewSource::Value(value) => value.count_instances(counter),
+            ViewSource::Stored(stored_ring) => stored_ring.count_instances(counter),
             ViewSource::Desc(desc) => {
                 for (id, entry) in desc.ingesters.as_slice() {
                     counter.count_other(hash_name(id), hash_name(&entry.zone), entry.state, entry.timestamp);
@@ -110,23 +111,23 @@ impl<'a> DescView<'a> {
     }
 
     pub fn len(self) -> usize {
-        self.heartbeats().count()
+        self.iter_with_heartbeats().count()
     }
 
     pub fn is_empty(self) -> bool {
-        self.heartbeats().next().is_none()
+        self.iter_with_heartbeats().next().is_none()
     }
 
-    /// The first instance that differs between two copies of a ring, or that only one of them has. Heartbeats
-    /// are ignored, because some are always in flight.
+    /// The ID of the first instance that differs between two copies of a ring, or that only one of them has.
+    /// Heartbeats are ignored, because some are always in flight.
     pub fn first_difference(self, other: DescView<'a>) -> Option<&'a Arc<str>> {
-        if let (ViewSource::Value(ours), ViewSource::Value(theirs)) = (self.0, other.0)
+        if let (ViewSource::Stored(ours), ViewSource::Stored(theirs)) = (self.0, other.0)
             && ours.shares_entries(theirs)
         {
             return None;
         }
         let [mut ours, mut theirs] =
-            [self, other].map(|view| view.heartbeats().map(|(id, entry, _)| (id, entry)));
+            [self, other].map(|view| view.iter_with_heartbeats().map(|(id, entry, _)| (id, entry)));
         loop {
             match (ours.next(), theirs.next()) {
                 (None, None) => return None,
@@ -188,9 +189,9 @@ mod tests {
         let first_difference = |entries: &[(&str, InstanceState, u32, i64)]| {
             let theirs = ring(entries);
             let (ours, theirs) = (DescView::new(&ours), DescView::new(&theirs));
-            let first = ours.first_difference(theirs).map(ToString::to_string);
-            assert!(first.as_deref().is_none_or(|id| !ours.agrees_on(theirs, id)));
-            first
+            let differing_id = ours.first_difference(theirs).map(ToString::to_string);
+            assert!(differing_id.as_deref().is_none_or(|id| !ours.agrees_on(theirs, id)));
+            differing_id
         };
         assert_eq!(first_difference(&[("a", Active, 1, 25), ("b", Active, 2, 10), ("c", Left, 3, 9)]), None);
         assert_eq!(first_difference(&[("a", Active, 1, 10), ("b", Leaving, 2, 10)]).as_deref(), Some("b"));

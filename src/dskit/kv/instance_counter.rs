@@ -7,32 +7,33 @@ use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Operation
 /// zones are compared by hash.
 #[derive(Debug)]
 pub(crate) struct InstanceCounter {
-    own_id: u64,
-    own_zone: u64,
+    own_id_hash: u64,
+    own_zone_hash: u64,
     health: HeartbeatHealth,
-    zones: Vec<u64>,
-    /// The zone of the previous instance, which usually saves a search in `zones`.
-    last_zone: u64,
-    pub(crate) instances: usize,
-    /// The instances that can accept a push.
-    pub(crate) healthy: usize,
-    /// The healthy instances in the counting instance's zone.
-    pub(crate) healthy_in_zone: usize,
+    zone_hashes: Vec<u64>,
+    /// The zone of the previously counted instance. The next one is usually in the same zone, which saves a
+    /// search in `zone_hashes`.
+    last_zone_hash: u64,
+    pub(crate) instance_count: usize,
+    /// The number of instances that can accept a push.
+    pub(crate) healthy_count: usize,
+    /// The number of healthy instances in the counting instance's zone.
+    pub(crate) healthy_in_zone_count: usize,
 }
 
 impl InstanceCounter {
     /// Creates a counter for the instance with this ID and zone.
     pub(crate) fn new(id: &str, zone: &str, health: HeartbeatHealth) -> Self {
-        let (id, zone) = (hash_name(id), hash_name(zone));
+        let (id_hash, zone_hash) = (hash_name(id), hash_name(zone));
         Self {
-            own_id: id,
-            own_zone: zone,
+            own_id_hash: id_hash,
+            own_zone_hash: zone_hash,
             health,
-            zones: Vec::new(),
-            last_zone: 0,
-            instances: 0,
-            healthy: 0,
-            healthy_in_zone: 0,
+            zone_hashes: Vec::new(),
+            last_zone_hash: 0,
+            instance_count: 0,
+            healthy_count: 0,
+            healthy_in_zone_count: 0,
         }
     }
 
@@ -43,29 +44,29 @@ impl InstanceCounter {
 
     /// Counts an entry, unless it has left or belongs to the counting instance.
     #[inline(always)]
-    pub(super) fn count_other(&mut self, id: u64, zone: u64, state: InstanceState, heartbeat: i64) {
-        if id == self.own_id || state as u8 == InstanceState::Left as u8 {
+    pub(super) fn count_other(&mut self, id_hash: u64, zone_hash: u64, state: InstanceState, heartbeat: i64) {
+        if id_hash == self.own_id_hash || state as u8 == InstanceState::Left as u8 {
             return;
         }
-        if zone != self.last_zone {
-            self.add_zone(zone);
+        if zone_hash != self.last_zone_hash {
+            self.add_zone(zone_hash);
         }
-        self.instances += 1;
+        self.instance_count += 1;
         if Operation::WRITE.is_healthy(state) && self.health.is_recent(heartbeat) {
-            self.healthy += 1;
-            self.healthy_in_zone += usize::from(zone == self.own_zone);
+            self.healthy_count += 1;
+            self.healthy_in_zone_count += usize::from(zone_hash == self.own_zone_hash);
         }
     }
 
-    fn add_zone(&mut self, zone: u64) {
-        self.last_zone = zone;
-        if !self.zones.contains(&zone) {
-            self.zones.push(zone);
+    fn add_zone(&mut self, zone_hash: u64) {
+        self.last_zone_hash = zone_hash;
+        if !self.zone_hashes.contains(&zone_hash) {
+            self.zone_hashes.push(zone_hash);
         }
     }
 
     /// How many zones have at least one instance.
     pub(crate) fn zone_count(&self) -> usize {
-        self.zones.len()
+        self.zone_hashes.len()
     }
 }

@@ -31,12 +31,13 @@ pub struct MemberlistKv {
     /// The numbers of messages that would change nothing here if they arrived again.
     seen: BitSet,
     /// The queue of this node's own updates.
-    local: BroadcastQueue,
+    local_queue: BroadcastQueue,
     /// The queue of updates that are forwarded for other nodes.
-    gossip: BroadcastQueue,
+    gossip_queue: BroadcastQueue,
     clock: ProcessClock,
     /// Number of alive and suspect members, for the retransmission limit.
-    members: usize,
+    member_count: usize,
+    /// Whether this node's own updates are broadcast. This is turned off during shutdown.
     broadcasts_local_updates: bool,
 }
 
@@ -44,16 +45,16 @@ pub struct MemberlistKv {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct KvCounters {
     pub cas_attempts: u64,
-    /// Compare-and-swap operations that wrote.
+    /// Compare-and-swap operations that wrote a change.
     pub cas_successes: u64,
     /// Compare-and-swap operations that gave up.
     pub cas_failures: u64,
     pub received_broadcasts: u64,
     pub received_broadcasts_bytes: u64,
-    /// Local states sent in full state exchanges.
+    /// How many times this node sent its full state to another node.
     pub state_pulls: u64,
     pub state_pulls_bytes: u64,
-    /// Remote states merged.
+    /// How many times this node merged the full state of another node.
     pub state_pushes: u64,
     pub state_pushes_bytes: u64,
 }
@@ -67,24 +68,24 @@ pub enum CasAttempt {
 }
 
 impl MemberlistKv {
-    /// An empty store for `keys` keys.
+    /// An empty store for `key_count` keys.
     pub fn new(
-        keys: usize,
+        key_count: usize,
         left_ingesters_timeout: Duration,
         retransmit_mult: u32,
         clock: ProcessClock,
     ) -> Self {
         let registry = Box::new(MessageRegistry::new(false));
         Self {
-            store: KvStore::new(keys, left_ingesters_timeout),
+            store: KvStore::new(key_count, left_ingesters_timeout),
             counters: KvCounters::default(),
             table: Arc::clone(&registry.table),
             registry,
             seen: BitSet::default(),
-            local: BroadcastQueue::new(retransmit_mult),
-            gossip: BroadcastQueue::new(retransmit_mult),
+            local_queue: BroadcastQueue::new(retransmit_mult),
+            gossip_queue: BroadcastQueue::new(retransmit_mult),
             clock,
-            members: 1,
+            member_count: 1,
             broadcasts_local_updates: true,
         }
     }
@@ -98,23 +99,23 @@ impl MemberlistKv {
     ) {
         rings.for_each(|(key, value)| self.store.put(key, value));
         self.sync_table();
-        for (queue, messages) in [(&mut self.local, own), (&mut self.gossip, forwarded)] {
+        for (queue, messages) in [(&mut self.local_queue, own), (&mut self.gossip_queue, forwarded)] {
             messages
                 .iter()
-                .for_each(|&(number, times_sent)| queue.insert(number, self.table.bytes(number), times_sent));
+                .for_each(|&(number, times_sent)| queue.insert(number, self.table.message_bytes(number), times_sent));
         }
     }
 
     /// Makes one attempt to write `edit`, and queues the change for gossip.
     pub fn cas(&mut self, key: Key, edit: RingEdit, now: Instant) -> CasAttempt {
-        let message = self.store.edit(key, edit, self.clock.at(now));
-        self.check_regression();
+        let message = self.store.apply_edit(key, edit, self.clock.wall_time_at(now));
+        self.clear_seen_on_rollback();
         self.sync_table();
         let Some(message) = message else { return CasAttempt::NoChange };
-        self.record_change(key, now);
+        self.record_change_time(key, now);
         if self.broadcasts_local_updates {
             let number = self.register_message(message);
-            self.local.push(number, &self.registry);
+            self.local_queue.push(number, &self.registry);
         }
         CasAttempt::Written
     }
@@ -125,8 +126,8 @@ impl MemberlistKv {
     }
 
     /// Sets how many members are alive or suspect.
-    pub fn set_members(&mut self, members: usize) {
-        self.members = members;
+    pub fn set_member_count(&mut self, member_count: usize) {
+        self.member_count = member_count;
     }
 
     pub fn set_clock(&mut self, clock: ProcessClock) {
@@ -134,53 +135,55 @@ impl MemberlistKv {
     }
 
     /// Number of this node's own messages waiting to be sent.
-    pub fn queued_local(&self) -> usize {
-        self.local.retransmits.len()
+    pub fn queued_local_count(&self) -> usize {
+        self.local_queue.retransmits.len()
     }
 
     /// Number of forwarded messages waiting to be sent.
-    pub fn queued_gossip(&self) -> usize {
-        self.gossip.retransmits.len()
+    pub fn queued_gossip_count(&self) -> usize {
+        self.gossip_queue.retransmits.len()
     }
 
-    /// The messages waiting to be sent, own ones first, with how often each has been sent.
-    pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
-        let size = |number: &u32| self.table.bytes(*number);
+    /// The messages waiting to be sent, this node's own first, each with the number of times it has been
+    /// sent.
+    pub fn queued_messages(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
+        let size_of_message = |number: &u32| self.table.message_bytes(*number);
         let queued = self
-            .local
+            .local_queue
             .retransmits
-            .in_sending_order(size)
-            .chain(self.gossip.retransmits.in_sending_order(size));
+            .in_sending_order(size_of_message)
+            .chain(self.gossip_queue.retransmits.in_sending_order(size_of_message));
         queued.filter_map(|(number, times_sent)| Some((&**self.table.get(*number)?, times_sent)))
     }
 
-    /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. `depth` 0
-    /// reads this struct's fields, and higher depths follow their pointers.
+    /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. A
+    /// `pointer_depth` of 0 reads this struct's fields, and higher depths follow their pointers. The result
+    /// is a checksum that keeps the reads from being optimized away.
     #[inline(always)]
-    pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
-        let fields =
-            self.members ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
-        let queues = self.gossip.prefetch(depth, is_sender)
-            ^ if is_sender || depth == 0 { self.local.prefetch(depth, is_sender) } else { 0 };
-        match depth {
-            0 => fields ^ queues ^ self.seen.word_count() ^ self.store.prefetch(0),
-            _ if is_sender => queues,
-            1 => queues ^ self.seen.prefetch() ^ self.store.prefetch(1),
-            _ => self.store.prefetch(depth),
+    pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
+        let fields_checksum =
+            self.member_count ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
+        let queues_checksum = self.gossip_queue.prefetch(pointer_depth, is_sender)
+            ^ if is_sender || pointer_depth == 0 { self.local_queue.prefetch(pointer_depth, is_sender) } else { 0 };
+        match pointer_depth {
+            0 => fields_checksum ^ queues_checksum ^ self.seen.word_count() ^ self.store.prefetch(0),
+            _ if is_sender => queues_checksum,
+            1 => queues_checksum ^ self.seen.prefetch() ^ self.store.prefetch(1),
+            _ => self.store.prefetch(pointer_depth),
         }
     }
 
     /// Adds the numbers of all queued messages to `needed`.
     pub(crate) fn mark_queued(&mut self, needed: &mut BitSet) {
-        self.local.mark_needed(needed);
-        self.gossip.mark_needed(needed);
+        self.local_queue.mark_needed(needed);
+        self.gossip_queue.mark_needed(needed);
     }
 
     /// Ends a gossip round, so that the next packet doesn't share its payload with the previous one.
     #[inline(always)]
-    pub(crate) fn end_round(&mut self) {
-        self.local.clear_cached_payload();
-        self.gossip.clear_cached_payload();
+    pub(crate) fn end_gossip_round(&mut self) {
+        self.local_queue.clear_cached_payload();
+        self.gossip_queue.clear_cached_payload();
     }
 
     /// Forgets the seen messages that are not in `needed`.
@@ -190,7 +193,7 @@ impl MemberlistKv {
 
     /// Total size of the messages waiting to be sent.
     pub fn queued_bytes(&self) -> usize {
-        self.local.retransmits.bytes() + self.gossip.retransmits.bytes()
+        self.local_queue.retransmits.bytes() + self.gossip_queue.retransmits.bytes()
     }
 
     /// When a key's value last changed on this node, or the start of the run if it never did.
@@ -198,7 +201,7 @@ impl MemberlistKv {
         self.store.get(key).map_or(Instant::START, |value| value.changed_at)
     }
 
-    fn record_change(&mut self, key: Key, now: Instant) {
+    fn record_change_time(&mut self, key: Key, now: Instant) {
         if let Some(value) = self.store.get_mut(key) {
             value.changed_at = now;
         }
@@ -214,13 +217,13 @@ impl MemberlistKv {
 
     #[cold]
     fn switch_table(&mut self) {
-        let Self { table, registry, local, gossip, seen, .. } = self;
+        let Self { table, registry, local_queue: local, gossip_queue: gossip, seen, .. } = self;
         // The node has moved between standalone use and a simulated cluster, so its numbers have to be
         // translated.
         if table.is_shared != registry.table.is_shared {
             for queue in [local, gossip] {
-                queue.renumber(|old| {
-                    table.get(old).map_or(NO_MESSAGE, |message| registry.add(Arc::clone(message)))
+                queue.renumber(|old_number| {
+                    table.get(old_number).map_or(NO_MESSAGE, |message| registry.add(Arc::clone(message)))
                 });
             }
             seen.clear();
@@ -245,7 +248,7 @@ impl MemberlistKv {
         self.counters.received_broadcasts += u64::from(slice.len);
         self.counters.received_broadcasts_bytes += u64::from(slice.bytes);
         if !(self.table.is_shared && slice.table().is_shared) || self.registry.looks_at_all {
-            return self.receive_each(slice, &slice.in_handling_order(), now);
+            return self.receive_without_dedup(slice, &slice.numbers_in_handling_order(), now);
         }
         let mut buffer = std::mem::take(&mut self.registry.scratch.unseen_numbers);
         let unseen = slice.unseen_numbers(&mut self.seen, &mut buffer);
@@ -253,7 +256,7 @@ impl MemberlistKv {
             ([], _) => {}
             (new_numbers, true) => self.apply_heartbeats(new_numbers, now),
             (new_numbers, false) => {
-                slice.sort(new_numbers, &|number| self.registry.bytes(number));
+                slice.sort_into_handling_order(new_numbers, &|number| self.registry.message_bytes(number));
                 self.receive_in_order(slice, new_numbers, now);
             }
         }
@@ -264,26 +267,26 @@ impl MemberlistKv {
     /// whether they are all heartbeats, whose order doesn't matter.
     #[inline(always)]
     fn filter_new<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
-        let (metas, mut new_count, mut are_heartbeats) = (self.registry.metas.as_slice(), 0, true);
+        let (metas, mut new_count, mut are_all_heartbeats) = (self.registry.metas.as_slice(), 0, true);
         for index in 0..numbers.len() {
             let number = numbers[index];
             let meta = &metas[number as usize];
             // No branch depends on a heartbeat's value, so the CPU can fetch all of them in parallel.
-            let is_new = match self.store.get(meta.key).and_then(|value| value.compare_meta(meta)) {
+            let is_new = match self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(meta)) {
                 Some(is_later) => is_later,
                 None => {
                     let has_new_entries =
                         self.table.get(number).is_some_and(|message| self.store.has_new_entries(message));
-                    are_heartbeats &= !has_new_entries;
+                    are_all_heartbeats &= !has_new_entries;
                     has_new_entries
                 }
             };
-            // New messages count as seen as well, because they are handled right after this.
+            // New messages are also marked as seen, because they are handled right after this loop.
             self.seen.insert(number as usize);
             numbers[new_count] = number;
             new_count += usize::from(is_new);
         }
-        (numbers.split_at_mut(new_count).0, are_heartbeats)
+        (numbers.split_at_mut(new_count).0, are_all_heartbeats)
     }
 
     /// Applies and forwards heartbeats that are known to be new.
@@ -292,20 +295,20 @@ impl MemberlistKv {
         for &number in numbers {
             let meta = &metas[number as usize];
             if let Some(value) = self.store.get_mut(meta.key) {
-                value.apply_meta(meta);
+                value.apply_heartbeat_by_meta(meta);
                 value.changed_at = now;
             }
             bytes += meta.bytes as usize;
         }
-        self.gossip.push_heartbeats(numbers, bytes, &self.registry);
+        self.gossip_queue.push_heartbeats(numbers, bytes, &self.registry);
     }
 
-    /// Handles some of a packet's messages in order. If the store regresses along the way, all remaining
-    /// messages are handled, even those already seen.
+    /// Handles the given messages of a packet in order. If one of them rolls the store back, all remaining
+    /// messages of the packet are handled, even those already seen.
     fn receive_in_order(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
         for &number in numbers {
             let meta = self.registry.metas[number as usize];
-            if let Some(is_later) = self.store.get(meta.key).and_then(|value| value.compare_meta(&meta)) {
+            if let Some(is_later) = self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(&meta)) {
                 if is_later {
                     self.apply_heartbeats(&[number], now);
                 }
@@ -315,26 +318,26 @@ impl MemberlistKv {
             let to_forward = match self.store.apply_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then_some(number),
                 // Usually the whole message is new, and is forwarded unchanged.
-                None => self.store.merge_remote(message, self.clock.at(now)).map(|change| {
+                None => self.store.merge_remote(message, self.clock.wall_time_at(now)).map(|change| {
                     if Arc::ptr_eq(&change, message) { number } else { self.register_message(change) }
                 }),
             };
             to_forward.into_iter().for_each(|number| self.forward(number, now));
-            if self.check_regression() {
-                let all_numbers = slice.in_handling_order();
-                let rest = all_numbers.rsplit(|handled| *handled == number).next().unwrap_or_default();
-                return self.receive_each(slice, rest, now);
+            if self.clear_seen_on_rollback() {
+                let all_numbers = slice.numbers_in_handling_order();
+                let remaining_numbers = all_numbers.rsplit(|candidate| *candidate == number).next().unwrap_or_default();
+                return self.receive_without_dedup(slice, remaining_numbers, now);
             }
         }
     }
 
-    /// Handles every message as dskit does, whether or not it has been seen. The numbers may refer to another
-    /// table.
-    fn receive_each(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
+    /// Handles every message as dskit does, whether or not it has been seen. `numbers` refer to the slice's
+    /// table, which may differ from this node's.
+    fn receive_without_dedup(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
         for message in numbers.iter().filter_map(|number| slice.table().get(*number)) {
             let change = match self.store.apply_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then(|| Arc::clone(message)),
-                None => self.store.merge_remote(message, self.clock.at(now)),
+                None => self.store.merge_remote(message, self.clock.wall_time_at(now)),
             };
             self.forward_change(change, now);
         }
@@ -346,23 +349,24 @@ impl MemberlistKv {
             let number = self.register_message(change);
             self.forward(number, now);
         }
-        self.check_regression();
+        self.clear_seen_on_rollback();
     }
 
     fn forward(&mut self, number: u32, now: Instant) {
-        self.gossip.push(number, &self.registry);
-        self.record_change(self.registry.metas[number as usize].key, now);
+        self.gossip_queue.push(number, &self.registry);
+        self.record_change_time(self.registry.metas[number as usize].key, now);
     }
 
-    /// Whether the store has just dropped an entry or moved its timestamp back. If so, clears `seen`, because
-    /// messages that were already handled may be new again.
+    /// Clears `seen` if the store has just been rolled back, that is, if it has dropped an entry or moved an
+    /// entry's timestamp back. Messages that were already handled may then be new again. Returns whether
+    /// there was a rollback.
     #[inline]
-    fn check_regression(&mut self) -> bool {
-        let has_regressed = self.store.take_regression();
-        if has_regressed {
+    fn clear_seen_on_rollback(&mut self) -> bool {
+        let was_rolled_back = self.store.take_rollback_flag();
+        if was_rolled_back {
             self.seen.clear();
         }
-        has_regressed
+        was_rolled_back
     }
 }
 
@@ -372,37 +376,37 @@ impl Delegate for MemberlistKv {
 
     fn notify_msg(&mut self, now: Instant, batch: &Batch) {
         self.sync_table();
-        if let Some(slice) = &batch.gossip {
+        if let Some(slice) = &batch.forwarded {
             self.receive_slice(slice, now);
         }
-        if let Some(slice) = &batch.local {
+        if let Some(slice) = &batch.own {
             self.receive_slice(slice, now);
         }
     }
 
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
         self.sync_table();
-        let local = self.local.take_broadcasts(self.members, overhead, limit, &mut self.registry);
-        let used = local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
-        let remaining = limit.saturating_sub(used);
-        let gossip = if remaining > overhead {
-            self.gossip.take_broadcasts(self.members, overhead, remaining, &mut self.registry)
+        let local = self.local_queue.take_broadcasts(self.member_count, overhead, limit, &mut self.registry);
+        let used_bytes = local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
+        let remaining_bytes = limit.saturating_sub(used_bytes);
+        let gossip = if remaining_bytes > overhead {
+            self.gossip_queue.take_broadcasts(self.member_count, overhead, remaining_bytes, &mut self.registry)
         } else {
             None
         };
-        (local.is_some() || gossip.is_some()).then_some(Batch { local, gossip })
+        (local.is_some() || gossip.is_some()).then_some(Batch { own: local, forwarded: gossip })
     }
 
     fn batch_size(batch: &Batch) -> (usize, usize) {
-        let size = |slice: &Option<QueueSlice>| {
+        let bytes_and_count = |slice: &Option<QueueSlice>| {
             slice.as_ref().map_or((0, 0), |slice| (slice.bytes as usize, slice.len as usize))
         };
-        let (local, gossip) = (size(&batch.local), size(&batch.gossip));
+        let (local, gossip) = (bytes_and_count(&batch.own), bytes_and_count(&batch.forwarded));
         (local.0 + gossip.0, local.1 + gossip.1)
     }
 
     fn local_state(&mut self, _join: bool) -> Option<Self::State> {
-        let state: Self::State = self.store.messages().map(Arc::new).collect();
+        let state: Self::State = self.store.to_messages().map(Arc::new).collect();
         self.counters.state_pulls += 1;
         self.counters.state_pulls_bytes += state_bytes(&state);
         (!state.is_empty()).then_some(state)
@@ -413,15 +417,15 @@ impl Delegate for MemberlistKv {
         self.counters.state_pushes_bytes += state_bytes(state);
         self.sync_table();
         for message in state.iter() {
-            let change = self.store.merge_remote(message, self.clock.at(now));
+            let change = self.store.merge_remote(message, self.clock.wall_time_at(now));
             self.forward_change(change, now);
         }
     }
 }
 
 fn state_bytes(state: &[Arc<KvMessage>]) -> u64 {
-    const LENGTH_PREFIX: usize = 4;
-    state.iter().map(|message| (message.bytes + LENGTH_PREFIX) as u64).sum()
+    const LENGTH_PREFIX_BYTES: usize = 4;
+    state.iter().map(|message| (message.bytes + LENGTH_PREFIX_BYTES) as u64).sum()
 }
 
 /// Counts the tombstones (LEFT entries) in a ring, as the `kv_store_value_tombstones` metric does.

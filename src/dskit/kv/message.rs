@@ -19,19 +19,20 @@ pub struct KvMessage {
     pub change: Desc,
     /// Approximate size on the wire.
     pub bytes: usize,
-    /// A summary that can be compared without reading the message.
+    /// A summary that can be compared without reading the message's entries.
     pub digest: MessageDigest,
     /// The entries of `change`, in the form in which receivers store them.
     pub(super) entries: Box<[EntryUpdate]>,
 }
 
-/// A summary of a message. Most messages contain nothing new, and the digest shows that without the message
-/// being read.
+/// A summary of a message. Most messages contain nothing new, and a receiver can tell that from the digest
+/// without reading the message's entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MessageDigest {
     /// The ID hash of the message's only instance, or 0 if there are several.
     pub(super) id_hash: u64,
-    /// Hash of everything but the heartbeat; 0 if the message must be read to decide.
+    /// The hash of the entry's fields other than the heartbeat, or 0 if a receiver has to read the message to
+    /// tell whether it is new.
     pub(super) content_hash: u64,
     /// The precedence by which entries of the same instance are compared.
     pub(super) precedence: i64,
@@ -46,7 +47,7 @@ pub struct RingBroadcast {
     pub message: Arc<KvMessage>,
     /// The version of the value on this node after the change.
     pub version: u64,
-    /// A summary that can be compared without reading the message.
+    /// A summary that can be compared without reading the message's entries.
     pub digest: MessageDigest,
 }
 
@@ -63,20 +64,21 @@ impl KvMessage {
 
     /// Creates a message from entries that are sorted by ID.
     pub(super) fn from_entries(key: Key, entries: Vec<EntryUpdate>) -> Self {
-        let change = entries.iter().map(EntryUpdate::entry).collect();
+        let change = entries.iter().map(EntryUpdate::to_id_and_entry).collect();
         Self::build(key, entries.into(), change)
     }
 
     fn build(key: Key, entries: Box<[EntryUpdate]>, change: Desc) -> Self {
-        /// The size of the encoded pair without its entries. Tokens don't compress, so the value counts as
-        /// one literal.
+        /// The size of the encoded key-value pair without its entries. Tokens don't compress, so the
+        /// compressed value is counted as one uncompressed literal.
         const OVERHEAD_BYTES: usize = 36;
 
         let index_hint = entries.first().map_or(0, |update| update.index_hint as u32);
         let mut digest = MessageDigest { id_hash: 0, content_hash: 0, precedence: 0, index_hint, key };
         if let [EntryUpdate { shared, heartbeat, .. }] = &*entries {
             digest.id_hash = shared.id_hash;
-            // Tombstones and impossible timestamps can only be decided by reading the message.
+            // For tombstones and for timestamps whose precedence overflows, the digest stays empty, so
+            // receivers have to read the message.
             if let Some(precedence) = heartbeat.checked_mul(2).filter(|_| !shared.has_left()) {
                 (digest.content_hash, digest.precedence) = (shared.content_hash, precedence);
             }
@@ -84,7 +86,7 @@ impl KvMessage {
         Self {
             key,
             change,
-            bytes: OVERHEAD_BYTES + entries.iter().map(EntryUpdate::bytes).sum::<usize>(),
+            bytes: OVERHEAD_BYTES + entries.iter().map(EntryUpdate::wire_bytes).sum::<usize>(),
             digest,
             entries,
         }
@@ -92,11 +94,11 @@ impl KvMessage {
 
     /// Whether this message is for the same ring as `older` and includes all of its instances.
     pub(super) fn covers(&self, older: &Self) -> bool {
-        let contains =
+        let has_same_instance =
             |old: &EntryUpdate| self.entries.binary_search_by(|new| new.shared.cmp_id(&old.shared)).is_ok();
         self.key == older.key
             && older.entries.len() <= self.entries.len()
-            && older.entries.iter().all(contains)
+            && older.entries.iter().all(has_same_instance)
     }
 }
 
@@ -106,7 +108,8 @@ impl RingBroadcast {
         Self { digest: message.digest, message, version }
     }
 
-    /// Whether this message makes `older` obsolete: same key, no other instances, no later version (dskit
+    /// Whether this message makes `older` obsolete. That is the case if both are for the same key, `older`
+    /// has no instance that this message lacks, and its version isn't later (dskit
     /// kv/memberlist/broadcast.go:18-49).
     pub fn invalidates(&self, older: &Self) -> bool {
         self.version >= older.version && self.message.covers(&older.message)
@@ -121,7 +124,7 @@ impl MessageDigest {
 
     /// The message's name in a broadcast queue, which is derived from its ring and its only instance. A newer
     /// message replaces an older one with the same name. `None` if the message has several instances.
-    pub(super) fn name(&self) -> Option<u64> {
+    pub(super) fn queue_name(&self) -> Option<u64> {
         (self.id_hash != 0).then(|| self.id_hash ^ u64::from(self.key.0) << 1)
     }
 }
@@ -137,7 +140,7 @@ pub struct ProcessClock {
 
 impl ProcessClock {
     /// The wall-clock time at `now`.
-    pub fn at(self, now: crate::base::time::Instant) -> WallTime {
+    pub fn wall_time_at(self, now: crate::base::time::Instant) -> WallTime {
         self.epoch.add_nanos(i64::try_from(now.nanos()).unwrap_or(i64::MAX)).add_nanos(self.offset)
     }
 }

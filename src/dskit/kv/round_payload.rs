@@ -15,12 +15,12 @@ pub(super) struct RoundPayload {
     /// shorter messages come first, and messages of equal size keep their order.
     pub(super) segment_ends: Vec<u32>,
     /// `numbers` as a set.
-    pub(super) set: BitSet,
+    pub(super) number_set: BitSet,
     pub(super) table: Arc<MessageTable>,
 }
 
-/// The latest payloads of all nodes, oldest first. A payload's memory is reused once its packets have
-/// arrived.
+/// A pool that reuses the memory of payloads. It holds the latest payloads of all nodes, oldest first, and
+/// recycles a payload once its packets have arrived.
 #[derive(Debug, Default)]
 pub(super) struct PayloadPool(VecDeque<Arc<RoundPayload>>);
 
@@ -31,31 +31,31 @@ impl Clone for PayloadPool {
 }
 
 impl PayloadPool {
-    /// More payloads than this are only in flight on a slow network.
+    /// The size limit of the pool. More payloads than this are only in flight on a slow network.
     const MAX_LEN: usize = 64;
 
     /// Creates a payload of all messages in `queue`.
-    pub(super) fn payload_of(
+    pub(super) fn create_payload(
         &mut self,
         queue: &RetransmitQueue<u32>,
-        set: &BitSet,
+        number_set: &BitSet,
         table: &Arc<MessageTable>,
     ) -> Arc<RoundPayload> {
         let can_recycle = self.0.len() == Self::MAX_LEN
             || self.0.front().is_some_and(|payload| Arc::strong_count(payload) == 1);
         let oldest = if can_recycle { self.0.pop_front() } else { None };
-        let mut shared = oldest.unwrap_or_else(|| Arc::new(RoundPayload::new(table)));
-        let payload = Arc::make_mut(&mut shared);
+        let mut shared_payload = oldest.unwrap_or_else(|| Arc::new(RoundPayload::new(table)));
+        let payload = Arc::make_mut(&mut shared_payload);
         if !Arc::ptr_eq(&payload.table, table) {
             payload.table = Arc::clone(table);
         }
         payload.numbers.clear();
         payload.numbers.extend_from_slice(queue.messages());
-        payload.set.copy_from(set);
+        payload.number_set.copy_from(number_set);
         payload.segment_ends.clear();
         queue.push_run_ends(&mut payload.segment_ends);
-        self.0.push_back(Arc::clone(&shared));
-        shared
+        self.0.push_back(Arc::clone(&shared_payload));
+        shared_payload
     }
 }
 
@@ -64,7 +64,7 @@ impl RoundPayload {
         Self {
             numbers: Vec::new(),
             segment_ends: Vec::new(),
-            set: BitSet::default(),
+            number_set: BitSet::default(),
             table: Arc::clone(table),
         }
     }

@@ -8,8 +8,8 @@ use xxhash_rust::xxh64::Xxh64;
 
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 
-/// A ring entry that nodes share even if they have different heartbeats for it. The fields that every
-/// heartbeat compares come first, in one cache line.
+/// A ring entry that nodes share even if they have different heartbeats for it. The fields that are read for
+/// every heartbeat come first, so that they share one cache line.
 #[derive(Debug, PartialEq)]
 #[repr(C)]
 pub(super) struct SharedEntry {
@@ -19,13 +19,14 @@ pub(super) struct SharedEntry {
     base_heartbeat: i64,
     /// Hash of the instance's ID.
     pub(super) id_hash: u64,
-    /// The hash of the zone. Every heartbeat counts all instances by zone and state.
+    /// The hash of the zone, cached because a lifecycler counts all instances by zone and state on every
+    /// heartbeat.
     pub(super) zone_hash: u64,
     pub(super) state: InstanceState,
-    /// The first 16 bytes of the ID, which usually decide the order.
+    /// The first 16 bytes of the ID, which are usually enough to compare two IDs.
     id_prefix: [u64; 2],
     /// The size on the wire, without the heartbeat.
-    bytes: usize,
+    wire_bytes: usize,
     pub(super) entry: InstanceDesc,
     pub(super) id: Arc<str>,
 }
@@ -42,9 +43,9 @@ pub(super) struct EntryUpdate {
 
 impl SharedEntry {
     pub(super) fn new(id: &Arc<str>, entry: &InstanceDesc) -> Arc<Self> {
-        let mut bytes = [0; 16];
-        bytes.iter_mut().zip(id.bytes()).for_each(|(slot, byte)| *slot = byte);
-        let prefix = u128::from_be_bytes(bytes);
+        let mut prefix_bytes = [0; 16];
+        prefix_bytes.iter_mut().zip(id.bytes()).for_each(|(slot, byte)| *slot = byte);
+        let prefix = u128::from_be_bytes(prefix_bytes);
         Arc::new(Self {
             content_hash: content_hash(id, entry),
             base_heartbeat: entry.timestamp,
@@ -52,7 +53,7 @@ impl SharedEntry {
             zone_hash: hash_name(&entry.zone),
             state: entry.state,
             id_prefix: [(prefix >> 64) as u64, prefix as u64],
-            bytes: entry_bytes(id, entry),
+            wire_bytes: entry_bytes(id, entry),
             entry: entry.clone(),
             id: Arc::clone(id),
         })
@@ -60,9 +61,9 @@ impl SharedEntry {
 
     /// Returns `self` if it can represent `entry` (of the same instance), and otherwise a new shared entry.
     pub(super) fn reuse_for(self: &Arc<Self>, entry: &InstanceDesc) -> Arc<Self> {
-        let is_same =
+        let can_reuse =
             self.entry.eq_ignoring_heartbeat(entry) && self.heartbeat_offset(entry.timestamp).is_some();
-        if is_same { Arc::clone(self) } else { Self::new(&self.id, entry) }
+        if can_reuse { Arc::clone(self) } else { Self::new(&self.id, entry) }
     }
 
     #[inline]
@@ -110,13 +111,13 @@ impl EntryUpdate {
     }
 
     /// The ID and the full entry, as a `Desc` stores them.
-    pub(super) fn entry(&self) -> (Arc<str>, InstanceDesc) {
+    pub(super) fn to_id_and_entry(&self) -> (Arc<str>, InstanceDesc) {
         self.shared.with_timestamp(self.heartbeat)
     }
 
     /// The size on the wire.
-    pub(super) fn bytes(&self) -> usize {
-        self.shared.bytes + number_bytes(self.heartbeat)
+    pub(super) fn wire_bytes(&self) -> usize {
+        self.shared.wire_bytes + number_bytes(self.heartbeat)
     }
 }
 
@@ -154,22 +155,22 @@ fn content_hash(id: &str, entry: &InstanceDesc) -> u64 {
 
 /// The wire size of an entry without its heartbeat.
 fn entry_bytes(id: &str, entry: &InstanceDesc) -> usize {
-    let text = |text: &str| if text.is_empty() { 0 } else { 2 + text.len() };
+    let text_bytes = |text: &str| if text.is_empty() { 0 } else { 2 + text.len() };
     // A varint takes one byte per seven bits. This is branch-free because rings are mostly tokens.
     let extra_byte = |token: &u32, bits: u32| usize::from(token >> bits > 0);
-    let tokens: usize = entry
+    let extra_token_bytes: usize = entry
         .tokens
         .iter()
         .map(|token| (7..32).step_by(7).map(|bits| extra_byte(token, bits)).sum::<usize>())
         .sum();
-    let tokens = tokens + entry.tokens.len();
-    let state = if entry.state == InstanceState::Active { 0 } else { 2 };
-    8 + 2 * text(id)
-        + text(&entry.addr)
-        + text(&entry.zone)
+    let token_bytes = extra_token_bytes + entry.tokens.len();
+    let state_bytes = if entry.state == InstanceState::Active { 0 } else { 2 };
+    8 + 2 * text_bytes(id)
+        + text_bytes(&entry.addr)
+        + text_bytes(&entry.zone)
         + number_bytes(entry.registered_timestamp)
-        + state
-        + tokens
+        + state_bytes
+        + token_bytes
 }
 
 /// The wire size of a numeric field, such as a heartbeat.

@@ -18,11 +18,12 @@ use crate::dskit::ring::{Desc, InstanceState};
 pub struct KvStore {
     values: Vec<Option<StoredRing>>,
     left_ingesters_timeout: Duration,
-    /// The tokens that may be claimed twice, or `None` if any token may be.
-    contested: Option<ContestedTokens>,
+    /// The tokens that more than one instance has claimed. `None` means that this is unknown, so every token
+    /// has to be checked for conflicts.
+    contested_tokens: Option<ContestedTokens>,
     transitions: Vec<StateTransition>,
-    /// Whether an entry was dropped, or its timestamp may have moved back.
-    has_regressed: bool,
+    /// Whether an entry was dropped, or an entry's timestamp may have moved back.
+    was_rolled_back: bool,
 }
 
 /// A change of an entry's state. Heartbeats do not count.
@@ -34,19 +35,19 @@ pub struct StateTransition {
     pub state: InstanceState,
 }
 
-/// For each key, the sorted tokens that two instances have ever claimed anywhere. No other token can
-/// conflict, so nodes only need to check these.
+/// For each key, the sorted tokens that more than one instance has ever claimed, on any node. No other token
+/// can conflict, so nodes only need to check these.
 pub type ContestedTokens = Arc<BTreeMap<Key, Vec<u32>>>;
 
 impl KvStore {
-    /// An empty store for `keys` keys that keeps tombstones for the given time.
-    pub fn new(keys: usize, left_ingesters_timeout: Duration) -> Self {
+    /// An empty store for `key_count` keys that keeps tombstones for `left_ingesters_timeout`.
+    pub fn new(key_count: usize, left_ingesters_timeout: Duration) -> Self {
         Self {
-            values: vec![None; keys],
+            values: vec![None; key_count],
             left_ingesters_timeout,
-            contested: None,
+            contested_tokens: None,
             transitions: Vec::new(),
-            has_regressed: false,
+            was_rolled_back: false,
         }
     }
 
@@ -57,16 +58,16 @@ impl KvStore {
         }
     }
 
-    /// Whether any state has changed since [`Self::take_transitions`].
+    /// Whether any entry's state has changed since the last call of [`Self::take_transitions`].
     pub fn has_transitions(&self) -> bool {
         !self.transitions.is_empty()
     }
 
-    /// Whether any ring has dropped an entry or moved its timestamp back since the last call, so that an old
-    /// message may be new again.
+    /// Whether any ring has dropped an entry or moved an entry's timestamp back since the last call. After
+    /// such a rollback, an old message may be new again.
     #[inline]
-    pub(super) fn take_regression(&mut self) -> bool {
-        std::mem::take(&mut self.has_regressed)
+    pub(super) fn take_rollback_flag(&mut self) -> bool {
+        std::mem::take(&mut self.was_rolled_back)
     }
 
     /// Returns the state changes since the last call.
@@ -74,11 +75,12 @@ impl KvStore {
         std::mem::take(&mut self.transitions)
     }
 
-    /// Sets which tokens may be claimed twice.
+    /// Sets the tokens that more than one instance has claimed, which are the only ones that merges check for
+    /// conflicts.
     #[inline]
-    pub fn set_contested(&mut self, contested: &ContestedTokens) {
-        if !self.contested.as_ref().is_some_and(|current| Arc::ptr_eq(current, contested)) {
-            self.contested = Some(Arc::clone(contested));
+    pub fn set_contested_tokens(&mut self, contested: &ContestedTokens) {
+        if !self.contested_tokens.as_ref().is_some_and(|current| Arc::ptr_eq(current, contested)) {
+            self.contested_tokens = Some(Arc::clone(contested));
         }
     }
 
@@ -87,8 +89,8 @@ impl KvStore {
         self.values.as_slice().get(key.0 as usize)?.as_ref()
     }
 
-    /// The keys that have a value.
-    pub fn keys(&self) -> impl Iterator<Item = (Key, &StoredRing)> {
+    /// The keys that have a value, each with its ring.
+    pub fn iter(&self) -> impl Iterator<Item = (Key, &StoredRing)> {
         self.values.iter().enumerate().filter_map(|(index, value)| Some((Key(index as u8), value.as_ref()?)))
     }
 
@@ -97,14 +99,15 @@ impl KvStore {
         self.values.iter().flatten().map(StoredRing::len).sum()
     }
 
-    /// The number of entries in lists that are not shared with an `earlier` clone of this store.
+    /// The number of entries in the rings whose entry list is not shared with an `earlier` clone of this
+    /// store.
     pub(crate) fn unshared_entry_count(&self, earlier: Option<&Self>) -> usize {
         let is_unshared = |(key, value): &(Key, &StoredRing)| {
             !earlier
                 .and_then(|earlier| earlier.get(*key))
                 .is_some_and(|earlier| value.shares_entries(earlier))
         };
-        self.keys().filter(is_unshared).map(|(_, value)| value.len()).sum()
+        self.iter().filter(is_unshared).map(|(_, value)| value.len()).sum()
     }
 
     /// Applies a message that is only a heartbeat, using just its digest. Returns whether it was new, or
@@ -112,7 +115,7 @@ impl KvStore {
     #[inline]
     pub fn apply_heartbeat(&mut self, digest: &MessageDigest) -> Option<bool> {
         let value = self.get_mut(digest.key)?;
-        let is_later = value.compare_heartbeat(digest)?;
+        let is_later = value.is_later_heartbeat(digest)?;
         if is_later {
             value.apply_heartbeat(digest);
         }
@@ -131,17 +134,17 @@ impl KvStore {
 
     /// Reads the store's memory into the CPU cache; see [`super::MemberlistKv::prefetch`].
     #[inline(always)]
-    pub(super) fn prefetch(&self, depth: u8) -> usize {
-        match (depth, self.values.as_slice()) {
-            (0, values) => values.len() ^ self.transitions.len() ^ usize::from(self.contested.is_some()),
-            (_, [Some(ingesters), ..]) => ingesters.prefetch(depth),
+    pub(super) fn prefetch(&self, pointer_depth: u8) -> usize {
+        match (pointer_depth, self.values.as_slice()) {
+            (0, values) => values.len() ^ self.transitions.len() ^ usize::from(self.contested_tokens.is_some()),
+            (_, [Some(ingester_ring), ..]) => ingester_ring.prefetch(pointer_depth),
             _ => 0,
         }
     }
 
     /// All rings as messages.
-    pub(super) fn messages(&self) -> impl Iterator<Item = KvMessage> {
-        self.keys().map(|(key, value)| {
+    pub(super) fn to_messages(&self) -> impl Iterator<Item = KvMessage> {
+        self.iter().map(|(key, value)| {
             KvMessage::from_entries(key, (0..value.len()).map(|index| value.update_at(index)).collect())
         })
     }
@@ -152,7 +155,7 @@ impl KvStore {
         let is_same = |(ours, theirs): (&EntryUpdate, &EntryUpdate)| {
             ours.shared.content_hash == theirs.shared.content_hash && ours.heartbeat == theirs.heartbeat
         };
-        // Forwarded unchanged, unless only a part of it was new.
+        // The message is forwarded unchanged, unless only a part of it was new.
         if change.len() == message.entries.len() && change.iter().zip(&message.entries).all(is_same) {
             return Some(Arc::clone(message));
         }
@@ -170,10 +173,12 @@ impl KvStore {
         self.values.iter_mut().flatten().for_each(StoredRing::materialize);
     }
 
-    /// Makes copies of a ring that differ only in heartbeats share their memory. `candidates` holds the
-    /// distinct values of the nodes visited so far.
-    pub fn share(&mut self, candidates: &mut Vec<StoredRing>) {
-        /// While a ring changes, nodes hold many versions of it, so the search for an equal one is limited.
+    /// Deduplicates the entry lists of this store's rings: a ring that differs from one of `candidates` only
+    /// in its heartbeats then shares that candidate's list. `candidates` holds the distinct rings of the
+    /// nodes visited so far, and rings without a match are added to it.
+    pub fn dedup_entries(&mut self, candidates: &mut Vec<StoredRing>) {
+        /// While a ring changes, nodes hold many versions of it, so only this many of the latest candidates
+        /// are compared.
         const MAX_CANDIDATES: usize = 12;
 
         for value in self.values.iter_mut().flatten() {
@@ -184,18 +189,18 @@ impl KvStore {
     }
 
     /// Drops the cached `Desc`s that `materialize` built.
-    pub(crate) fn shrink(&mut self) {
+    pub(crate) fn drop_caches(&mut self) {
         self.values.iter_mut().flatten().for_each(StoredRing::drop_caches);
     }
 
     /// Applies a local write. Returns `None` if nothing changes, for example because an entry is written
     /// twice in one second.
-    pub fn edit(&mut self, key: Key, edit: RingEdit, now: WallTime) -> Option<Arc<KvMessage>> {
+    pub fn apply_edit(&mut self, key: Key, edit: RingEdit, now: WallTime) -> Option<Arc<KvMessage>> {
         let change = match (self.get(key), &edit.put) {
             (Some(value), Some((id, entry))) if edit.remove.is_empty() => {
                 self.merge(key, &[value.update_for(id, entry)], now)
             }
-            (Some(_), _) => self.merge_rings(key, edit.put.into_iter().collect(), &edit.remove, now),
+            (Some(_), _) => self.merge_whole_ring(key, edit.put.into_iter().collect(), &edit.remove, now),
             (None, _) => {
                 self.merge(key, &KvMessage::new(key, edit.put.into_iter().collect(), 0).entries, now)
             }
@@ -220,10 +225,10 @@ impl KvStore {
         if new_entries.is_empty() {
             return None;
         }
-        let contested = contested_in(self.contested.as_ref(), key);
-        if new_entries.iter().any(|new_entry| may_lose_tokens(new_entry, value, contested)) {
-            let incoming = new_entries.iter().map(|(update, _)| update.entry()).collect();
-            return self.merge_rings(key, incoming, &[], now);
+        let contested = contested_tokens_of(self.contested_tokens.as_ref(), key);
+        if new_entries.iter().any(|new_entry| may_take_tokens(new_entry, value, contested)) {
+            let incoming = new_entries.iter().map(|(update, _)| update.to_id_and_entry()).collect();
+            return self.merge_whole_ring(key, incoming, &[], now);
         }
         let is_transition = |(update, position): &&AcceptedUpdate<'_>| {
             !position.is_ok_and(|index| value.entry_at(index).state == update.shared.entry.state)
@@ -241,7 +246,7 @@ impl KvStore {
     /// Merges as dskit does, with the whole ring. This is needed when entries are removed or tokens may
     /// change owners.
     #[cold]
-    fn merge_rings(
+    fn merge_whole_ring(
         &mut self,
         key: Key,
         incoming: Desc,
@@ -251,10 +256,10 @@ impl KvStore {
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let mut desc = value.desc().clone();
         value.drop_caches();
-        let touched = incoming.ingesters.keys().chain(removed);
-        let old_states = touched.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
+        let touched_ids = incoming.ingesters.keys().chain(removed);
+        let old_states = touched_ids.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
         let old_states: Vec<_> = old_states.into_iter().collect();
-        let change = desc.apply(incoming, removed, contested_in(self.contested.as_ref(), key), now)?.change;
+        let change = desc.apply(incoming, removed, contested_tokens_of(self.contested_tokens.as_ref(), key), now)?.change;
         for (id, old_state) in old_states {
             if let Some(entry) = change.ingesters.get(&id)
                 && old_state != Some(entry.state)
@@ -263,7 +268,7 @@ impl KvStore {
             }
         }
         // A removed entry gets its timestamp from this node's clock, which may be behind.
-        self.has_regressed |= !removed.is_empty();
+        self.was_rolled_back |= !removed.is_empty();
         let change = value.replace_with_merged(&desc, &change);
         self.finish_merge(key, change, now)
     }
@@ -275,11 +280,11 @@ impl KvStore {
         change: Vec<EntryUpdate>,
         now: WallTime,
     ) -> Option<Vec<EntryUpdate>> {
-        let limit = now.add_nanos(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
+        let tombstone_cutoff = now.add_nanos(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let dropped_before = value.tombstones_removed;
-        let remaining_change = value.finish_merge(change, limit);
-        self.has_regressed |= value.tombstones_removed != dropped_before;
+        let remaining_change = value.finish_merge(change, tombstone_cutoff);
+        self.was_rolled_back |= value.tombstones_removed != dropped_before;
         remaining_change
     }
 }
@@ -290,14 +295,15 @@ impl StateTransition {
     }
 }
 
-/// The tokens of a ring that may be claimed twice, or `None` if any token may be.
-fn contested_in(contested: Option<&ContestedTokens>, key: Key) -> Option<&[u32]> {
+/// The tokens of a ring that more than one instance has claimed, or `None` if every token has to be checked
+/// for conflicts.
+fn contested_tokens_of(contested: Option<&ContestedTokens>, key: Key) -> Option<&[u32]> {
     contested.map(|tokens| tokens.get(&key).map_or(&[][..], Vec::as_slice))
 }
 
 /// Whether this update may take tokens from any instance. Before the update, no token has two owners, because
 /// every merge resolves conflicts.
-fn may_lose_tokens(
+fn may_take_tokens(
     (update, position): &AcceptedUpdate<'_>,
     value: &StoredRing,
     contested: Option<&[u32]>,
@@ -306,8 +312,8 @@ fn may_lose_tokens(
     if update.shared.has_left() && !tokens.is_empty() {
         return true;
     }
-    let are_unchanged = position.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
-    !are_unchanged
+    let are_tokens_unchanged = position.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
+    !are_tokens_unchanged
         && contested.is_none_or(|contested_tokens| {
             contested_tokens.iter().any(|token| tokens.binary_search(token).is_ok())
         })

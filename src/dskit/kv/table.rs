@@ -21,7 +21,7 @@ impl MessageTable {
 
     /// The wire size of a message.
     #[inline]
-    pub(super) fn bytes(&self, number: u32) -> usize {
+    pub(super) fn message_bytes(&self, number: u32) -> usize {
         self.get(number).map_or(0, |message| message.bytes)
     }
 

@@ -21,7 +21,7 @@ use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 pub struct StoredRing {
     /// The number of changes that this node has accepted. Versions of different nodes are not comparable.
     pub version: u64,
-    /// Tombstones dropped so far.
+    /// The number of tombstones dropped so far.
     pub tombstones_removed: u64,
     pub(super) changed_at: Instant,
     /// The entries, sorted by ID. Nodes that agree on all of them may share the list.
@@ -30,11 +30,12 @@ pub struct StoredRing {
     heartbeat_offsets: Vec<i16>,
     /// The assembled ring, if it has been read since the last change.
     cached_desc: OnceLock<Desc>,
-    /// An assembled ring whose heartbeats may be out of date, kept for frequent readers.
+    /// An assembled ring whose heartbeats may be out of date. `materialize` refreshes its heartbeats, which
+    /// is cheaper than assembling the ring again.
     stale_desc: Option<Desc>,
     /// The heartbeat of the oldest tombstone, or `i64::MAX` if there is none. Until that tombstone expires,
     /// there is nothing to clean up.
-    oldest_tombstone: i64,
+    oldest_tombstone_time: i64,
 }
 
 /// An update that a merge accepts, with the index of the entry that it replaces (`Ok`) or its insertion point
@@ -51,7 +52,7 @@ impl StoredRing {
             heartbeat_offsets: vec![0; updates.len()],
             cached_desc: OnceLock::new(),
             stale_desc: None,
-            oldest_tombstone: i64::MAX,
+            oldest_tombstone_time: i64::MAX,
         };
         for (index, update) in updates.iter().enumerate() {
             ring.set_heartbeat(index, update.heartbeat);
@@ -94,12 +95,12 @@ impl StoredRing {
 
     /// All entries in ID order, with their state and heartbeat (Unix seconds). This doesn't assemble the
     /// ring.
-    pub fn heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, InstanceState, i64)> {
-        self.entries().map(|(id, entry, heartbeat)| (id, entry.state, heartbeat))
+    pub fn states_and_heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, InstanceState, i64)> {
+        self.entries_with_heartbeats().map(|(id, entry, heartbeat)| (id, entry.state, heartbeat))
     }
 
     /// All entries in ID order, each with its latest heartbeat. The entry's own `timestamp` may be older.
-    pub(super) fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
+    pub(super) fn entries_with_heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
         let pairs = self.shared_entries.iter().zip(&self.heartbeat_offsets);
         pairs.map(|(shared, offset)| (&shared.id, &shared.entry, shared.heartbeat_at(*offset)))
     }
@@ -211,15 +212,16 @@ impl StoredRing {
         &self,
         updates: &'a [EntryUpdate],
     ) -> impl Iterator<Item = AcceptedUpdate<'a>> {
-        // How many more entries this ring has than the sender's, up to this point.
-        let mut shift = 0;
+        // The difference between an entry's index in this ring and in the sender's, as of the previous
+        // update.
+        let mut index_shift = 0;
         updates.iter().filter_map(move |update| {
-            let hint = update.index_hint.saturating_add_signed(shift);
+            let hint = update.index_hint.saturating_add_signed(index_shift);
             let is_at_hint =
                 self.shared_entries.get(hint).is_some_and(|shared| Arc::ptr_eq(shared, &update.shared));
             let position = if is_at_hint { Ok(hint) } else { self.search_near(&update.shared, hint) };
             let (Ok(index) | Err(index)) = position;
-            shift = index as isize - update.index_hint as isize;
+            index_shift = index as isize - update.index_hint as isize;
             let is_new = match position {
                 Ok(index) => {
                     update.supersedes(self.heartbeat_at(index), || self.shared_entries[index].has_left())
@@ -234,21 +236,21 @@ impl StoredRing {
     /// Applies accepted updates, which are sorted by ID, without further checks. Returns them with their
     /// indices in this ring.
     pub(super) fn apply(&mut self, accepted: &[AcceptedUpdate<'_>]) -> Vec<EntryUpdate> {
-        let new_count = accepted.iter().filter(|(_, position)| position.is_err()).count();
-        if new_count > 0 {
+        let insert_count = accepted.iter().filter(|(_, position)| position.is_err()).count();
+        if insert_count > 0 {
             // Each node has its own list while a cluster joins, so avoid spare capacity.
-            Arc::make_mut(&mut self.shared_entries).reserve_exact(new_count);
-            self.heartbeat_offsets.reserve_exact(new_count);
+            Arc::make_mut(&mut self.shared_entries).reserve_exact(insert_count);
+            self.heartbeat_offsets.reserve_exact(insert_count);
         }
-        let mut inserted = 0;
+        let mut inserted_count = 0;
         let apply_one = |&(update, position): &AcceptedUpdate<'_>| {
             let (Ok(index) | Err(index)) = position;
-            let index = index + inserted;
+            let index = index + inserted_count;
             if position.is_err() {
                 Arc::make_mut(&mut self.shared_entries).insert(index, Arc::clone(&update.shared));
                 self.heartbeat_offsets.insert(index, 0);
                 self.stale_desc = None;
-                inserted += 1;
+                inserted_count += 1;
             } else if self.shared_entries[index].content_hash != update.shared.content_hash {
                 Arc::make_mut(&mut self.shared_entries)[index] = Arc::clone(&update.shared);
                 self.stale_desc = None;
@@ -266,9 +268,9 @@ impl StoredRing {
     /// instance in `change`.
     pub(super) fn replace_with_merged(&mut self, desc: &Desc, change: &Desc) -> Vec<EntryUpdate> {
         let updates: Vec<_> = desc.ingesters.iter().map(|(id, entry)| self.update_for(id, entry)).collect();
-        let oldest_tombstone = self.oldest_tombstone;
-        self.replace(&updates);
-        self.oldest_tombstone = self.oldest_tombstone.min(oldest_tombstone);
+        let previous_oldest_time = self.oldest_tombstone_time;
+        self.replace_entries(&updates);
+        self.oldest_tombstone_time = self.oldest_tombstone_time.min(previous_oldest_time);
         change
             .ingesters
             .keys()
@@ -277,7 +279,7 @@ impl StoredRing {
             .collect()
     }
 
-    fn replace(&mut self, updates: &[EntryUpdate]) {
+    fn replace_entries(&mut self, updates: &[EntryUpdate]) {
         let Self { version, tombstones_removed, changed_at, .. } = *self;
         *self = Self { version, tombstones_removed, changed_at, ..Self::new(updates) };
     }
@@ -296,7 +298,7 @@ impl StoredRing {
             let updates: Vec<_> =
                 (0..self.len()).map(|index| self.update_at(index)).filter(is_retained).collect();
             self.tombstones_removed += (self.len() - updates.len()) as u64;
-            self.replace(&updates);
+            self.replace_entries(&updates);
             change.retain(is_retained);
             for update in &mut change {
                 update.index_hint = self.search_near(&update.shared, update.index_hint).unwrap_or_default();
@@ -308,12 +310,12 @@ impl StoredRing {
 
     /// Whether any tombstone is older than `cutoff`, so that the next change drops it.
     fn has_expired_tombstone(&self, cutoff: WallTime) -> bool {
-        WallTime::from_unix_secs(self.oldest_tombstone) < cutoff
+        WallTime::from_unix_secs(self.oldest_tombstone_time) < cutoff
     }
 
     fn track_tombstone(&mut self, update: &EntryUpdate) {
         if update.shared.has_left() {
-            self.oldest_tombstone = self.oldest_tombstone.min(update.heartbeat);
+            self.oldest_tombstone_time = self.oldest_tombstone_time.min(update.heartbeat);
         }
     }
 
@@ -344,7 +346,7 @@ impl StoredRing {
         if self.cached_desc.get().is_none()
             && let Some(mut desc) = self.stale_desc.take()
         {
-            let entries = desc.ingesters.values_mut().zip(self.entries());
+            let entries = desc.ingesters.values_mut().zip(self.entries_with_heartbeats());
             entries.for_each(|(entry, (.., heartbeat))| entry.timestamp = heartbeat);
             self.cached_desc = desc.into();
         }
@@ -354,24 +356,24 @@ impl StoredRing {
     /// Whether the message's heartbeat is later than the stored one. Returns `None` if the message may change
     /// more than a heartbeat, and so needs a full merge.
     #[inline]
-    pub(super) fn compare_heartbeat(&self, digest: &MessageDigest) -> Option<bool> {
+    pub(super) fn is_later_heartbeat(&self, digest: &MessageDigest) -> Option<bool> {
         let index = digest.index_hint as usize;
         let shared =
             self.shared_entries.get(index).filter(|shared| shared.content_hash == digest.content_hash)?;
         Some(digest.precedence >> 1 > shared.heartbeat_at(*self.heartbeat_offsets.get(index)?))
     }
 
-    /// Applies a heartbeat that [`Self::compare_heartbeat`] has found to be later.
+    /// Applies a heartbeat that [`Self::is_later_heartbeat`] has found to be later.
     #[inline]
     pub(super) fn apply_heartbeat(&mut self, digest: &MessageDigest) {
         self.set_heartbeat(digest.index_hint as usize, digest.precedence >> 1);
         self.mark_changed();
     }
 
-    /// Like [`Self::compare_heartbeat`], but identifies the shared entry by its address, which avoids loading
-    /// it from memory.
+    /// Like [`Self::is_later_heartbeat`], but identifies the shared entry by its address, which avoids
+    /// loading it from memory.
     #[inline(always)]
-    pub(super) fn compare_meta(&self, meta: &MessageMeta) -> Option<bool> {
+    pub(super) fn is_later_heartbeat_by_meta(&self, meta: &MessageMeta) -> Option<bool> {
         let (shared_entries, offsets, index) =
             (self.shared_entries.as_slice(), self.heartbeat_offsets.as_slice(), meta.index_hint as usize);
         if index < shared_entries.len() && Arc::as_ptr(&shared_entries[index]).addr() == meta.entry_addr {
@@ -381,9 +383,9 @@ impl StoredRing {
         }
     }
 
-    /// Applies a heartbeat that [`Self::compare_meta`] has found to be later.
+    /// Applies a heartbeat that [`Self::is_later_heartbeat_by_meta`] has found to be later.
     #[inline(always)]
-    pub(super) fn apply_meta(&mut self, meta: &MessageMeta) {
+    pub(super) fn apply_heartbeat_by_meta(&mut self, meta: &MessageMeta) {
         self.heartbeat_offsets.as_mut_slice()[meta.index_hint as usize] = meta.heartbeat_offset;
         self.mark_changed();
     }
@@ -398,8 +400,8 @@ impl StoredRing {
 
     /// Touches this ring's memory so that the CPU caches it. See [`super::MemberlistKv::prefetch`].
     #[inline(always)]
-    pub(super) fn prefetch(&self, depth: u8) -> usize {
-        match depth {
+    pub(super) fn prefetch(&self, pointer_depth: u8) -> usize {
+        match pointer_depth {
             1 => {
                 self.len()
                     ^ self.version as usize

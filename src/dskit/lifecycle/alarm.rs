@@ -8,17 +8,18 @@ use crate::base::time::Instant;
 /// A Go timer or ticker. Its channel holds one tick until it is read, and missed ticks do not shift later ones.
 #[derive(Debug, Clone)]
 pub(super) struct Alarm {
+    /// The timer event that this alarm schedules.
     timer: LifecyclerTimer,
     /// Zero for a timer that fires once.
     period: Duration,
     next_tick: Option<Instant>,
-    fired: bool,
+    has_pending_tick: bool,
 }
 
 impl Alarm {
     /// A timer that never fires.
-    pub(super) const fn off(timer: LifecyclerTimer) -> Self {
-        Self { timer, period: Duration::ZERO, next_tick: None, fired: false }
+    pub(super) const fn disabled(timer: LifecyclerTimer) -> Self {
+        Self { timer, period: Duration::ZERO, next_tick: None, has_pending_tick: false }
     }
 
     /// A timer that fires once after `delay`, like Go's `time.After`.
@@ -28,7 +29,7 @@ impl Alarm {
         now: Instant,
         effects: &mut Vec<Effect>,
     ) -> Self {
-        let mut alarm = Self::off(timer);
+        let mut alarm = Self::disabled(timer);
         alarm.arm(now + delay, effects);
         alarm
     }
@@ -41,7 +42,7 @@ impl Alarm {
         effects: &mut Vec<Effect>,
     ) -> Self {
         match delay {
-            Duration::ZERO => Self { fired: true, ..Self::off(timer) },
+            Duration::ZERO => Self { has_pending_tick: true, ..Self::disabled(timer) },
             _ => Self::after(timer, delay, now, effects),
         }
     }
@@ -63,7 +64,7 @@ impl Alarm {
         first_tick: Instant,
         effects: &mut Vec<Effect>,
     ) -> Self {
-        let mut alarm = Self { period, ..Self::off(timer) };
+        let mut alarm = Self { period, ..Self::disabled(timer) };
         if !period.is_zero() {
             alarm.arm(first_tick, effects);
         }
@@ -74,23 +75,23 @@ impl Alarm {
     /// replaced, and is ignored.
     pub(super) fn on_timer(&mut self, now: Instant, effects: &mut Vec<Effect>) {
         let Some(due) = self.next_tick.filter(|due| *due <= now) else { return };
-        self.fired = true;
+        self.has_pending_tick = true;
         self.next_tick = None;
         if !self.period.is_zero() {
-            let missed = now.since(due).as_nanos() / self.period.as_nanos();
-            let periods = u32::try_from(missed).unwrap_or(u32::MAX).saturating_add(1);
-            self.arm(due + self.period.saturating_mul(periods), effects);
+            let missed_ticks = now.since(due).as_nanos() / self.period.as_nanos();
+            let periods_to_next_tick = u32::try_from(missed_ticks).unwrap_or(u32::MAX).saturating_add(1);
+            self.arm(due + self.period.saturating_mul(periods_to_next_tick), effects);
         }
     }
 
     /// Whether a tick is waiting to be read.
     pub(super) const fn has_fired(&self) -> bool {
-        self.fired
+        self.has_pending_tick
     }
 
     /// Consumes the pending tick, and returns whether there was one.
-    pub(super) fn take(&mut self) -> bool {
-        std::mem::take(&mut self.fired)
+    pub(super) fn take_tick(&mut self) -> bool {
+        std::mem::take(&mut self.has_pending_tick)
     }
 
     fn arm(&mut self, at: Instant, effects: &mut Vec<Effect>) {
@@ -115,8 +116,8 @@ mod tests {
         let mut ticker = Alarm::every(LifecyclerTimer::Heartbeat, 5 * SECOND, at(2), &mut effects);
         ticker.on_timer(at(7), &mut effects);
         ticker.on_timer(at(12), &mut effects);
-        assert!(ticker.take());
-        assert!(!ticker.take());
+        assert!(ticker.take_tick());
+        assert!(!ticker.take_tick());
         ticker.on_timer(at(24), &mut effects);
         let expected = [7, 12, 17, 27]
             .map(|seconds| Effect::Timer { at: at(seconds), timer: LifecyclerTimer::Heartbeat });
@@ -128,7 +129,7 @@ mod tests {
         let mut effects = Vec::new();
         let mut alarm = Alarm::after(LifecyclerTimer::Observe, SECOND, at(0), &mut effects);
         alarm.on_timer(at(1), &mut effects);
-        assert!(alarm.take());
+        assert!(alarm.take_tick());
         alarm.on_timer(at(1), &mut effects);
         assert!(!alarm.has_fired());
         alarm = Alarm::after(LifecyclerTimer::Observe, 2 * SECOND, at(1), &mut effects);

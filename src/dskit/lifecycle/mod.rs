@@ -40,16 +40,17 @@ pub struct LifecyclerContext<'a> {
     pub wall: WallTime,
     /// Random numbers for tokens, jitter and `select`.
     pub prng: &'a mut Prng,
-    /// The ring as the process's own ring client sees it.
+    /// The ring as the process's own ring client sees it, which may lag behind the store.
     pub watched: DescView<'a>,
-    /// Whether the ring's key exists in the `watched` view.
+    /// Whether the ring's key exists in the ring client's view (`watched`).
     pub known: bool,
 }
 
 /// An action that a lifecycler asks its process to take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
-    /// Run this compare-and-swap on the ring's key: call `attempt` for every attempt, then `cas_done` once.
+    /// Run this compare-and-swap on the ring's key: call `attempt_cas` for every attempt, then `on_cas_done`
+    /// once.
     Cas(CasKind),
     /// The Go context of this compare-and-swap was cancelled. At its current or next wait between two
     /// attempts, the operation fails with `failed to CAS-update key K: context canceled`.
@@ -97,7 +98,7 @@ pub enum LifecyclerTimer {
     FinalSleep,
     /// A round of auto-forget is due.
     AutoForget,
-    /// Check again whether the ring client sees the new state.
+    /// Check again whether the process's ring client sees the instance's new state.
     Poll,
 }
 
@@ -106,6 +107,7 @@ pub enum LifecyclerTimer {
 pub struct ResumeState {
     /// The instance's entry, which is ACTIVE.
     pub entry: InstanceDesc,
+    /// The number of heartbeats sent so far.
     pub heartbeats: u64,
     pub next_heartbeat: Instant,
 }
@@ -162,25 +164,25 @@ impl Lifecycler {
 
     /// Runs one attempt of a compare-and-swap and returns what to write. `view` is the current ring, or
     /// `None` if its key does not exist.
-    pub fn attempt(
+    pub fn attempt_cas(
         &mut self,
         cas: CasKind,
         view: Option<DescView<'_>>,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
-        either!(self, lifecycler => lifecycler.attempt(cas, view, ctx, effects))
+        either!(self, lifecycler => lifecycler.attempt_cas(cas, view, ctx, effects))
     }
 
     /// Called when a compare-and-swap ends, with the store's error if it failed.
-    pub fn cas_done(
+    pub fn on_cas_done(
         &mut self,
         cas: CasKind,
         result: Result<(), String>,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        either!(self, lifecycler => lifecycler.cas_done(cas, result, ctx, effects));
+        either!(self, lifecycler => lifecycler.on_cas_done(cas, result, ctx, effects));
     }
 
     /// Asks the service to stop; [`Effect::Stopped`] or [`Effect::Failed`] follows, perhaps much later.
@@ -233,8 +235,8 @@ impl Lifecycler {
 
     /// The number of heartbeats so far. Ingesters count attempts (`member_consul_heartbeats_total`); basic
     /// lifecyclers count successful writes (`ring_member_heartbeats_total`).
-    pub fn heartbeats(&self) -> u64 {
-        either!(self, lifecycler => lifecycler.heartbeats())
+    pub fn heartbeat_count(&self) -> u64 {
+        either!(self, lifecycler => lifecycler.heartbeat_count())
     }
 }
 

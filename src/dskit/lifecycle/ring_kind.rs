@@ -40,7 +40,7 @@ pub enum LifecyclerKind {
     Ingester,
     /// `ring.BasicLifecycler` with Loki's delegates.
     Basic {
-        /// How the instance becomes ACTIVE.
+        /// The start mode: how the instance becomes ACTIVE.
         starter: StartMode,
         /// Entries are forgotten after this many heartbeat timeouts.
         forget_periods: u32,
@@ -94,9 +94,10 @@ impl RingKind {
         Self::DataobjConsumer,
     ];
 
-    /// The ring's settings. `common_ring` says whether `common.ring` is set, which gives all rings the same heartbeat
-    /// and key prefix (loki pkg/util/ring/ring_config.go:61-67, pkg/loki/config_wrapper.go).
-    pub const fn preset(self, common_ring: bool) -> RingPreset {
+    /// The ring's settings. `uses_common_ring` says whether `common.ring` is set, which gives all rings the
+    /// same heartbeat period and key prefix (loki pkg/util/ring/ring_config.go:61-67,
+    /// pkg/loki/config_wrapper.go).
+    pub const fn preset(self, uses_common_ring: bool) -> RingPreset {
         use ReplicationStrategy::{Default, IgnoreUnhealthy};
 
         const fn basic(start_mode: StartMode, forget_periods: u32) -> LifecyclerKind {
@@ -105,20 +106,20 @@ impl RingKind {
         const INGESTER: LifecyclerKind = LifecyclerKind::Ingester;
         const INGESTER_HEARTBEAT: Duration = default_duration("ingester.lifecycler.heartbeat_period");
         const INGESTER_TOKENS: usize = default_count("ingester.lifecycler.num_tokens");
-        const INGESTER_REPLICAS: usize = default_count("ingester.lifecycler.ring.replication_factor");
+        const INGESTER_REPLICATION_FACTOR: usize = default_count("ingester.lifecycler.ring.replication_factor");
         const COMMON_HEARTBEAT: Duration = default_duration("common.ring.heartbeat_period");
         const COMMON_TOKENS: usize = default_count("common.ring.num_tokens");
-        const COMMON_REPLICAS: usize = default_count("common.ring.replication_factor");
-        let (name, key, endpoint_path) = self.name_key_and_path(common_ring);
+        const COMMON_REPLICATION_FACTOR: usize = default_count("common.ring.replication_factor");
+        let (name, key, endpoint_path) = self.name_key_and_path(uses_common_ring);
         let (lifecycler, num_tokens, replication_factor, strategy, heartbeat_period) = match self {
-            Self::Ingester => (INGESTER, INGESTER_TOKENS, INGESTER_REPLICAS, Default, INGESTER_HEARTBEAT),
+            Self::Ingester => (INGESTER, INGESTER_TOKENS, INGESTER_REPLICATION_FACTOR, Default, INGESTER_HEARTBEAT),
             Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, INGESTER_HEARTBEAT),
             Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
             Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, COMMON_HEARTBEAT),
             Self::IndexGateway => (
                 basic(StartMode::RingManager, 10),
                 COMMON_TOKENS,
-                COMMON_REPLICAS,
+                COMMON_REPLICATION_FACTOR,
                 IgnoreUnhealthy,
                 COMMON_HEARTBEAT,
             ),
@@ -127,7 +128,7 @@ impl RingKind {
             }
             Self::PatternIngester => (INGESTER, INGESTER_TOKENS, 1, Default, INGESTER_HEARTBEAT),
             Self::IngestLimits | Self::IngestLimitsFrontend | Self::DataobjConsumer => {
-                (INGESTER, INGESTER_TOKENS, INGESTER_REPLICAS, Default, INGESTER_HEARTBEAT)
+                (INGESTER, INGESTER_TOKENS, INGESTER_REPLICATION_FACTOR, Default, INGESTER_HEARTBEAT)
             }
             Self::Ui => (basic(StartMode::RingManager, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
         };
@@ -138,7 +139,7 @@ impl RingKind {
             num_tokens,
             replication_factor,
             strategy,
-            heartbeat_period: if common_ring { COMMON_HEARTBEAT } else { heartbeat_period },
+            heartbeat_period: if uses_common_ring { COMMON_HEARTBEAT } else { heartbeat_period },
             heartbeat_timeout: const { default_duration("common.ring.heartbeat_timeout") },
             page: endpoint_path,
         }
@@ -149,14 +150,14 @@ impl RingKind {
         self.name_key_and_path(false).0
     }
 
-    const fn name_key_and_path(self, common_ring: bool) -> (&'static str, &'static str, &'static str) {
+    const fn name_key_and_path(self, uses_common_ring: bool) -> (&'static str, &'static str, &'static str) {
         match self {
             Self::Ingester => ("ingester", "collectors/ring", "/ring"),
             Self::Distributor => ("distributor", "collectors/distributor", "/distributor/ring"),
             Self::Compactor => ("compactor", "collectors/compactor", "/compactor/ring"),
             Self::Scheduler => ("scheduler", "collectors/scheduler", "/scheduler/ring"),
             Self::IndexGateway => ("index-gateway", "collectors/index-gateway", "/indexgateway/ring"),
-            Self::Ruler if common_ring => ("ruler", "collectors/rulers", "/ruler/ring"),
+            Self::Ruler if uses_common_ring => ("ruler", "collectors/rulers", "/ruler/ring"),
             Self::Ruler => ("ruler", "rulers/rulers", "/ruler/ring"),
             Self::PatternIngester => ("pattern-ingester", "collectors/pattern-ring", "/pattern/ring"),
             Self::IngestLimits => ("ingest-limits", "collectors/ingest-limits", "/ingest-limits/ring"),
@@ -173,7 +174,7 @@ impl RingKind {
     }
 
     /// The `component` field of the ring's log lines, if they have one.
-    pub const fn component(self) -> Option<&'static str> {
+    pub const fn log_component(self) -> Option<&'static str> {
         match self {
             Self::Ingester
             | Self::PatternIngester
@@ -189,8 +190,9 @@ impl RingKind {
         }
     }
 
-    /// Whether instances log "transfers are disabled" when they stop, as ingesters do. The others report the
-    /// transfer as done, although none of them transfers data (`FlushTransferer.TransferOut`).
+    /// Whether instances log "transfers are disabled" when they stop, as ingesters do. Instances of the other
+    /// rings report the transfer as done, although none of them transfers data
+    /// (`FlushTransferer.TransferOut`).
     pub(super) const fn disables_transfers(self) -> bool {
         matches!(self, Self::Ingester | Self::PatternIngester)
     }
@@ -202,7 +204,7 @@ impl RingKind {
         message: impl Into<std::borrow::Cow<'static, str>>,
     ) -> LogLine {
         let line = LogLine::new(level, caller, message);
-        match self.component() {
+        match self.log_component() {
             Some(component) => line.with_context("component", component),
             None => line,
         }

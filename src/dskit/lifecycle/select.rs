@@ -5,8 +5,8 @@ use crate::base::prng::Prng;
 /// Go's `select`: picks one of the ready cases at random. Returns `None` if no case is ready.
 pub(super) fn select<T: Copy, const N: usize>(cases: [(bool, T); N], prng: &mut Prng) -> Option<T> {
     let ready_count = cases.iter().filter(|(is_ready, _)| *is_ready).count();
-    let chosen = if ready_count > 1 { prng.index(ready_count) } else { 0 };
-    cases.iter().filter(|(is_ready, _)| *is_ready).nth(chosen).map(|(_, case)| *case)
+    let chosen_index = if ready_count > 1 { prng.index(ready_count) } else { 0 };
+    cases.iter().filter(|(is_ready, _)| *is_ready).nth(chosen_index).map(|(_, case)| *case)
 }
 
 #[cfg(test)]

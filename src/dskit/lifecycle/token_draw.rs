@@ -20,20 +20,20 @@ pub(super) fn top_up_tokens(
         return own_tokens.clone();
     }
     let seed = prng.next_u64() as i64;
-    let mut taken = BTreeSet::new();
+    let mut colliding_tokens = BTreeSet::new();
     loop {
-        let new_tokens = RandomTokenGenerator::new(seed).generate_tokens(missing_count, &taken);
-        // Rings are large and collisions are rare, so a filter on the upper 16 bits skips most binary
-        // searches.
+        let new_tokens = RandomTokenGenerator::new(seed).generate_tokens(missing_count, &colliding_tokens);
+        // Rings are large and collisions are rare, so a filter on the upper 16 bits of each token avoids most
+        // binary searches.
         let mut prefix_filter = vec![false; 1 << 16];
         new_tokens.iter().for_each(|token| prefix_filter[(token >> 16) as usize] = true);
         let collides =
             |token: &u32| prefix_filter[(token >> 16) as usize] && new_tokens.binary_search(token).is_ok();
-        let previous_count = taken.len();
-        for (_, instance, _) in view.into_iter().flat_map(DescView::heartbeats) {
-            taken.extend(instance.tokens.iter().copied().filter(collides));
+        let previous_count = colliding_tokens.len();
+        for (_, instance, _) in view.into_iter().flat_map(DescView::iter_with_heartbeats) {
+            colliding_tokens.extend(instance.tokens.iter().copied().filter(collides));
         }
-        if taken.len() == previous_count {
+        if colliding_tokens.len() == previous_count {
             return own_tokens.iter().chain(new_tokens.iter()).copied().collect();
         }
     }

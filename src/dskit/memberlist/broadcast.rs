@@ -10,14 +10,15 @@ use super::retransmit_queue::RetransmitQueue;
 #[derive(Debug, Clone)]
 pub struct TransmitLimitedQueue<M> {
     retransmits: RetransmitQueue<QueuedMessage<M>>,
-    /// The last batch that contained every queued message, and how many of those have since reached the
-    /// retransmit limit. Cleared whenever a message is added.
+    /// The last batch that contained every queued message, and how many of its messages have since reached
+    /// the retransmit limit. Cleared whenever a message is added.
     cached_batch: Option<(Arc<[M]>, usize)>,
 }
 
 #[derive(Debug, Clone)]
 struct QueuedMessage<M> {
     message: M,
+    /// Identifies the message's subject: a newer message with the same name replaces this one.
     name: u64,
     bytes: u32,
 }
@@ -54,41 +55,41 @@ impl<M: Clone> TransmitLimitedQueue<M> {
     /// Queues a message of size `bytes` and drops those with the same `name` (memberlist queue.go,
     /// `NamedBroadcast`).
     pub fn push(&mut self, message: M, bytes: usize, name: u64) {
-        self.replace(QueuedMessage::new(message, name, bytes), |old| old.name == name);
+        self.push_replacing(QueuedMessage::new(message, name, bytes), |old| old.name == name);
     }
 
     /// Queues an unnamed message of size `bytes`, and drops the messages that it `invalidates`.
     pub fn push_invalidating(&mut self, message: M, bytes: usize, invalidates: impl Fn(&M) -> bool) {
-        self.replace(QueuedMessage::new(message, UNNAMED, bytes), |old| invalidates(&old.message));
+        self.push_replacing(QueuedMessage::new(message, UNNAMED, bytes), |old| invalidates(&old.message));
     }
 
-    fn replace(&mut self, new: QueuedMessage<M>, is_obsolete: impl Fn(&QueuedMessage<M>) -> bool) {
+    fn push_replacing(&mut self, queued: QueuedMessage<M>, is_obsolete: impl Fn(&QueuedMessage<M>) -> bool) {
         self.retransmits.remove(is_obsolete, message_size);
-        let bytes = message_size(&new);
-        self.retransmits.push(new, bytes, 0);
+        let bytes = message_size(&queued);
+        self.retransmits.push(queued, bytes, 0);
         self.cached_batch = None;
     }
 
-    /// Returns the messages that fit into `limit` bytes, with `overhead` extra bytes each, and counts one
-    /// transmission for each. Drops messages that reach the retransmit limit for a cluster of `node_count`
-    /// nodes.
+    /// Returns the messages that fit into `byte_limit` bytes, with `overhead` extra bytes each, and counts
+    /// one transmission for each. Drops messages that reach the retransmit limit for a cluster of
+    /// `node_count` nodes.
     #[inline]
     pub fn get_broadcasts(
         &mut self,
         node_count: usize,
         overhead: usize,
-        limit: usize,
+        byte_limit: usize,
     ) -> Option<BroadcastBatch<M>> {
-        if self.is_empty() { None } else { self.take_batch(node_count, overhead, limit) }
+        if self.is_empty() { None } else { self.take_batch(node_count, overhead, byte_limit) }
     }
 
-    fn take_batch(&mut self, node_count: usize, overhead: usize, limit: usize) -> Option<BroadcastBatch<M>> {
+    fn take_batch(&mut self, node_count: usize, overhead: usize, byte_limit: usize) -> Option<BroadcastBatch<M>> {
         let Self { retransmits, cached_batch } = self;
-        if !retransmits.can_send_all(overhead, limit) {
+        if !retransmits.can_send_all(overhead, byte_limit) {
             *cached_batch = None;
-            let taken = retransmits.send_fitting(node_count, overhead, limit, message_size);
-            let bytes = taken.iter().map(message_size).sum();
-            let messages: Arc<[M]> = taken.into_iter().map(|queued| queued.message).collect();
+            let selected = retransmits.send_fitting(node_count, overhead, byte_limit, message_size);
+            let bytes = selected.iter().map(message_size).sum();
+            let messages: Arc<[M]> = selected.into_iter().map(|queued| queued.message).collect();
             return (!messages.is_empty()).then_some(BroadcastBatch { messages, expired_count: 0, bytes });
         }
         let (messages, expired_count) = cached_batch.get_or_insert_with(|| {
@@ -103,7 +104,7 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         *expired_count += retransmits.send_all(node_count);
         if retransmits.len() == 0 {
             // The queue only gets long once, when many members join, so free the memory.
-            retransmits.shrink();
+            retransmits.shrink_to_fit();
             *cached_batch = None;
         }
         Some(batch)
@@ -119,7 +120,7 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         self.len() == 0
     }
 
-    /// The total size of the queued messages.
+    /// The total size of the queued messages, without overhead.
     pub fn bytes(&self) -> usize {
         self.retransmits.bytes()
     }
@@ -142,6 +143,7 @@ fn message_size<M>(queued: &QueuedMessage<M>) -> usize {
     queued.bytes as usize
 }
 
+/// The `name` of messages that are queued with `push_invalidating`.
 const UNNAMED: u64 = 0;
 
 impl<M> BroadcastBatch<M> {
@@ -178,8 +180,8 @@ mod tests {
         queue
     }
 
-    fn take_messages(queue: &mut TransmitLimitedQueue<&'static str>, limit: usize) -> Vec<&'static str> {
-        queue.get_broadcasts(9, 2, limit).map_or(vec![], |batch| batch.iter().copied().collect())
+    fn take_messages(queue: &mut TransmitLimitedQueue<&'static str>, byte_limit: usize) -> Vec<&'static str> {
+        queue.get_broadcasts(9, 2, byte_limit).map_or(vec![], |batch| batch.iter().copied().collect())
     }
 
     #[test]
@@ -277,13 +279,13 @@ mod tests {
     struct ReferenceQueue(Vec<(u32, usize, u64)>);
 
     impl ReferenceQueue {
-        fn get_broadcasts(&mut self, transmit_limit: u32, overhead: usize, limit: usize) -> Vec<u64> {
+        fn get_broadcasts(&mut self, transmit_limit: u32, overhead: usize, byte_limit: usize) -> Vec<u64> {
             let (mut used_bytes, mut sent_ids, mut requeued) = (0, Vec::new(), Vec::new());
             let tiers = self.0.iter().map(|entry| entry.0);
             let (min, max) = (tiers.clone().min().unwrap_or(0), tiers.max().unwrap_or(0));
             let mut tier = min;
-            while tier <= max && limit.saturating_sub(used_bytes + overhead) > 0 {
-                let free_bytes = limit - used_bytes - overhead;
+            while tier <= max && byte_limit.saturating_sub(used_bytes + overhead) > 0 {
+                let free_bytes = byte_limit - used_bytes - overhead;
                 let fitting =
                     self.0.iter().enumerate().filter(|(_, entry)| entry.0 == tier && entry.1 <= free_bytes);
                 let Some((index, _)) = fitting.max_by_key(|(_, entry)| (entry.1, entry.2)) else {
@@ -316,12 +318,12 @@ mod tests {
                     reference.0.push((0, bytes, id));
                 }
                 let node_count = 5 + prng.index(10);
-                let limit = [4, 9, 30, 1000][prng.index(4)];
-                let actual = queue.get_broadcasts(node_count, 2, limit);
+                let byte_limit = [4, 9, 30, 1000][prng.index(4)];
+                let actual = queue.get_broadcasts(node_count, 2, byte_limit);
                 let actual = actual.map_or(vec![], |batch| batch.iter().copied().collect());
                 assert_eq!(
                     actual,
-                    reference.get_broadcasts(retransmit_limit(4, node_count), 2, limit),
+                    reference.get_broadcasts(retransmit_limit(4, node_count), 2, byte_limit),
                     "seed {seed}"
                 );
                 let bytes: usize = reference.0.iter().map(|(_, bytes, _)| bytes).sum();

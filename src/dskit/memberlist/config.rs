@@ -14,7 +14,7 @@ pub struct Config {
     pub probe_timeout: Duration,
     /// How many other nodes are asked for an indirect ping.
     pub indirect_checks: usize,
-    /// The exclusive upper bound of the health score, which lengthens the probe interval.
+    /// The exclusive upper bound of the node's health score. A higher score lengthens the probe interval.
     pub awareness_max_multiplier: u32,
     /// Multiplier of the suspicion timeout.
     pub suspicion_mult: u32,
@@ -28,18 +28,18 @@ pub struct Config {
     pub gossip_nodes: usize,
     /// How long a dead node still receives gossip and stays in the member table.
     pub gossip_to_the_dead_time: Duration,
-    /// Time between full state exchanges, before scaling; zero turns them off.
+    /// Time between full state exchanges, before scaling by cluster size; zero turns them off.
     pub push_pull_interval: Duration,
     /// Number of peers per round of full state exchanges.
     pub push_pull_nodes: usize,
-    /// How long until a dead node's name may be used from another address; zero is never.
+    /// How long until a dead node's name may be reused from another address; zero means never.
     pub dead_node_reclaim_time: Duration,
     /// The timeout of a TCP stream, such as a full state exchange.
     pub tcp_timeout: Duration,
     /// Maximum size of a packet in bytes.
     pub udp_buffer_size: usize,
-    /// Zone-aware selection of gossip and push/pull peers (dskit kv/memberlist/node_zone_aware_routing.go); `None` is
-    /// off.
+    /// Zone-aware selection of gossip and push/pull peers (dskit kv/memberlist/node_zone_aware_routing.go);
+    /// `None` disables it.
     pub zone_aware_routing: Option<ZoneAwareRouting>,
 }
 

@@ -14,8 +14,8 @@ pub trait Delegate {
     /// the last message of the batch is handled first.
     fn notify_msg(&mut self, now: Instant, batch: &Self::Batch);
 
-    /// Selects messages for one peer and counts one transmission for each. They take at most `limit` bytes,
-    /// including `overhead` bytes per message. Returns `None` if there is nothing to send.
+    /// Selects messages for one peer and counts one transmission for each. The messages total at most `limit`
+    /// bytes, including `overhead` bytes per message. Returns `None` if there is nothing to send.
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Self::Batch>;
 
     /// Returns a batch's size in bytes, without overhead, and its number of messages.

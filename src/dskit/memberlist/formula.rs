@@ -1,8 +1,6 @@
-//! How timeouts and counts scale with the cluster's size (memberlist util.go:119-160, suspicion.go:86-104).
-//!
 //! The results are integers. Logarithms use only addition, subtraction, multiplication and division, which
-//! IEEE 754 rounds exactly. The order is that of Go's `math.Log` (taken from FreeBSD), so every machine gets
-//! the same bits as Go.
+//! IEEE 754 rounds exactly. The order of operations is that of Go's `math.Log` (taken from FreeBSD), so every
+//! machine gets the same bits as Go.
 
 use std::time::Duration;
 
@@ -14,8 +12,8 @@ const PUSH_PULL_SCALE_THRESHOLD: usize = 32;
 /// The shortest suspicion timeout with `n` nodes (`suspicionTimeout`).
 pub fn suspicion_timeout(suspicion_mult: u32, n: usize, interval: Duration) -> Duration {
     let node_scale = log10(n.max(1) as f64).max(1.0);
-    let thousandths = (node_scale * 1000.0) as u64;
-    let factor = u128::from(suspicion_mult) * u128::from(thousandths);
+    let scale_thousandths = (node_scale * 1000.0) as u64;
+    let factor = u128::from(suspicion_mult) * u128::from(scale_thousandths);
     let nanos = interval.as_nanos().saturating_mul(factor) / 1000;
     Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
 }
@@ -24,9 +22,9 @@ pub fn suspicion_timeout(suspicion_mult: u32, n: usize, interval: Duration) -> D
 /// timeout)` for a suspect among `n` nodes (`suspectNode`). The timeout is the maximum without confirmations,
 /// and the minimum with all of them.
 pub fn suspicion_bounds(config: &Config, n: usize) -> (u32, Duration, Duration) {
-    let configured = config.suspicion_mult.saturating_sub(2);
+    let configured_confirmations = config.suspicion_mult.saturating_sub(2);
     // The local node and the suspect can't confirm.
-    let expected_confirmations = if n.saturating_sub(2) < configured as usize { 0 } else { configured };
+    let expected_confirmations = if n.saturating_sub(2) < configured_confirmations as usize { 0 } else { configured_confirmations };
     let min = suspicion_timeout(config.suspicion_mult, n, config.probe_interval);
     (expected_confirmations, min, min.saturating_mul(config.suspicion_max_timeout_mult))
 }
@@ -34,7 +32,7 @@ pub fn suspicion_bounds(config: &Config, n: usize) -> (u32, Duration, Duration) 
 /// How many times a node sends a message in a cluster of `n` nodes (`retransmitLimit`).
 pub fn retransmit_limit(retransmit_mult: u32, n: usize) -> u32 {
     // The number of digits of n: the ceiling of log10(n + 1).
-    retransmit_mult.saturating_mul(n.checked_ilog10().map_or(0, |digits| digits + 1))
+    retransmit_mult.saturating_mul(n.checked_ilog10().map_or(0, |exponent| exponent + 1))
 }
 
 /// The time between full state exchanges with `n` nodes (`pushPullScale`).
@@ -45,22 +43,22 @@ pub fn push_pull_scale(interval: Duration, n: usize) -> Duration {
     }
 }
 
-/// The time that a suspect has left, in nanoseconds, after `n` of `k` expected confirmations and `elapsed`
-/// time (`remainingSuspicionTime`). Negative if the timeout has passed.
-pub fn remaining_suspicion_time(n: u32, k: u32, elapsed: Duration, min: Duration, max: Duration) -> i64 {
-    let (min_secs, max_secs) = (seconds(min), seconds(max));
-    let fraction = log(f64::from(n) + 1.0) / log(f64::from(k) + 1.0);
+/// The time that a suspect has left, in nanoseconds, after `confirmations` of `expected_confirmations` and
+/// `elapsed` time (`remainingSuspicionTime`). Negative if the timeout has passed.
+pub fn remaining_suspicion_time(confirmations: u32, expected_confirmations: u32, elapsed: Duration, min: Duration, max: Duration) -> i64 {
+    let (min_secs, max_secs) = (to_seconds(min), to_seconds(max));
+    let fraction = log(f64::from(confirmations) + 1.0) / log(f64::from(expected_confirmations) + 1.0);
     let timeout_secs = max_secs - fraction * (max_secs - min_secs);
     let millis = (1000.0 * timeout_secs).floor() as i64;
-    millis.saturating_mul(1_000_000).max(nanos(min)).saturating_sub(nanos(elapsed))
+    millis.saturating_mul(1_000_000).max(saturating_nanos(min)).saturating_sub(saturating_nanos(elapsed))
 }
 
 /// Computes seconds exactly as Go's `time.Duration.Seconds` does.
-fn seconds(duration: Duration) -> f64 {
+fn to_seconds(duration: Duration) -> f64 {
     duration.as_secs() as f64 + f64::from(duration.subsec_nanos()) / 1e9
 }
 
-fn nanos(duration: Duration) -> i64 {
+fn saturating_nanos(duration: Duration) -> i64 {
     i64::try_from(duration.as_nanos()).unwrap_or(i64::MAX)
 }
 
@@ -144,7 +142,7 @@ mod tests {
     #[test]
     fn confirmations_shorten_the_suspicion_timeout_logarithmically() {
         let (min, max) = (Duration::from_secs(20), Duration::from_secs(120));
-        let remaining = |n| remaining_suspicion_time(n, 2, Duration::from_secs(1), min, max) / 1_000_000;
+        let remaining = |confirmations| remaining_suspicion_time(confirmations, 2, Duration::from_secs(1), min, max) / 1_000_000;
         assert_eq!([0, 1, 2, 3].map(remaining), [119_000, 55_907, 19_000, 19_000]);
         assert_eq!(remaining_suspicion_time(0, 0, Duration::ZERO, min, max), 20_000_000_000);
     }

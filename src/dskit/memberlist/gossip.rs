@@ -14,8 +14,8 @@ use crate::base::time::Instant;
 /// The size of the checksum that is added to packets for known members.
 const CRC_BYTES: usize = 5;
 
-/// The bytes that the transport adds to a packet: a type, the sender's address with its length, a digest (dskit
-/// kv/memberlist/tcp_transport.go).
+/// The bytes that the transport adds to a packet: a message type, the sender's address with its length, and a
+/// digest (dskit kv/memberlist/tcp_transport.go).
 const TRANSPORT_BYTES: usize = 1 + 1 + "10.0.0.1:7946".len() + 16;
 
 impl Memberlist {
@@ -28,9 +28,9 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         let targets = self.choose_gossip_targets(now, out);
-        let limit = self.config.udp_buffer_size.saturating_sub(COMPOUND_HEADER_OVERHEAD);
+        let byte_limit = self.config.udp_buffer_size.saturating_sub(COMPOUND_HEADER_OVERHEAD);
         for &index in targets.as_slice() {
-            let mut packet = self.packet_from_queues::<D>(delegate, limit);
+            let mut packet = self.packet_from_queues::<D>(delegate, byte_limit);
             if packet.rumours.is_empty() && packet.batch.is_none() {
                 break;
             }
@@ -47,12 +47,12 @@ impl Memberlist {
         out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
     }
 
-    /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. `depth` 0
-    /// reads this struct's fields, and higher depths follow their pointers. The result is meaningless; it
-    /// only keeps the reads from being optimised away.
+    /// Warms the CPU cache with the memory needed to receive a packet or, if `is_sender`, to run a gossip
+    /// round. A `pointer_depth` of 0 reads this struct's fields, and 1 follows their pointers. The result is
+    /// meaningless; it only keeps the reads from being optimised away.
     #[inline(always)]
-    pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
-        match (depth, is_sender) {
+    pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
+        match (pointer_depth, is_sender) {
             (0, false) => self.members.live_count() ^ self.leave_state as usize,
             (0, true) => {
                 let timer_fields =
@@ -60,14 +60,14 @@ impl Memberlist {
                 self.members.live_count() ^ self.queue.len() ^ self.peer_buffer.len() ^ timer_fields as usize
             }
             (1, true) => {
-                self.members.as_slice().len() ^ self.peer_buffer.first().map_or(0, |first| *first as usize)
+                self.members.as_slice().len() ^ self.peer_buffer.first().map_or(0, |index| *index as usize)
             }
             _ => 0,
         }
     }
 
     /// Picks the members that a gossip round goes to.
-    pub fn gossip_target_names<D: Delegate>(&mut self, now: Instant) -> Vec<NodeName> {
+    pub fn choose_gossip_target_names<D: Delegate>(&mut self, now: Instant) -> Vec<NodeName> {
         let chosen = self.choose_gossip_targets::<D>(now, &mut Vec::new());
         let names = chosen.iter().map(|index| self.members.as_slice()[*index as usize].name).collect();
         self.peer_buffer = chosen;
@@ -86,8 +86,8 @@ impl Memberlist {
 
     /// Sets the timer for the next full state exchange, depending on the size of the cluster.
     pub(super) fn schedule_push_pull<D: Delegate>(&self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
-        let wait = formula::push_pull_scale(self.config.push_pull_interval, self.members.len());
-        out.push(NodeOutput::Timer { at: now + wait, timer: MemberlistTimer::PushPull });
+        let interval = formula::push_pull_scale(self.config.push_pull_interval, self.members.len());
+        out.push(NodeOutput::Timer { at: now + interval, timer: MemberlistTimer::PushPull });
     }
 
     /// Requests the full state exchanges of this round.
@@ -103,7 +103,7 @@ impl Memberlist {
     }
 
     /// Sends a probe message with as many queued messages as fit (`encodeAndSendMsg`).
-    pub(super) fn send<D: Delegate>(
+    pub(super) fn send_probe_message<D: Delegate>(
         &mut self,
         to: Address,
         probe_message: ProbeMessage,
@@ -111,8 +111,8 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         let probe_bytes = probe_message.size();
-        let limit = self.config.udp_buffer_size.saturating_sub(probe_bytes + COMPOUND_HEADER_OVERHEAD);
-        let mut packet = self.packet_from_queues::<D>(delegate, limit);
+        let byte_limit = self.config.udp_buffer_size.saturating_sub(probe_bytes + COMPOUND_HEADER_OVERHEAD);
+        let mut packet = self.packet_from_queues::<D>(delegate, byte_limit);
         packet.bytes += if packet.rumours.is_empty() && packet.batch.is_none() {
             probe_bytes
         } else {
@@ -129,19 +129,19 @@ impl Memberlist {
         Packet { head: Some(probe_message), rumours: vec![update], batch: None, bytes }
     }
 
-    /// Builds a packet of at most `limit` bytes from member updates and, if there is room left, delegate
+    /// Builds a packet of at most `byte_limit` bytes from member updates and, if there is room left, delegate
     /// messages (`getBroadcasts`).
-    fn packet_from_queues<D: Delegate>(&mut self, delegate: &mut D, limit: usize) -> Packet<D::Batch> {
+    fn packet_from_queues<D: Delegate>(&mut self, delegate: &mut D, byte_limit: usize) -> Packet<D::Batch> {
         let (mut updates, mut used_bytes, mut message_count) = (Vec::new(), 0, 0);
-        if let Some(broadcasts) = self.queue.get_broadcasts(self.members.len(), COMPOUND_OVERHEAD, limit) {
+        if let Some(broadcasts) = self.queue.get_broadcasts(self.members.len(), COMPOUND_OVERHEAD, byte_limit) {
             updates.extend(broadcasts.iter());
             message_count = updates.len();
             used_bytes = broadcasts.bytes() + message_count * COMPOUND_OVERHEAD;
         }
-        let remaining = limit.saturating_sub(used_bytes);
+        let remaining_bytes = byte_limit.saturating_sub(used_bytes);
         let mut user_messages = None;
-        if remaining > COMPOUND_OVERHEAD + USER_MSG_OVERHEAD {
-            user_messages = delegate.get_broadcasts(COMPOUND_OVERHEAD + USER_MSG_OVERHEAD, remaining);
+        if remaining_bytes > COMPOUND_OVERHEAD + USER_MSG_OVERHEAD {
+            user_messages = delegate.get_broadcasts(COMPOUND_OVERHEAD + USER_MSG_OVERHEAD, remaining_bytes);
         }
         if let Some(user_messages) = &user_messages {
             let (bytes, count) = D::batch_size(user_messages);
@@ -155,7 +155,8 @@ impl Memberlist {
     }
 
     /// Picks up to `k` random peers, by zone if zone-aware routing is on (`kRandomNodes` with the selection
-    /// delegate). Takes the buffer `self.targets`, which the caller must put back.
+    /// delegate), and returns their indices in the member table. The returned vector is taken from
+    /// `self.peer_buffer`, and the caller must put it back.
     fn choose_peers<D: Delegate>(
         &mut self,
         k: usize,
@@ -172,9 +173,9 @@ impl Memberlist {
         let selection_result = zone_routing.map(|routing| self.zone_selection.select(routing, nodes, prng));
         match selection_result {
             Some(Ok(())) => {
-                let selected = &self.zone_selection.candidates;
+                let candidates = &self.zone_selection.candidates;
                 chosen.extend(self.zone_selection.preferred.filter(|&index| k > 0 && !is_excluded(index)));
-                k_random_nodes(prng, &mut chosen, k, selected.len(), |i| selected[i], is_excluded);
+                k_random_nodes(prng, &mut chosen, k, candidates.len(), |i| candidates[i], is_excluded);
             }
             Some(Err(ZoneWithoutBridge(zone))) => {
                 out.push(NodeOutput::Note(NodeEvent::ZoneWithoutBridge { zone }));

@@ -29,7 +29,7 @@ impl NodeState {
 /// The member table, in the random order in which members are probed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct MemberTable {
-    /// Shared between clones of the table until it changes, which is rare.
+    /// Copy-on-write: clones of the table share this vector until one of them changes it, which is rare.
     nodes: Arc<Vec<NodeState>>,
     /// The index in `nodes` for each `NodeName`, or [`NO_INDEX`] for unknown names.
     index_by_name: Arc<Vec<u32>>,
@@ -84,7 +84,8 @@ impl MemberTable {
         Some(&self.nodes[self.index_of(name)?])
     }
 
-    /// Updates everything except the state. Use `set_state` for that, which also maintains `live_count`.
+    /// Updates a member's incarnation, address and metadata. To change its state, use `set_state`, which also
+    /// maintains `live_count`.
     pub(super) fn update(&mut self, index: usize, incarnation: u32, address: Address, meta: NodeMeta) {
         let node = &mut Arc::make_mut(&mut self.nodes)[index];
         (node.incarnation, node.address, node.meta) = (incarnation, address, meta);
@@ -157,7 +158,7 @@ impl MemberTable {
 }
 
 /// Adds random indices to `chosen` until there are `k` (`kRandomNodes`). It draws with replacement, at most
-/// three times per candidate, so the result may be short even if there are enough candidates.
+/// `3 * candidate_count` times, so it may find fewer than `k` even if there are enough candidates.
 pub(super) fn k_random_nodes(
     prng: &mut Prng,
     chosen: &mut Vec<u32>,
@@ -184,15 +185,15 @@ mod tests {
     #[test]
     fn random_choice_may_miss_a_peer_of_a_small_cluster() {
         let mut prng = Prng::stream(1, "choice", 0);
-        let mut missed = 0;
+        let mut missed_count = 0;
         for _ in 0..10_000 {
             let mut chosen = Vec::new();
             k_random_nodes(&mut prng, &mut chosen, 3, 3, |i| i as u32, |index| index == 0);
             assert!(chosen.len() <= 2 && !chosen.contains(&0));
-            missed += 2 - chosen.len();
+            missed_count += 2 - chosen.len();
         }
         // The expected number is 20,000 × (2/3)^9.
-        assert!((430..610).contains(&missed), "{missed}");
+        assert!((430..610).contains(&missed_count), "{missed_count}");
     }
 
     #[test]

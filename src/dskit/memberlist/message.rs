@@ -112,6 +112,7 @@ pub enum MemberUpdate {
     },
 }
 
+/// The fields of `MemberUpdate::Alive`, as a type that can be passed to a function.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct AliveMessage {
     pub(super) name: NodeName,
@@ -172,8 +173,8 @@ pub(super) const COMPOUND_HEADER_OVERHEAD: usize = 2;
 pub(super) const COMPOUND_OVERHEAD: usize = 2;
 pub(super) const USER_MSG_OVERHEAD: usize = 1;
 
-/// The member that a queued update is about. memberlist uses the member's name or, for refutations, the
-/// node's own IP as text (memberlist state.go:947).
+/// The key under which a member update is queued; a newer update with the same key replaces it. memberlist
+/// uses the member's name or, for refutations, the node's own IP as text (memberlist state.go:947).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BroadcastKey {
     Name(NodeName),
@@ -194,7 +195,7 @@ impl BroadcastKey {
 /// own before the delegate's.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Packet<B> {
-    /// The probe message, such as a ping or an ack.
+    /// The probe message, such as a ping or an ack, which is handled before the rest of the packet.
     pub head: Option<ProbeMessage>,
     /// Member updates: `alive`, `suspect` and `dead` messages.
     pub rumours: Vec<MemberUpdate>,
@@ -216,10 +217,10 @@ pub struct PushNodeState {
     pub state: MemberState,
 }
 
-/// A node's full state, for an exchange over a stream.
+/// A node's full state, as sent over a TCP stream in a push/pull exchange.
 #[derive(Debug, Clone)]
 pub struct PushPull<S> {
-    /// Everything the sender knows about members.
+    /// The sender's whole member table.
     pub nodes: Arc<[PushNodeState]>,
     /// The delegate's full state; `None` if it has none.
     pub user_state: Option<S>,

@@ -15,7 +15,8 @@ use super::{
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 
-/// One node of the cluster (`memberlist.Memberlist`): its member table, its queue and its current probe.
+/// One node of the cluster (`memberlist.Memberlist`): its member table, its broadcast queue and its current
+/// probe.
 #[derive(Debug, Clone)]
 pub struct Memberlist {
     pub(super) config: Arc<Config>,
@@ -30,12 +31,14 @@ pub struct Memberlist {
     pub(super) awareness: Awareness,
     pub(super) queue: TransmitLimitedQueue<MemberUpdate>,
     pub(super) suspicions: Vec<Suspicion>,
+    /// The sequence number of the most recent ping.
     pub(super) seq_no: u32,
+    /// The index in `members` of the next member to probe.
     pub(super) probe_index: usize,
     pub(super) probe: Option<Probe>,
-    pub(super) relays: Vec<RelayedPing>,
+    pub(super) relayed_pings: Vec<RelayedPing>,
     pub(super) leave_state: LeaveState,
-    /// A buffer for chosen peers, kept between calls to reuse its memory.
+    /// A buffer for the member table indices of chosen peers, kept between calls to reuse its memory.
     pub(super) peer_buffer: Vec<u32>,
     pub(super) zone_selection: ZoneSelection,
 }
@@ -87,7 +90,7 @@ impl Memberlist {
             seq_no: 0,
             probe_index: 0,
             probe: None,
-            relays: Vec::new(),
+            relayed_pings: Vec::new(),
             leave_state: LeaveState::NotLeaving,
             peer_buffer: Vec::new(),
             zone_selection: ZoneSelection::default(),
@@ -145,8 +148,8 @@ impl Memberlist {
             out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
         }
         if !push_pull_interval.is_zero() {
-            let wait = formula::push_pull_scale(push_pull_interval, members.len());
-            let at = now + node.prng.between(Duration::ZERO, wait);
+            let scaled_interval = formula::push_pull_scale(push_pull_interval, members.len());
+            let at = now + node.prng.between(Duration::ZERO, scaled_interval);
             out.push(NodeOutput::Timer { at, timer: MemberlistTimer::PushPull });
         }
         node
@@ -161,13 +164,13 @@ impl Memberlist {
     ) {
         match timer {
             MemberlistTimer::Probe => self.probe_tick(now, delegate, out),
-            MemberlistTimer::ProbeTimeout { seq_no } => self.probe_timeout(now, seq_no, delegate, out),
-            MemberlistTimer::ProbeVerdict { seq_no } => self.probe_deadline(now, seq_no, delegate, out),
-            MemberlistTimer::NackTimeout { seq_no } => self.nack_timeout(seq_no, delegate, out),
+            MemberlistTimer::ProbeTimeout { seq_no } => self.handle_probe_timeout(now, seq_no, delegate, out),
+            MemberlistTimer::ProbeVerdict { seq_no } => self.handle_probe_deadline(now, seq_no, delegate, out),
+            MemberlistTimer::NackTimeout { seq_no } => self.handle_nack_timeout(seq_no, delegate, out),
             MemberlistTimer::Gossip => self.gossip_tick(now, delegate, out),
             MemberlistTimer::PushPullStagger => self.schedule_push_pull(now, out),
             MemberlistTimer::PushPull => self.push_pull_tick(now, out),
-            MemberlistTimer::Suspicion { name, since } => self.suspicion_timeout(now, name, since, out),
+            MemberlistTimer::Suspicion { name, since } => self.handle_suspicion_timeout(now, name, since, out),
         }
         self.check_leave_done(out);
     }
@@ -202,8 +205,8 @@ impl Memberlist {
         delegate: &mut D,
         out: &mut Vec<NodeOutput<D>>,
     ) {
-        // While a large cluster joins, most of the time goes to cache misses on these entries, so prefetch
-        // them all at once.
+        // While many members join, most of the time goes to cache misses on their member table entries, so
+        // prefetch all the entries at once.
         let entries = packet.rumours.iter().filter_map(|update| self.members.get(update.name()));
         std::hint::black_box(entries.fold(0, |sum, node| sum ^ node.incarnation));
         for update in packet.rumours.iter().rev() {
@@ -277,8 +280,8 @@ impl Memberlist {
             return;
         }
         self.leave_state = LeaveState::Announcing;
-        if let Some(local) = self.members.get(self.name) {
-            self.dead_node(now, self.name, local.incarnation, self.name, out);
+        if let Some(own_state) = self.members.get(self.name) {
+            self.dead_node(now, self.name, own_state.incarnation, self.name, out);
         }
         if !self.members.as_slice().iter().any(|node| !node.dead_or_left() && node.name != self.name) {
             self.leave_state = LeaveState::Announced;
@@ -323,7 +326,7 @@ impl Memberlist {
     }
 
     /// The size of the member table, by which memberlist scales its timeouts and counts (`estNumNodes`).
-    pub fn estimated_nodes(&self) -> usize {
+    pub fn estimated_node_count(&self) -> usize {
         self.members.len()
     }
 

@@ -3,7 +3,8 @@
 use super::{Address, Delegate, MemberState, NodeName, Packet, Zone};
 use crate::base::time::Instant;
 
-/// The timers of a node. They are never cancelled; an obsolete one is recognised by its fields.
+/// The timers of a node. They are never cancelled; the node recognises an obsolete timer by its fields and
+/// ignores it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberlistTimer {
     /// Time for the next probe.
@@ -54,7 +55,7 @@ pub enum NodeOutput<D: Delegate> {
     },
     /// The leave message was sent, or there is no other node.
     LeaveDone,
-    /// An event to log or display. It requires no action.
+    /// An event to log or display. The caller doesn't have to act on it.
     Note(NodeEvent),
 }
 
@@ -72,7 +73,7 @@ pub enum NodeEvent {
     /// Logged as `Refuting an alive message for {name}`: a message had wrong details about this node.
     RefutingAlive {
         name: NodeName,
-        /// The address in that message.
+        /// The address in the alive message.
         theirs: Address,
     },
     /// Logged as `Conflicting address for {name}. Mine: {mine} Theirs: {theirs} Old state: {old_state}`: the message was dropped.
@@ -91,7 +92,7 @@ pub enum NodeEvent {
     Reaped { name: NodeName },
     /// Logged as `memberlist zone-aware routing is skipped because a zone has no alive bridge`.
     ZoneWithoutBridge {
-        /// The first such zone.
+        /// The first zone that has no alive bridge.
         zone: Zone,
     },
 }

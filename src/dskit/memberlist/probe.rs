@@ -31,7 +31,7 @@ impl Memberlist {
     }
 
     /// Handles the timeout of the direct ping by asking other nodes to ping the target.
-    pub(super) fn probe_timeout<D: Delegate>(
+    pub(super) fn handle_probe_timeout<D: Delegate>(
         &mut self,
         now: Instant,
         seq_no: u32,
@@ -54,18 +54,18 @@ impl Memberlist {
             let node: &NodeState = &nodes[index as usize];
             node.name == self.name || node.name == target || node.state != MemberState::Alive
         };
-        let k = self.config.indirect_checks;
-        k_random_nodes(&mut self.prng, &mut helpers, k, nodes.len(), |i| i as u32, is_excluded);
+        let max_helpers = self.config.indirect_checks;
+        k_random_nodes(&mut self.prng, &mut helpers, max_helpers, nodes.len(), |i| i as u32, is_excluded);
         probe.helper_count = Some(helpers.len() as u32);
         for index in helpers.drain(..) {
             let to = self.members.as_slice()[index as usize].address;
-            self.send(to, ProbeMessage::IndirectPing { seq_no, target, address }, delegate, out);
+            self.send_probe_message(to, ProbeMessage::IndirectPing { seq_no, target, address }, delegate, out);
         }
         self.peer_buffer = helpers;
     }
 
     /// Handles the deadline of the whole probe by marking the target as suspect.
-    pub(super) fn probe_deadline<D: Delegate>(
+    pub(super) fn handle_probe_deadline<D: Delegate>(
         &mut self,
         now: Instant,
         seq_no: u32,
@@ -85,14 +85,14 @@ impl Memberlist {
     }
 
     /// Sends a nack to the requester of an indirect ping that wasn't acknowledged in time.
-    pub(super) fn nack_timeout<D: Delegate>(
+    pub(super) fn handle_nack_timeout<D: Delegate>(
         &mut self,
         seq_no: u32,
         delegate: &mut D,
         out: &mut Vec<NodeOutput<D>>,
     ) {
-        if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relay(seq_no) {
-            self.send(requester, ProbeMessage::Nack { seq_no: requester_seq_no }, delegate, out);
+        if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relayed_ping(seq_no) {
+            self.send_probe_message(requester, ProbeMessage::Nack { seq_no: requester_seq_no }, delegate, out);
         }
     }
 
@@ -106,15 +106,15 @@ impl Memberlist {
     ) {
         match message {
             ProbeMessage::Ping { seq_no, target } if target == self.name => {
-                self.send(from, ProbeMessage::Ack { seq_no }, delegate, out);
+                self.send_probe_message(from, ProbeMessage::Ack { seq_no }, delegate, out);
             }
             ProbeMessage::Ping { target, .. } => {
                 out.push(NodeOutput::Note(NodeEvent::UnexpectedPing { target, from }))
             }
             ProbeMessage::IndirectPing { seq_no: requester_seq_no, target, address } => {
                 let seq_no = self.next_seq_no();
-                self.relays.push(RelayedPing { seq_no, requester: from, requester_seq_no });
-                self.send(address, ProbeMessage::Ping { seq_no, target }, delegate, out);
+                self.relayed_pings.push(RelayedPing { seq_no, requester: from, requester_seq_no });
+                self.send_probe_message(address, ProbeMessage::Ping { seq_no, target }, delegate, out);
                 let at = self.deadline_after(now, self.config.probe_timeout);
                 out.push(NodeOutput::Timer { at, timer: MemberlistTimer::NackTimeout { seq_no } });
             }
@@ -122,9 +122,9 @@ impl Memberlist {
                 if let Some(probe) = self.probe.take_if(|probe| probe.seq_no == seq_no) {
                     self.awareness.apply_delta(-1);
                     self.finish_probe(now, &probe, delegate, out);
-                } else if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relay(seq_no)
+                } else if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relayed_ping(seq_no)
                 {
-                    self.send(requester, ProbeMessage::Ack { seq_no: requester_seq_no }, delegate, out);
+                    self.send_probe_message(requester, ProbeMessage::Ack { seq_no: requester_seq_no }, delegate, out);
                 }
             }
             ProbeMessage::Nack { seq_no } => {
@@ -146,9 +146,9 @@ impl Memberlist {
     /// Returns the next member to probe (`probe`). At the end of the member table, drops members that have
     /// long been dead or left, and shuffles the rest.
     fn next_target<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) -> Option<NodeState> {
-        let mut checked = 0;
-        while checked < self.members.len() {
-            checked += 1;
+        let mut checked_count = 0;
+        while checked_count < self.members.len() {
+            checked_count += 1;
             let Some(&node) = self.members.as_slice().get(self.probe_index) else {
                 let retention = self.config.gossip_to_the_dead_time;
                 let on_reaped = |name| out.push(NodeOutput::Note(NodeEvent::Reaped { name }));
@@ -182,7 +182,7 @@ impl Memberlist {
         let NodeState { name, incarnation, .. } = target;
         let ping = ProbeMessage::Ping { seq_no, target: name };
         if target.state == MemberState::Alive {
-            self.send(target.address, ping, delegate, out);
+            self.send_probe_message(target.address, ping, delegate, out);
         } else {
             // Tell the target about the suspicion at once, so that it can refute.
             let suspect = MemberUpdate::Suspect { name, incarnation, from: self.name };
@@ -192,8 +192,8 @@ impl Memberlist {
         out.push(NodeOutput::Timer { at, timer: MemberlistTimer::ProbeTimeout { seq_no } });
     }
 
-    /// Starts the next probe at once if a tick fell during this one. Go's ticker holds one tick and drops the
-    /// others.
+    /// Starts the next probe at once if the probe ticker fired during `probe`, and otherwise waits for the
+    /// next tick. Go's ticker buffers one tick and drops the others.
     fn finish_probe<D: Delegate>(
         &mut self,
         now: Instant,
@@ -221,9 +221,9 @@ impl Memberlist {
         self.seq_no
     }
 
-    fn take_relay(&mut self, seq_no: u32) -> Option<RelayedPing> {
-        let index = self.relays.iter().position(|relay| relay.seq_no == seq_no)?;
-        Some(self.relays.swap_remove(index))
+    fn take_relayed_ping(&mut self, seq_no: u32) -> Option<RelayedPing> {
+        let index = self.relayed_pings.iter().position(|relay| relay.seq_no == seq_no)?;
+        Some(self.relayed_pings.swap_remove(index))
     }
 }
 
@@ -232,18 +232,18 @@ impl Memberlist {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Awareness {
     score: u32,
-    max: u32,
+    max_multiplier: u32,
 }
 
 impl Awareness {
-    /// Starts healthy. The score stays below `max`.
-    pub fn new(max: u32) -> Self {
-        Self { score: 0, max }
+    /// Creates a healthy score of 0. The score always stays below `max_multiplier`.
+    pub fn new(max_multiplier: u32) -> Self {
+        Self { score: 0, max_multiplier }
     }
 
     /// Raises the score by `delta`, which may be negative.
     pub fn apply_delta(&mut self, delta: i32) {
-        self.score = self.score.saturating_add_signed(delta).min(self.max.saturating_sub(1));
+        self.score = self.score.saturating_add_signed(delta).min(self.max_multiplier.saturating_sub(1));
     }
 
     pub const fn health_score(self) -> u32 {

@@ -12,7 +12,8 @@ use crate::base::sort;
 /// Messages waiting to be sent. Those with the fewest transmissions go first, then longer ones, then newer
 /// ones. A receiver handles them in the opposite order.
 ///
-/// The queue doesn't store each message's size; the few methods that need sizes get them from the caller.
+/// The queue doesn't store each message's size; the few methods that need sizes take a `message_size`
+/// function.
 #[derive(Debug, Clone)]
 pub(crate) struct RetransmitQueue<M> {
     /// Among messages of equal size, older ones come first. The first `expired_count` messages have reached
@@ -21,11 +22,11 @@ pub(crate) struct RetransmitQueue<M> {
     expired_count: usize,
     /// Consecutive runs of `messages` that have the same number of transmissions.
     runs: Vec<Run>,
-    /// How many times the whole queue has been sent. Runs store their count relative to this, so one
-    /// increment covers all of them.
+    /// How many times the whole queue has been sent. Each run stores its transmission count relative to this,
+    /// so one increment updates all runs.
     rounds: u32,
     retransmit_mult: u32,
-    bytes: usize,
+    total_bytes: usize,
 }
 
 /// Consecutive messages that have been sent the same number of times.
@@ -47,14 +48,14 @@ impl<M: Clone> RetransmitQueue<M> {
             runs: Vec::new(),
             rounds: 0,
             retransmit_mult,
-            bytes: 0,
+            total_bytes: 0,
         }
     }
 
     /// Appends a message that has already been sent `transmits` times.
     #[inline]
     pub(crate) fn push(&mut self, message: M, bytes: usize, transmits: u32) {
-        // While a large cluster joins, these lists take a fifth of the simulation's memory, so they grow in
+        // While many members join, these queues take a fifth of the simulation's memory, so they grow in
         // small steps.
         if self.messages.len() == self.messages.capacity() {
             self.messages.reserve_exact(self.messages.len() / 4 + 4);
@@ -74,23 +75,23 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     #[inline(always)]
-    fn extend_runs(&mut self, len: u32, bytes: usize, transmits: u32) {
+    fn extend_runs(&mut self, message_count: u32, bytes: usize, transmits: u32) {
         let base_round = self.rounds.wrapping_sub(transmits);
         match self.runs.as_mut_slice() {
             [.., run] if run.base_round == base_round => {
-                run.len += len;
+                run.len += message_count;
                 run.bytes += bytes;
             }
-            _ => self.runs.push(Run { base_round, len, bytes }),
+            _ => self.runs.push(Run { base_round, len: message_count, bytes }),
         }
-        self.bytes += bytes;
+        self.total_bytes += bytes;
     }
 
-    /// Drops the messages that match `is_obsolete`, and calls `size` once for each of them.
-    pub(crate) fn remove(&mut self, is_obsolete: impl Fn(&M) -> bool, mut size: impl FnMut(&M) -> usize) {
+    /// Drops the messages that match `is_obsolete`, and calls `message_size` once for each of them.
+    pub(crate) fn remove(&mut self, is_obsolete: impl Fn(&M) -> bool, mut message_size: impl FnMut(&M) -> usize) {
         let mut end = self.len();
         while let Some(index) = self.messages()[..end].iter().rposition(&is_obsolete) {
-            let bytes = size(&self.messages.remove(self.expired_count + index));
+            let bytes = message_size(&self.messages.remove(self.expired_count + index));
             let mut run_end = 0;
             let contains_index = |run: &&mut Run| {
                 run_end += run.len as usize;
@@ -100,13 +101,12 @@ impl<M: Clone> RetransmitQueue<M> {
                 run.len -= 1;
                 run.bytes -= bytes;
             }
-            self.bytes -= bytes;
+            self.total_bytes -= bytes;
             end = index;
         }
     }
 
-    /// Frees unused capacity.
-    pub(crate) fn shrink(&mut self) {
+    pub(crate) fn shrink_to_fit(&mut self) {
         self.messages.shrink_to_fit();
     }
 
@@ -118,7 +118,7 @@ impl<M: Clone> RetransmitQueue<M> {
     /// The total size of the queued messages.
     #[inline]
     pub(crate) fn bytes(&self) -> usize {
-        self.bytes
+        self.total_bytes
     }
 
     /// The queued messages, in storage order rather than sending order.
@@ -134,14 +134,14 @@ impl<M: Clone> RetransmitQueue<M> {
     /// Whether the whole queue fits into the next packet, and the runs are stored in the order in which a
     /// receiver handles them.
     #[inline]
-    pub(crate) fn can_send_all(&self, overhead: usize, limit: usize) -> bool {
-        self.fits(overhead, limit) && self.are_runs_ordered()
+    pub(crate) fn can_send_all(&self, overhead: usize, byte_limit: usize) -> bool {
+        self.all_messages_fit(overhead, byte_limit) && self.are_runs_ordered()
     }
 
-    /// Whether all messages fit into `limit` bytes, at `overhead` extra bytes each.
+    /// Whether all messages fit into `byte_limit` bytes, with `overhead` extra bytes each.
     #[inline(always)]
-    pub(crate) fn fits(&self, overhead: usize, limit: usize) -> bool {
-        self.bytes + overhead * self.len() < limit
+    pub(crate) fn all_messages_fit(&self, overhead: usize, byte_limit: usize) -> bool {
+        self.total_bytes + overhead * self.len() < byte_limit
     }
 
     /// Whether older runs have more transmissions than newer ones. Sending the whole queue preserves this.
@@ -150,13 +150,14 @@ impl<M: Clone> RetransmitQueue<M> {
         self.runs.is_sorted_by(|older, newer| self.transmits_of(older) > self.transmits_of(newer))
     }
 
-    /// Loads the runs into the CPU cache.
+    /// Loads the runs into the CPU cache. The result is meaningless; it only keeps the reads from being
+    /// optimised away.
     #[inline(always)]
     pub(crate) fn prefetch_runs(&self) -> usize {
         touch_cache_lines(&self.runs, |run| run.bytes)
     }
 
-    /// Appends the index in [`Self::messages`] at which each run ends.
+    /// Appends to `ends` the index in [`Self::messages`] at which each run ends.
     pub(crate) fn push_run_ends(&self, ends: &mut Vec<u32>) {
         let mut end = 0;
         for run in self.runs.as_slice() {
@@ -167,7 +168,7 @@ impl<M: Clone> RetransmitQueue<M> {
 
     /// The messages of each run.
     #[inline]
-    fn runs(&self) -> impl Iterator<Item = &[M]> {
+    fn messages_by_run(&self) -> impl Iterator<Item = &[M]> {
         let mut rest = self.messages();
         self.runs.iter().map(move |run| {
             let (messages, remainder) = rest.split_at(run.len as usize);
@@ -177,9 +178,9 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     /// Sorts each run into the order in which a receiver handles it. Requires [`Self::can_send_all`].
-    pub(crate) fn sort(&mut self, size: impl Fn(&M) -> usize) {
-        if !self.runs().all(|run| run.is_sorted_by_key(&size)) {
-            self.messages = self.in_sending_order(size).map(|(message, _)| message.clone()).collect();
+    pub(crate) fn sort(&mut self, message_size: impl Fn(&M) -> usize) {
+        if !self.messages_by_run().all(|run| run.is_sorted_by_key(&message_size)) {
+            self.messages = self.in_sending_order(message_size).map(|(message, _)| message.clone()).collect();
             self.messages.reverse();
             self.expired_count = 0;
         }
@@ -189,14 +190,14 @@ impl<M: Clone> RetransmitQueue<M> {
     /// `node_count` nodes, and returns how many were dropped. Requires [`Self::can_send_all`].
     #[inline]
     pub(crate) fn send_all(&mut self, node_count: usize) -> usize {
-        let limit = retransmit_limit(self.retransmit_mult, node_count);
+        let max_transmits = retransmit_limit(self.retransmit_mult, node_count);
         self.rounds = self.rounds.wrapping_add(1);
         let mut dropped_count = 0;
         while let [run, ..] = *self.runs.as_slice()
-            && self.transmits_of(&run) >= limit
+            && self.transmits_of(&run) >= max_transmits
         {
             dropped_count += run.len as usize;
-            self.bytes -= run.bytes;
+            self.total_bytes -= run.bytes;
             self.runs.remove(0);
         }
         self.expired_count += dropped_count;
@@ -207,34 +208,34 @@ impl<M: Clone> RetransmitQueue<M> {
         dropped_count
     }
 
-    /// Selects the messages that fit into `limit` bytes, with `overhead` extra bytes each, and counts one
-    /// transmission for each. Returns them in the order in which a receiver handles them. One pass is enough,
-    /// because the free space only shrinks.
+    /// Selects the messages that fit into `byte_limit` bytes, with `overhead` extra bytes each, and counts
+    /// one transmission for each. Returns them in the order in which a receiver handles them. One pass is
+    /// enough, because the free space only shrinks.
     pub(crate) fn send_fitting(
         &mut self,
         node_count: usize,
         overhead: usize,
-        limit: usize,
-        size: impl Fn(&M) -> usize,
+        byte_limit: usize,
+        message_size: impl Fn(&M) -> usize,
     ) -> Vec<M> {
         let max_transmits = retransmit_limit(self.retransmit_mult, node_count);
-        let mut counts: Vec<_> = self.transmit_counts().map(Some).collect();
+        let mut transmit_counts: Vec<_> = self.transmit_counts().map(Some).collect();
         let (mut selected, mut used_bytes) = (Vec::new(), 0);
-        for (transmits, bytes, index) in self.sending_order(&size) {
-            let free_bytes = limit.saturating_sub(used_bytes + overhead);
+        for (transmits, bytes, index) in self.sending_order(&message_size) {
+            let free_bytes = byte_limit.saturating_sub(used_bytes + overhead);
             if free_bytes == 0 {
                 break;
             }
             if bytes <= free_bytes {
                 used_bytes += overhead + bytes;
                 selected.push(self.messages()[index].clone());
-                counts[index] =
+                transmit_counts[index] =
                     Some(transmits.saturating_add(1)).filter(|transmits| *transmits < max_transmits);
             }
         }
-        let old = std::mem::replace(self, Self::new(self.retransmit_mult));
-        for (message, transmits) in old.messages.into_iter().skip(old.expired_count).zip(counts) {
-            let bytes = size(&message);
+        let old_queue = std::mem::replace(self, Self::new(self.retransmit_mult));
+        for (message, transmits) in old_queue.messages.into_iter().skip(old_queue.expired_count).zip(transmit_counts) {
+            let bytes = message_size(&message);
             transmits.into_iter().for_each(|transmits| self.push(message.clone(), bytes, transmits));
         }
         selected.reverse();
@@ -244,22 +245,22 @@ impl<M: Clone> RetransmitQueue<M> {
     /// The queued messages in sending order, with how often each has been sent.
     pub(crate) fn in_sending_order<S: Fn(&M) -> usize>(
         &self,
-        size: S,
+        message_size: S,
     ) -> impl Iterator<Item = (&M, u32)> + use<'_, M, S> {
-        self.sending_order(size).map(|(transmits, _, index)| (&self.messages()[index], transmits))
+        self.sending_order(message_size).map(|(transmits, _, index)| (&self.messages()[index], transmits))
     }
 
-    /// The transmissions, size and index of each message, in sending order.
+    /// The transmission count, size and index of each message, in sending order.
     fn sending_order<S: Fn(&M) -> usize>(
         &self,
-        size: S,
+        message_size: S,
     ) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
         let indexed = self.transmit_counts().zip(self.messages()).enumerate();
-        let mut keys: Vec<_> = indexed
-            .map(|(index, (transmits, message))| (transmits, Reverse((size(message), index))))
+        let mut sort_keys: Vec<_> = indexed
+            .map(|(index, (transmits, message))| (transmits, Reverse((message_size(message), index))))
             .collect();
-        sort::by(&mut keys, Ord::cmp);
-        keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
+        sort::by(&mut sort_keys, Ord::cmp);
+        sort_keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
     }
 
     /// The number of transmissions of each of [`Self::messages`].

@@ -11,7 +11,7 @@ use crate::base::time::Instant;
 #[derive(Debug, Clone)]
 pub(super) struct Suspicion {
     pub(super) name: NodeName,
-    pub(super) start: Instant,
+    pub(super) started_at: Instant,
     pub(super) deadline: Instant,
     expected_confirmations: u32,
     min_timeout: Duration,
@@ -29,14 +29,14 @@ impl Suspicion {
         name: NodeName,
         from: NodeName,
         (expected_confirmations, min_timeout, max_timeout): (u32, Duration, Duration),
-        start: Instant,
+        started_at: Instant,
         lag: Duration,
     ) -> Self {
         let timeout = if expected_confirmations < 1 { min_timeout } else { max_timeout };
         Self {
             name,
-            start,
-            deadline: start + timeout + lag,
+            started_at,
+            deadline: started_at + timeout + lag,
             expected_confirmations,
             min_timeout,
             max_timeout,
@@ -52,15 +52,15 @@ impl Suspicion {
             return false;
         }
         self.accusers.push(from);
-        let elapsed = now.since(self.start);
-        let remaining = remaining_suspicion_time(
+        let elapsed = now.since(self.started_at);
+        let remaining_nanos = remaining_suspicion_time(
             self.confirmations(),
             self.expected_confirmations,
             elapsed,
             self.min_timeout,
             self.max_timeout,
         );
-        self.deadline = now + Duration::from_nanos(u64::try_from(remaining).unwrap_or(0)) + self.lag;
+        self.deadline = now + Duration::from_nanos(u64::try_from(remaining_nanos).unwrap_or(0)) + self.lag;
         true
     }
 

@@ -22,8 +22,8 @@ pub(super) fn random_lag(prng: &mut Prng) -> Duration {
 pub(super) fn next_tick(start: Instant, age_at_start: Duration, now: Instant, interval: Duration) -> Instant {
     let (age_at_start, interval) = (saturating_nanos(age_at_start), saturating_nanos(interval).max(1));
     let elapsed = now.nanos().saturating_add(age_at_start).saturating_sub(start.nanos());
-    let next = (elapsed - elapsed % interval).saturating_add(interval);
-    Instant::from_nanos(start.nanos().saturating_add(next).saturating_sub(age_at_start))
+    let next_tick_age = (elapsed - elapsed % interval).saturating_add(interval);
+    Instant::from_nanos(start.nanos().saturating_add(next_tick_age).saturating_sub(age_at_start))
 }
 
 #[cfg(test)]

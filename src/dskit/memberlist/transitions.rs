@@ -20,7 +20,7 @@ impl Memberlist {
         alive: AliveMessage,
         out: &mut Vec<NodeOutput<D>>,
     ) {
-        let index = self.insert_unknown(alive);
+        let index = self.insert_unknown_member(alive);
         self.accept_alive(now, index, alive, out);
     }
 
@@ -36,7 +36,7 @@ impl Memberlist {
             return;
         }
         let (index, changes_address) = match self.members.index_of(alive.name) {
-            None => (self.insert_unknown(alive), false),
+            None => (self.insert_unknown_member(alive), false),
             Some(index) => match self.check_address(now, index, alive, out) {
                 Ok(changes_address) => (index, changes_address),
                 Err(AddressConflict) => return,
@@ -44,8 +44,8 @@ impl Memberlist {
         };
         let member = self.members.as_slice()[index];
         if is_about_self {
-            let matches_own = alive.incarnation == member.incarnation && alive.meta == member.meta;
-            if alive.incarnation < member.incarnation || matches_own {
+            let matches_own_state = alive.incarnation == member.incarnation && alive.meta == member.meta;
+            if alive.incarnation < member.incarnation || matches_own_state {
                 return;
             }
             self.refute(index, alive.incarnation);
@@ -147,7 +147,7 @@ impl Memberlist {
 
     /// Handles a suspicion timer: declares the member dead if that suspicion is still active and its deadline
     /// has passed.
-    pub(super) fn suspicion_timeout<D: Delegate>(
+    pub(super) fn handle_suspicion_timeout<D: Delegate>(
         &mut self,
         now: Instant,
         name: NodeName,
@@ -156,7 +156,7 @@ impl Memberlist {
     ) {
         let mut suspicions = self.suspicions.iter();
         let Some(expired) = suspicions.find(|suspicion| {
-            suspicion.name == name && suspicion.start == since && suspicion.deadline <= now
+            suspicion.name == name && suspicion.started_at == since && suspicion.deadline <= now
         }) else {
             return;
         };
@@ -167,9 +167,9 @@ impl Memberlist {
 
     /// Announces this node with a higher incarnation than the one in the accusation.
     fn refute(&mut self, index: usize, accused_incarnation: u32) {
-        let next = self.incarnation.wrapping_add(1);
+        let next_incarnation = self.incarnation.wrapping_add(1);
         let incarnation =
-            if accused_incarnation >= next { accused_incarnation.wrapping_add(1) } else { next };
+            if accused_incarnation >= next_incarnation { accused_incarnation.wrapping_add(1) } else { next_incarnation };
         self.incarnation = incarnation;
         self.members.set_incarnation(index, incarnation);
         self.awareness.apply_delta(1);
@@ -187,7 +187,7 @@ impl Memberlist {
     }
 
     /// Adds a node to the member table as if it had always been dead, and returns its index.
-    fn insert_unknown(&mut self, alive: AliveMessage) -> usize {
+    fn insert_unknown_member(&mut self, alive: AliveMessage) -> usize {
         let node = NodeState {
             name: alive.name,
             address: alive.address,
@@ -254,10 +254,10 @@ impl Memberlist {
     }
 }
 
-/// The name is in use at another address.
+/// The error for an alive message whose node name is already in use at another address.
 struct AddressConflict;
 
 fn suspicion_timer<D: Delegate>(suspicion: &Suspicion) -> NodeOutput<D> {
-    let Suspicion { name, start, deadline, .. } = *suspicion;
+    let Suspicion { name, started_at: start, deadline, .. } = *suspicion;
     NodeOutput::Timer { at: deadline, timer: MemberlistTimer::Suspicion { name, since: start } }
 }

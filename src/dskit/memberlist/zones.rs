@@ -8,7 +8,8 @@ use crate::base::prng::Prng;
 pub(super) struct ZoneSelection {
     /// The candidates' indices in the member table.
     pub(super) candidates: Vec<u32>,
-    /// A candidate that must be chosen, unless the caller excludes it.
+    /// A random bridge of another zone, which is always chosen unless the caller excludes it. `None` unless
+    /// the local node is a bridge.
     pub(super) preferred: Option<u32>,
     zones_with_members: Vec<Zone>,
     zones_with_alive_bridges: Vec<Zone>,

@@ -35,18 +35,20 @@ pub enum BatchOutcome {
 #[derive(Debug, Clone)]
 pub struct BatchTracker {
     items: Vec<ItemTracker>,
+    /// The number of keys that haven't reached their quorum yet.
     pending_count: usize,
     outcome: Option<BatchOutcome>,
 }
 
+/// Counts the responses for one key (dskit's `itemTracker`).
 #[derive(Debug, Clone)]
 struct ItemTracker {
     min_success: usize,
     max_failures: usize,
-    succeeded: usize,
-    client_errors: usize,
-    server_errors: usize,
-    remaining: usize,
+    success_count: usize,
+    client_error_count: usize,
+    server_error_count: usize,
+    remaining_responses: usize,
     last_failed_instance: Option<usize>,
 }
 
@@ -58,10 +60,10 @@ impl BatchTracker {
             .map(|(replica_count, max_errors)| ItemTracker {
                 min_success: replica_count.saturating_sub(max_errors),
                 max_failures: max_errors,
-                succeeded: 0,
-                client_errors: 0,
-                server_errors: 0,
-                remaining: replica_count,
+                success_count: 0,
+                client_error_count: 0,
+                server_error_count: 0,
+                remaining_responses: replica_count,
                 last_failed_instance: None,
             })
             .collect();
@@ -81,22 +83,22 @@ impl BatchTracker {
             let failed_instance = match response {
                 InstanceResponse::Error(family) => {
                     item.last_failed_instance = Some(instance);
-                    let count = match family {
-                        ErrorFamily::Client => &mut item.client_errors,
-                        ErrorFamily::Server => &mut item.server_errors,
+                    let error_count = match family {
+                        ErrorFamily::Client => &mut item.client_error_count,
+                        ErrorFamily::Server => &mut item.server_error_count,
                     };
-                    *count += 1;
-                    (*count > item.max_failures || item.count_response()).then_some(instance)
+                    *error_count += 1;
+                    (*error_count > item.max_failures || item.count_response()).then_some(instance)
                 }
                 InstanceResponse::Ok => {
-                    item.succeeded += 1;
-                    if item.succeeded == item.min_success {
+                    item.success_count += 1;
+                    if item.success_count == item.min_success {
                         self.pending_count -= 1;
                         if self.pending_count == 0 {
                             self.outcome.get_or_insert(BatchOutcome::Success);
                         }
                         None
-                    } else if item.succeeded < item.min_success && item.count_response() {
+                    } else if item.success_count < item.min_success && item.count_response() {
                         item.last_failed_instance
                     } else {
                         None
@@ -112,9 +114,9 @@ impl BatchTracker {
 }
 
 impl ItemTracker {
-    /// Counts one response, and returns whether it was the last.
+    /// Counts one response, and returns whether it was the last one expected for this key.
     fn count_response(&mut self) -> bool {
-        self.remaining = self.remaining.saturating_sub(1);
-        self.remaining == 0
+        self.remaining_responses = self.remaining_responses.saturating_sub(1);
+        self.remaining_responses == 0
     }
 }

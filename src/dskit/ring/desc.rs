@@ -24,7 +24,7 @@ pub struct Desc {
 /// The result of [`Desc::remove_tombstones`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TombstoneCounts {
-    /// Tombstones that remain.
+    /// The number of tombstones that remain after the removal.
     pub total: usize,
     /// Tombstones that were removed.
     pub removed: usize,
@@ -75,8 +75,8 @@ impl Desc {
     /// and the `removed_ids` were removed, but without making the copy. Removing an unknown instance or a
     /// tombstone changes nothing.
     ///
-    /// `contested_tokens`, if given, lists all tokens that two instances may claim. Only those are then
-    /// checked for conflicts.
+    /// If `contested_tokens` is given, only those tokens are checked for conflicts, so it must include every
+    /// token that could have more than one owner after the merge.
     pub fn apply(
         &mut self,
         upserts: Self,
@@ -112,8 +112,8 @@ impl Desc {
         contested_tokens: Option<&[u32]>,
         now: WallTime,
     ) -> Option<MergeResult> {
-        let mut change = Vec::new();
-        let mut added = Vec::new();
+        let mut changed_entries = Vec::new();
+        let mut added_entries = Vec::new();
         let mut tokens_changed = false;
         let mut cursor = Cursor::default();
         for (id, mut theirs) in other.ingesters {
@@ -123,19 +123,19 @@ impl Desc {
             let Some(index) = cursor.find(&self.ingesters, &id) else {
                 if supersedes(&theirs, 0, InstanceState::default()) {
                     tokens_changed |= !theirs.tokens.is_empty();
-                    added.push((Arc::clone(&id), theirs.clone()));
-                    change.push((id, theirs));
+                    added_entries.push((Arc::clone(&id), theirs.clone()));
+                    changed_entries.push((id, theirs));
                 }
                 continue;
             };
             let ours = self.ingesters.at_mut(index);
             if supersedes(&theirs, ours.timestamp, ours.state) {
                 tokens_changed |= !ours.tokens.shares_storage(&theirs.tokens) && ours.tokens != theirs.tokens;
-                change.push((id, theirs.clone()));
+                changed_entries.push((id, theirs.clone()));
                 *ours = theirs;
             }
         }
-        self.ingesters.insert_new(added);
+        self.ingesters.insert_new(added_entries);
 
         for id in missing_ids {
             if let Some(ours) = self.ingesters.get_mut(id) {
@@ -144,11 +144,11 @@ impl Desc {
                 // Use `now` even if it is before the last heartbeat. The tombstone is meant to override
                 // gossip messages that are still in flight.
                 ours.timestamp = now.unix_secs();
-                change.push((Arc::clone(id), ours.clone()));
+                changed_entries.push((Arc::clone(id), ours.clone()));
             }
         }
 
-        if change.is_empty() {
+        if changed_entries.is_empty() {
             return None;
         }
         let lost_tokens = tokens_changed
@@ -157,11 +157,11 @@ impl Desc {
                 Some(tokens) => self.resolve_conflicts_for(tokens),
             };
         if lost_tokens {
-            for (id, entry) in &mut change {
+            for (id, entry) in &mut changed_entries {
                 entry.tokens = self.ingesters[id].tokens.clone();
             }
         }
-        Some(MergeResult { change: Self { ingesters: change.into_iter().collect() }, lost_tokens })
+        Some(MergeResult { change: Self { ingesters: changed_entries.into_iter().collect() }, lost_tokens })
     }
 
     /// The IDs that are not tombstones here and are missing from `other`.
@@ -178,32 +178,33 @@ impl Desc {
     /// Returns whether there was a conflict.
     fn resolve_conflicts(&mut self) -> bool {
         // IDs are sorted, so among equal tokens the first claim wins.
-        let claims = SortedClaims::sorted(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
-        let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
+        let claims = SortedClaims::from_token_lists(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
+        let mut lost_tokens_by_owner: LiteMap<u32, Vec<u32>> = LiteMap::new();
         let mut offset = 0;
         for equal_tokens in claims.tokens.chunk_by(|a, b| a == b) {
             let claimants = &claims.owners[offset..offset + equal_tokens.len()];
             offset += equal_tokens.len();
-            self.resolve_token(equal_tokens[0], claimants, &mut losers);
+            self.resolve_token(equal_tokens[0], claimants, &mut lost_tokens_by_owner);
         }
-        self.remove_lost_tokens(&losers)
+        self.remove_lost_tokens(&lost_tokens_by_owner)
     }
 
-    /// Like `resolve_conflicts`, when only `tokens` can have conflicts.
+    /// Like `resolve_conflicts`, but only checks `tokens` for conflicts.
     fn resolve_conflicts_for(&mut self, tokens: &[u32]) -> bool {
-        let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
+        let mut lost_tokens_by_owner: LiteMap<u32, Vec<u32>> = LiteMap::new();
         for token in tokens {
             let claims_token =
                 |(_, entry): &(usize, &InstanceDesc)| entry.tokens.binary_search(token).is_ok();
             let claimants =
                 self.ingesters.values().enumerate().filter(claims_token).map(|(index, _)| index as u32);
-            self.resolve_token(*token, &claimants.into_iter().collect::<Vec<_>>(), &mut losers);
+            self.resolve_token(*token, &claimants.into_iter().collect::<Vec<_>>(), &mut lost_tokens_by_owner);
         }
-        self.remove_lost_tokens(&losers)
+        self.remove_lost_tokens(&lost_tokens_by_owner)
     }
 
-    /// Adds `token` to `losers` for every claimant but the winner. `claimants` must be sorted by ID.
-    fn resolve_token(&self, token: u32, claimants: &[u32], losers: &mut LiteMap<u32, Vec<u32>>) {
+    /// Records `token` in `lost_tokens_by_owner` for every claimant but the winner. `claimants` holds entry
+    /// indices, in ascending order.
+    fn resolve_token(&self, token: u32, claimants: &[u32], lost_tokens_by_owner: &mut LiteMap<u32, Vec<u32>>) {
         if claimants.len() < 2 {
             return;
         }
@@ -211,28 +212,30 @@ impl Desc {
         let is_leaving = |owner: &&u32| entries[**owner as usize].1.state == InstanceState::Leaving;
         let winner = claimants.iter().min_by_key(is_leaving);
         for loser in claimants.iter().filter(|claimant| Some(*claimant) != winner) {
-            losers.entry(*loser).or_default().push(token);
+            lost_tokens_by_owner.entry(*loser).or_default().push(token);
         }
     }
 
-    /// Removes each loser's sorted list of lost tokens from its entry. Returns whether there were any.
-    fn remove_lost_tokens(&mut self, losers: &LiteMap<u32, Vec<u32>>) -> bool {
-        for (loser, lost_tokens) in losers {
+    /// Removes the lost tokens from each owner's entry; each list must be sorted. Returns whether any tokens
+    /// were lost.
+    fn remove_lost_tokens(&mut self, lost_tokens_by_owner: &LiteMap<u32, Vec<u32>>) -> bool {
+        for (loser, lost_tokens) in lost_tokens_by_owner {
             let entry = self.ingesters.at_mut(*loser as usize);
             let remaining = entry.tokens.iter().filter(|token| lost_tokens.binary_search(token).is_err());
             entry.tokens = remaining.copied().collect();
         }
-        !losers.is_empty()
+        !lost_tokens_by_owner.is_empty()
     }
 
-    /// Drops tombstones with a heartbeat before `limit`, or all of them without a limit (`RemoveTombstones`).
-    pub fn remove_tombstones(&mut self, limit: Option<WallTime>) -> TombstoneCounts {
+    /// Drops tombstones with a heartbeat before `cutoff`, or all tombstones if `cutoff` is `None`
+    /// (`RemoveTombstones`).
+    pub fn remove_tombstones(&mut self, cutoff: Option<WallTime>) -> TombstoneCounts {
         let mut counts = TombstoneCounts { total: 0, removed: 0 };
         self.ingesters.retain(|_, entry| {
             if entry.state != InstanceState::Left {
                 return true;
             }
-            let keep = limit.is_some_and(|limit| WallTime::from_unix_secs(entry.timestamp) >= limit);
+            let keep = cutoff.is_some_and(|cutoff| WallTime::from_unix_secs(entry.timestamp) >= cutoff);
             *if keep { &mut counts.total } else { &mut counts.removed } += 1;
             keep
         });
@@ -259,11 +262,11 @@ impl Desc {
     }
 }
 
-/// Whether an incoming entry replaces the existing one, which has this heartbeat and state. A missing entry
-/// counts as heartbeat 0.
-fn supersedes(theirs: &InstanceDesc, timestamp: i64, state: InstanceState) -> bool {
-    let is_new_tombstone = theirs.state == InstanceState::Left && state != InstanceState::Left;
-    theirs.timestamp > timestamp || theirs.timestamp == timestamp && is_new_tombstone
+/// Whether the incoming entry `theirs` replaces the existing one, which has `our_timestamp` and `our_state`.
+/// A missing entry counts as timestamp 0.
+fn supersedes(theirs: &InstanceDesc, our_timestamp: i64, our_state: InstanceState) -> bool {
+    let is_new_tombstone = theirs.state == InstanceState::Left && our_state != InstanceState::Left;
+    theirs.timestamp > our_timestamp || theirs.timestamp == our_timestamp && is_new_tombstone
 }
 
 impl<I: Into<Arc<str>>> FromIterator<(I, InstanceDesc)> for Desc {

@@ -22,7 +22,7 @@ pub struct InstanceDesc {
     pub timestamp: i64,
     /// Registration time in Unix seconds; 0 if unknown.
     pub registered_timestamp: i64,
-    /// Excluded from shuffle shards.
+    /// Whether the instance is read-only, which excludes it from shuffle shards.
     pub read_only: bool,
     /// Unix seconds of the last change of `read_only`; 0 if it never changed.
     pub read_only_updated_timestamp: i64,
@@ -44,8 +44,8 @@ impl InstanceDesc {
             && (addr, zone, &self.tokens) == (&other.addr, &other.zone, &other.tokens)
     }
 
-    /// The precedence in merges: of two entries for an instance, the higher value wins. The heartbeat's
-    /// second decides first, and LEFT breaks a tie.
+    /// The precedence in merges: of two entries for an instance, the higher value wins. The heartbeat
+    /// timestamp decides first, and LEFT wins a tie.
     #[inline]
     pub const fn precedence(&self) -> i64 {
         self.timestamp

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use super::InstanceDesc;
 use crate::base::sort;
 
-/// Instances by ID, as a sorted list. Rings are usually read, copied and merged as a whole, and entries are
-/// rarely added or removed. Clones share the list until one of them is changed.
+/// Instances by ID, stored as a sorted list because rings are usually read, copied and merged as a whole, and
+/// entries are rarely added or removed. Clones share the list until one of them is changed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct InstanceMap(Arc<Vec<InstanceEntry>>);
 
@@ -110,7 +110,7 @@ impl InstanceMap {
         Arc::make_mut(&mut self.0)
     }
 
-    /// Inserts entries with new, sorted IDs.
+    /// Inserts `added`, which must be sorted by ID and contain no ID that is already in the map.
     pub(super) fn insert_new(&mut self, mut added: Vec<(Arc<str>, InstanceDesc)>) {
         match added.len() {
             0 => {}

@@ -61,8 +61,10 @@ pub enum RingUpdate {
 /// Scratch memory that keeps lookups from allocating. Use one per thread; it works for any number of rings.
 #[derive(Debug, Clone, Default)]
 pub struct LookupBuffer {
+    /// The indices of the instances that the current lookup has picked.
     picked: Vec<u32>,
-    /// For each instance, the ID of the last walk that picked it.
+    /// For each instance, the ID of the last walk that picked it. Comparing with `walk_id` avoids clearing
+    /// the list between walks.
     picked_in_walk: Vec<u32>,
     walk_id: u32,
     zone_counts: Vec<ZoneCount>,
@@ -87,7 +89,7 @@ pub struct WalkStep {
     pub outcome: Result<PickedOwner, SkipReason>,
 }
 
-/// The owner was added to the replica set.
+/// The outcome of a walk step in which the token's owner was added to the replica set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PickedOwner {
     /// Whether the owner's state extends the replica set by one.
@@ -123,7 +125,7 @@ impl Ring {
     /// Updates to a newer `desc`. Only rebuilds the topology if necessary.
     pub fn update(&mut self, desc: &Desc) -> RingUpdate {
         let instances = visible_instances(desc, &self.config);
-        let update = compare(&self.instances, &instances);
+        let update = compare_instances(&self.instances, &instances);
         match update {
             RingUpdate::Equal => return update,
             RingUpdate::EqualButStatesAndTimestamps => {}
@@ -204,7 +206,7 @@ impl Ring {
             });
         }
         self.walk(key, operation, replication_factor, buffer, |_| {});
-        self.filter(operation, health, replication_factor, &mut buffer.picked)
+        self.filter_healthy(operation, health, replication_factor, &mut buffer.picked)
     }
 
     /// The steps of [`Self::get`] for `key`, token by token.
@@ -231,15 +233,15 @@ impl Ring {
         let topology = &*self.topology;
         let zone_aware = self.config.zone_awareness_enabled;
         let target_per_zone = (replication_factor / self.config.replication_factor.max(1)).max(1) as u32;
-        let mut unfilled_zones = topology.zones().len();
+        let mut unfilled_zone_count = topology.zones().len();
         let mut target_count = replication_factor;
-        buffer.start_walk(self.instances.len(), if zone_aware { unfilled_zones } else { 0 });
+        buffer.start_walk(self.instances.len(), if zone_aware { unfilled_zone_count } else { 0 });
 
         let owners = topology.owners();
         let start = topology.search(key);
         for position in (start..owners.len()).chain(0..start) {
             if buffer.picked.len() >= target_count.min(self.instances.len())
-                || zone_aware && unfilled_zones == 0
+                || zone_aware && unfilled_zone_count == 0
             {
                 break;
             }
@@ -249,20 +251,20 @@ impl Ring {
                 continue;
             }
             let InstanceDesc { zone, state, .. } = self.instance(instance);
-            let extends = operation.extends_on(*state);
+            let extends = operation.extends_replica_set_on(*state);
             if zone_aware && !zone.is_empty() {
                 let zone_size = topology.instances_per_zone()[topology.zone_of(instance)];
-                let count = &mut buffer.zone_counts[topology.zone_of(instance)];
-                if count.found >= target_per_zone {
+                let zone_count = &mut buffer.zone_counts[topology.zone_of(instance)];
+                if zone_count.found >= target_per_zone {
                     on_step(WalkStep { position, instance, outcome: Err(SkipReason::ZoneHasReplica) });
                     continue;
                 }
-                count.examined += 1;
+                zone_count.examined += 1;
                 // An instance that extends the replica set doesn't count towards its zone's share, so another
                 // instance of that zone may be picked.
-                count.found += u32::from(!extends);
-                if count.found >= target_per_zone || count.examined >= zone_size {
-                    unfilled_zones -= 1;
+                zone_count.found += u32::from(!extends);
+                if zone_count.found >= target_per_zone || zone_count.examined >= zone_size {
+                    unfilled_zone_count -= 1;
                 }
             }
             target_count += usize::from(extends);
@@ -274,14 +276,14 @@ impl Ring {
     /// Removes unhealthy instances from `picked` and checks whether enough are left (`ReplicationStrategy.Filter`).
     /// On an error `picked` stays as it was.
     #[inline]
-    pub fn filter<'b>(
+    pub fn filter_healthy<'b>(
         &self,
         operation: Operation,
         health: HeartbeatHealth,
         replication_factor: usize,
         picked: &'b mut Vec<u32>,
     ) -> Result<ReplicationSet<'b>, RingError> {
-        let required = self.config.strategy.required(replication_factor, picked.len());
+        let required = self.config.strategy.required_healthy_count(replication_factor, picked.len());
         let is_healthy = |&instance: &u32| self.instance(instance).is_healthy(operation, health);
         let healthy_count = picked.iter().filter(|instance| is_healthy(instance)).count();
         if healthy_count < required {
@@ -345,9 +347,9 @@ impl Ring {
             for instance in all_instances.clone().filter(|&instance| !is_healthy(instance)) {
                 is_zone_failing[self.topology.zone_of(instance)] = true;
             }
-            let failing_zones = is_zone_failing.iter().filter(|&&is_failing| is_failing).count();
+            let failing_zone_count = is_zone_failing.iter().filter(|&&is_failing| is_failing).count();
             let max_failing_zones = query_spare_zones(zones.len(), self.config.replication_factor);
-            if failing_zones > max_failing_zones {
+            if failing_zone_count > max_failing_zones {
                 return Err(RingError::TooManyUnhealthyInstances);
             }
             buffer.set_picked(
@@ -356,11 +358,11 @@ impl Ring {
             return Ok(ReplicationSet {
                 instances: &buffer.picked,
                 max_errors: 0,
-                max_unavailable_zones: max_failing_zones - failing_zones,
+                max_unavailable_zones: max_failing_zones - failing_zone_count,
                 zone_awareness_enabled: true,
             });
         }
-        let required = self.required_for_read_of_all();
+        let required = self.whole_ring_read_quorum();
         buffer.set_picked(all_instances.filter(|&instance| is_healthy(instance)));
         match buffer.picked.len().checked_sub(required) {
             None => Err(RingError::TooManyUnhealthyInstances),
@@ -374,11 +376,12 @@ impl Ring {
     }
 
     /// How many instances must be healthy for a read of the whole ring, without zone awareness.
-    pub fn required_for_read_of_all(&self) -> usize {
+    pub fn whole_ring_read_quorum(&self) -> usize {
         query_quorum(self.instances.len(), self.config.replication_factor)
     }
 }
 
+/// The instances of `desc` that aren't in an excluded zone.
 fn visible_instances(desc: &Desc, config: &RingConfig) -> Vec<(Arc<str>, InstanceDesc)> {
     desc.ingesters
         .iter()
@@ -387,7 +390,7 @@ fn visible_instances(desc: &Desc, config: &RingConfig) -> Vec<(Arc<str>, Instanc
         .collect()
 }
 
-fn compare(old: &[(Arc<str>, InstanceDesc)], new: &[(Arc<str>, InstanceDesc)]) -> RingUpdate {
+fn compare_instances(old: &[(Arc<str>, InstanceDesc)], new: &[(Arc<str>, InstanceDesc)]) -> RingUpdate {
     if old.len() != new.len() {
         return RingUpdate::Different;
     }

@@ -52,7 +52,7 @@ impl Operation {
     }
 
     /// Whether an instance in `state` adds one more replica.
-    pub const fn extends_on(self, state: InstanceState) -> bool {
+    pub const fn extends_replica_set_on(self, state: InstanceState) -> bool {
         self.0 & (1 << (state as u32 + 16)) != 0
     }
 }

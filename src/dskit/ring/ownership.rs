@@ -28,33 +28,34 @@ pub const fn token_distance(from: u32, to: u32) -> u64 {
 }
 
 /// The ownership that `/ring` shows, in percent. Like dskit, this divides by 2³² − 1.
-pub fn ownership_percent(owned_keys: u64) -> f64 {
-    owned_keys as f64 / f64::from(u32::MAX) * 100.0
+pub fn ownership_percent(owned_key_count: u64) -> f64 {
+    owned_key_count as f64 / f64::from(u32::MAX) * 100.0
 }
 
 impl Topology {
     /// How many keys each instance owns, by index. Each zone counts as its own ring (`CountTokens`), so with Z zones
     /// the sum is Z · 2³². Ignores replication, states and health.
-    pub fn owned_keys(&self) -> Vec<u64> {
-        let mut owned = vec![0; self.instance_count()];
+    pub fn owned_key_counts(&self) -> Vec<u64> {
+        let mut key_counts = vec![0; self.instance_count()];
         let (tokens, owners) = (self.tokens(), self.owners());
         for zone in 0..self.zones().len() {
             let mut positions = self.positions_in_zone(zone);
             let Some(last_position) = positions.next_back() else { continue };
-            let mut previous = tokens[last_position];
+            let mut previous_token = tokens[last_position];
             for position in self.positions_in_zone(zone) {
-                owned[owners[position] as usize] += token_distance(previous, tokens[position]);
-                previous = tokens[position];
+                key_counts[owners[position] as usize] += token_distance(previous_token, tokens[position]);
+                previous_token = tokens[position];
             }
         }
-        owned
+        key_counts
     }
 }
 
 impl Desc {
-    /// Like [`Topology::owned_keys`], without a prepared ring; sorted by ID.
+    /// How many keys each instance owns, in ID order (`CountTokens`). Like [`Topology::owned_key_counts`],
+    /// but needs no prepared ring.
     pub fn count_tokens(&self) -> Vec<u64> {
-        Ring::new(self, RingConfig::default()).topology().owned_keys()
+        Ring::new(self, RingConfig::default()).topology().owned_key_counts()
     }
 }
 
@@ -83,13 +84,13 @@ impl Ring {
             }
             _ => ranges.push((start, end)),
         };
-        let mut previous = None;
+        let mut previous_token = None;
         for position in positions() {
             let token = tokens[position];
             if owners[position] == index && token > 0 {
-                add_range(previous.unwrap_or(0), token - 1);
+                add_range(previous_token.unwrap_or(0), token - 1);
             }
-            previous = Some(token);
+            previous_token = Some(token);
         }
         if positions().next().is_some_and(|first| owners[first] == index) {
             add_range(tokens[last_position], u32::MAX);

@@ -58,7 +58,7 @@ pub struct Partition {
     pub state_timestamp: i64,
     /// Whether `state` can't change until it is unlocked.
     pub state_change_locked: bool,
-    /// The ingesters that consume the partition.
+    /// The IDs of the ingesters that consume the partition, or `None` if there is no list.
     pub owner_ids: Option<Vec<String>>,
     pub tokens: Tokens,
 }
@@ -83,8 +83,8 @@ impl Partition {
 /// Fills in the tokens, which `/partition-ring` omits before Loki 3.5. They are derived from each partition's
 /// ID.
 pub fn add_missing_tokens(partitions: &mut [Partition]) {
-    /// Partition IDs have few gaps. An ID far beyond the others is a mistake, and computing its tokens would
-    /// take too long.
+    /// How far an ID may exceed four times the number of partitions. Real IDs have few gaps, so a larger ID
+    /// is a mistake, and computing its tokens would take too long.
     const MAX_ID_GAP: usize = 1_000;
 
     let id_limit = partitions.len() * 4 + MAX_ID_GAP;
@@ -146,22 +146,22 @@ impl PartitionRing {
     }
 
     /// The only partition that gets logs with this key (`ActivePartitionForKey`).
-    pub fn active_for(&self, key: u32) -> Result<&Partition, NoActivePartition> {
+    pub fn active_partition_for_key(&self, key: u32) -> Result<&Partition, NoActivePartition> {
         self.walk(key).find(|partition| partition.is_active()).ok_or(NoActivePartition)
     }
 
     /// How many keys each partition owns, whatever its state.
-    pub fn owned_keys(&self) -> Vec<u64> {
-        let mut owned = vec![0; self.partitions.len()];
-        let mut previous = self.tokens.last().map_or(0, |(token, _)| *token);
+    pub fn owned_key_counts(&self) -> Vec<u64> {
+        let mut key_counts = vec![0; self.partitions.len()];
+        let mut previous_token = self.tokens.last().map_or(0, |(token, _)| *token);
         for (token, index) in &self.tokens {
-            owned[*index as usize] += token_distance(previous, *token);
-            previous = *token;
+            key_counts[*index as usize] += token_distance(previous_token, *token);
+            previous_token = *token;
         }
-        owned
+        key_counts
     }
 
-    /// The active partitions that a tenant writes to (`ShuffleShard`); a size of 0 takes all.
+    /// The active partitions that a tenant writes to (`ShuffleShard`); a `size` of 0 selects all of them.
     #[must_use]
     pub fn shuffle_shard(&self, identifier: &str, size: usize) -> Self {
         self.shuffle_shard_with_lookback(identifier, size, Duration::ZERO, WallTime::from_unix_secs(0))
@@ -179,12 +179,12 @@ impl PartitionRing {
     ) -> Self {
         let lookback_start =
             WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
-        let has_changed =
+        let changed_in_lookback =
             |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= lookback_start;
-        let total = self.partitions.len();
-        let mut target_size = if size == 0 { total } else { size.min(total) };
+        let partition_count = self.partitions.len();
+        let mut target_size = if size == 0 { partition_count } else { size.min(partition_count) };
         let mut rand = GoRand::new(shuffle_shard_seed(identifier, ""));
-        let mut visited = vec![false; total];
+        let mut visited = vec![false; partition_count];
         let mut shard = Vec::new();
         while shard.len() < target_size {
             let is_found = self.indices_from(rand.uint32()).any(|index| {
@@ -195,12 +195,12 @@ impl PartitionRing {
                 }
                 // If the state changed within the lookback, another partition may have served this range, so
                 // the walk continues.
-                let has_changed = has_changed(partition);
-                target_size += usize::from(has_changed);
-                if partition.is_active() || has_changed {
+                let changed_in_lookback = changed_in_lookback(partition);
+                target_size += usize::from(changed_in_lookback);
+                if partition.is_active() || changed_in_lookback {
                     shard.push(partition.clone());
                 }
-                partition.is_active() && !has_changed
+                partition.is_active() && !changed_in_lookback
             });
             if !is_found {
                 break;
@@ -258,7 +258,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            ring.owned_keys(),
+            ring.owned_key_counts(),
             [715_967_704, 715_688_072, 716_107_496, 714_989_024, 716_387_120, 715_827_880]
         );
     }
@@ -270,11 +270,11 @@ mod tests {
         for (key, expected_all_active, expected_mixed) in
             [(0, 4, 5), (8_388_607, 0, 0), (2_146_085_551, 2, 0), (2_146_085_552, 0, 0), (u32::MAX, 0, 0)]
         {
-            let actual = [&all_active, &mixed].map(|ring| ring.active_for(key).unwrap().id);
+            let actual = [&all_active, &mixed].map(|ring| ring.active_partition_for_key(key).unwrap().id);
             assert_eq!(actual, [expected_all_active, expected_mixed], "{key}");
         }
         for states in ["", "P", "IIPI"] {
-            let error = ring_with_states(states, &[]).active_for(7).unwrap_err();
+            let error = ring_with_states(states, &[]).active_partition_for_key(7).unwrap_err();
             assert_eq!(error.to_string(), "no active partition found", "{states}");
         }
     }
@@ -314,6 +314,6 @@ mod tests {
         add_missing_tokens(&mut partitions);
         let ring = PartitionRing::new(partitions);
         assert_eq!(ids(&ring), [-1, 0, i32::MAX]);
-        assert_eq!(ring.active_for(5).unwrap().id, 0);
+        assert_eq!(ring.active_partition_for_key(5).unwrap().id, 0);
     }
 }

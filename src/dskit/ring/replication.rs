@@ -41,7 +41,8 @@ pub enum RingError {
     /// Too few of a key's instances are healthy.
     #[error(transparent)]
     Quorum(QuorumError),
-    /// More replicas were requested than the strategy allows.
+    /// The requested replication factor (`asked`) is higher than the `configured` one, which the strategy
+    /// doesn't allow.
     #[error(
         "per-call replication factor {asked} cannot exceed the configured replication factor {configured} with this replication strategy"
     )]
@@ -57,7 +58,9 @@ pub struct QuorumError {
     pub strategy: ReplicationStrategy,
     /// Selects the wording of the error message, which mentions zones if this is set.
     pub zone_awareness_enabled: bool,
+    /// The number of healthy instances that the quorum needs.
     pub required: usize,
+    /// The number of healthy instances that were found.
     pub found: usize,
     /// The `host:port` of each unhealthy instance, clockwise from the key.
     pub unhealthy: Vec<Arc<str>>,
@@ -101,7 +104,7 @@ pub fn query_spare_zones(zone_count: usize, replication_factor: usize) -> usize 
 
 impl ReplicationStrategy {
     /// How many of the `found_count` instances of a key must be healthy.
-    pub const fn required(self, replication_factor: usize, found_count: usize) -> usize {
+    pub const fn required_healthy_count(self, replication_factor: usize, found_count: usize) -> usize {
         match self {
             Self::Default => {
                 push_quorum(if found_count > replication_factor { found_count } else { replication_factor })
@@ -123,10 +126,10 @@ mod tests {
     #[test]
     fn quorums_match_dskit() {
         assert_eq!([1, 2, 3, 4, 5].map(push_quorum), [1, 2, 2, 3, 3]);
-        let queries = [(1, 1), (3, 1), (1, 2), (1, 3), (2, 3), (3, 3), (50, 3), (4, 4), (50, 4)];
-        let quorums = queries.map(|(instances, factor)| query_quorum(instances, factor));
+        let query_cases = [(1, 1), (3, 1), (1, 2), (1, 3), (2, 3), (3, 3), (50, 3), (4, 4), (50, 4)];
+        let quorums = query_cases.map(|(instance_count, replication_factor)| query_quorum(instance_count, replication_factor));
         assert_eq!(quorums, [1, 3, 1, 2, 2, 2, 49, 2, 48]);
-        let zones = [(3, 1), (1, 3), (2, 3), (3, 3), (5, 3), (5, 5)];
-        assert_eq!(zones.map(|(zones, factor)| query_spare_zones(zones, factor)), [0, 0, 1, 1, 1, 2]);
+        let zone_cases = [(3, 1), (1, 3), (2, 3), (3, 3), (5, 3), (5, 5)];
+        assert_eq!(zone_cases.map(|(zone_count, replication_factor)| query_spare_zones(zone_count, replication_factor)), [0, 0, 1, 1, 1, 2]);
     }
 }

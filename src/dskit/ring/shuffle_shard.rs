@@ -21,7 +21,8 @@ pub enum Subring {
     Part(Ring),
 }
 
-/// The seed of a tenant's generator in one zone: the first eight bytes of an MD5 sum, big-endian.
+/// The random seed for a tenant's shard in one zone: the first eight bytes of the MD5 sum of `identifier` and
+/// `zone`, big-endian.
 pub fn shuffle_shard_seed(identifier: &str, zone: &str) -> i64 {
     let mut md5 = Md5::new().chain_update(identifier);
     if !zone.is_empty() {
@@ -52,8 +53,8 @@ impl Lookback {
         Self((!period.is_zero()).then(|| WallTime::from_unix_nanos(period_start).unix_secs()))
     }
 
-    /// Whether `instance` may be in a shard. A read-only instance only may if it was possibly writable within
-    /// the period.
+    /// Whether `instance` may be in a shard. A read-only instance is only allowed if it could have been
+    /// writable during the lookback period.
     fn includes(self, instance: &InstanceDesc) -> bool {
         let read_only_since = instance.read_only_updated_timestamp;
         match self.0 {
@@ -75,8 +76,8 @@ impl Lookback {
 }
 
 impl Ring {
-    /// The `size` instances for `identifier` (`ShuffleShard`); 0 takes all. Ignores read-only instances; states and
-    /// heartbeats do not matter.
+    /// The `size` instances for `identifier` (`ShuffleShard`); a `size` of 0 selects all of them. Ignores
+    /// read-only instances; states and heartbeats do not matter.
     pub fn shuffle_shard(&self, identifier: &str, size: usize) -> Subring {
         self.shuffle_shard_with_lookback(identifier, size, Duration::ZERO, WallTime::from_unix_secs(0))
     }
@@ -106,12 +107,12 @@ impl Ring {
             return Subring::Same;
         }
 
-        let mut shard = vec![false; self.instances.len()];
+        let mut is_in_shard = vec![false; self.instances.len()];
         if !self.config.zone_awareness_enabled {
             let token_count = self.topology.tokens().len();
             let find_start = |key| self.topology.search(key);
             self.pick_instances(
-                &mut shard,
+                &mut is_in_shard,
                 shuffle_shard_seed(identifier, ""),
                 size,
                 lookback,
@@ -119,57 +120,58 @@ impl Ring {
                 find_start,
                 |i| i,
             );
-            return self.subring(&shard);
+            return self.subring(&is_in_shard);
         }
         let zones = self.topology.zones();
-        let per_zone = shuffle_shard_expected_instances_per_zone(size, zones.len());
-        for (zone, name) in zones.iter().enumerate() {
-            if per_zone >= self.topology.instances_per_zone()[zone] as usize {
+        let instances_per_zone = shuffle_shard_expected_instances_per_zone(size, zones.len());
+        for (zone, zone_name) in zones.iter().enumerate() {
+            if instances_per_zone >= self.topology.instances_per_zone()[zone] as usize {
                 for (index, (_, instance)) in self.instances.iter().enumerate() {
-                    shard[index] |=
+                    is_in_shard[index] |=
                         self.topology.zone_of(index as u32) == zone && lookback.includes(instance);
                 }
                 continue;
             }
             let token_count = self.topology.positions_in_zone(zone).len();
             let find_start = |key| self.topology.search_in_zone(zone, key);
-            let position = |i| self.topology.zone_position(zone, i);
+            let ring_position = |i| self.topology.zone_position(zone, i);
             self.pick_instances(
-                &mut shard,
-                shuffle_shard_seed(identifier, name),
-                per_zone,
+                &mut is_in_shard,
+                shuffle_shard_seed(identifier, zone_name),
+                instances_per_zone,
                 lookback,
                 token_count,
                 find_start,
-                position,
+                ring_position,
             );
         }
-        self.subring(&shard)
+        self.subring(&is_in_shard)
     }
 
-    /// Adds up to `count` instances to `shard`. Each is found by walking clockwise from a random start
-    /// through the `token_count` tokens of a zone or of the whole ring.
+    /// Marks up to `count` instances in `is_in_shard`. Each is found by walking clockwise from a random start
+    /// through the `token_count` tokens of a zone or of the whole ring. `ring_position` maps an index among
+    /// those tokens to a position in the ring.
     #[expect(clippy::too_many_arguments, reason = "one loop for zones and for the whole ring")]
     fn pick_instances(
         &self,
-        shard: &mut [bool],
+        is_in_shard: &mut [bool],
         seed: i64,
         count: usize,
         lookback: Lookback,
         token_count: usize,
         find_start: impl Fn(u32) -> usize,
-        position: impl Fn(usize) -> usize,
+        ring_position: impl Fn(usize) -> usize,
     ) {
         let mut rand = GoRand::new(seed);
         for _ in 0..count {
             let start = find_start(rand.uint32());
             let found = (start..token_count).chain(0..start.min(token_count)).any(|i| {
-                let index = self.topology.owners()[position(i)];
+                let index = self.topology.owners()[ring_position(i)];
                 let instance = self.instance(index);
-                if shard[index as usize] || !lookback.includes(instance) {
+                if is_in_shard[index as usize] || !lookback.includes(instance) {
                     return false;
                 }
-                shard[index as usize] = true;
+                is_in_shard[index as usize] = true;
                 !lookback.extends_shard(instance)
             });
             if !found {
@@ -180,8 +182,8 @@ impl Ring {
 
     fn without_read_only(&self, lookback: Lookback) -> Subring {
         let read_only = self.instances.iter().filter(|(_, instance)| instance.read_only);
-        let oldest_update = read_only.map(|(_, instance)| instance.read_only_updated_timestamp).min();
-        match (oldest_update, lookback.0) {
+        let oldest_read_only_change = read_only.map(|(_, instance)| instance.read_only_updated_timestamp).min();
+        match (oldest_read_only_change, lookback.0) {
             // dskit only counts read-only instances once a ring has had instances.
             (None, _) if !self.instances.is_empty() => return Subring::Same,
             (Some(oldest), Some(period_start)) if oldest >= period_start => return Subring::Same,
@@ -193,14 +195,14 @@ impl Ring {
 
     fn subring(&self, is_included: &[bool]) -> Subring {
         let mut instances = Vec::new();
-        let mut new_index = Vec::with_capacity(is_included.len());
+        let mut new_indices = Vec::with_capacity(is_included.len());
         for (instance, &is_included) in self.instances.iter().zip(is_included) {
-            new_index.push(is_included.then_some(instances.len() as u32));
+            new_indices.push(is_included.then_some(instances.len() as u32));
             if is_included {
                 instances.push(instance.clone());
             }
         }
-        let topology = Topology::restricted(&self.topology, &instances, |owner| new_index[owner as usize]);
+        let topology = Topology::restricted(&self.topology, &instances, |owner| new_indices[owner as usize]);
         Subring::Part(Ring { config: self.config.clone(), instances, topology: Arc::new(topology) })
     }
 }

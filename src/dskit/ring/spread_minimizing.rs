@@ -20,6 +20,8 @@ pub struct SpreadMinimizingTokenGenerator {
     prefix: String,
     instance_number: usize,
     zone_index: u32,
+    /// Whether `can_join` checks that the previous instance has tokens. If false, the instance can always
+    /// join.
     can_join_enabled: bool,
 }
 
@@ -94,10 +96,10 @@ impl SpreadMinimizingTokenGenerator {
 
     /// Whether the instance may join, which requires that its predecessor has tokens.
     pub fn can_join(&self, ring: &Desc) -> Result<(), SpreadMinimizingError> {
-        let Some(previous) = self.instance_number.checked_sub(1).filter(|_| self.can_join_enabled) else {
+        let Some(previous_number) = self.instance_number.checked_sub(1).filter(|_| self.can_join_enabled) else {
             return Ok(());
         };
-        let id = format!("{}{previous}", self.prefix);
+        let id = format!("{}{previous_number}", self.prefix);
         if ring.ingesters.get(&id).is_some_and(|entry| !entry.tokens.is_empty()) {
             Ok(())
         } else {
@@ -111,31 +113,31 @@ pub(super) fn tokens_of_all_instances(
     last_instance: usize,
     zone: u32,
 ) -> Result<Vec<Vec<u32>>, SpreadMinimizingError> {
-    let distance = (TOTAL_TOKENS / TOKENS_PER_INSTANCE as u64) as u32 / MAX_ZONES * MAX_ZONES;
-    let first_tokens: Vec<u32> = (0..TOKENS_PER_INSTANCE as u32).map(|i| i * distance + zone).collect();
+    let token_spacing = (TOTAL_TOKENS / TOKENS_PER_INSTANCE as u64) as u32 / MAX_ZONES * MAX_ZONES;
+    let first_tokens: Vec<u32> = (0..TOKENS_PER_INSTANCE as u32).map(|i| i * token_spacing + zone).collect();
     let mut previous = first_tokens[first_tokens.len() - 1];
     let first_heap = first_tokens.iter().map(|&token| {
         let range = OwnershipItem::new(token_distance(previous, token), TokenRange { token, previous });
         previous = token;
         range
     });
-    let mut ranges: Vec<BinaryHeap<OwnershipItem<TokenRange>>> = vec![first_heap.collect()];
+    let mut ranges_by_instance: Vec<BinaryHeap<OwnershipItem<TokenRange>>> = vec![first_heap.collect()];
     let mut instances = BinaryHeap::from([OwnershipItem::new(TOTAL_TOKENS, 0usize)]);
 
     for instance in 1..=last_instance {
         let optimal_ownership = TOTAL_TOKENS as f64 / (instance + 1) as f64;
-        let mut owned = 0u64;
+        let mut owned_key_count = 0u64;
         let mut own_ranges = Vec::with_capacity(TOKENS_PER_INSTANCE);
         let mut skipped_owners = Vec::new();
         while own_ranges.len() < TOKENS_PER_INSTANCE {
-            let remaining = (TOKENS_PER_INSTANCE - own_ranges.len()) as u32;
-            let share = ((optimal_ownership - owned as f64) as u32 / remaining) / MAX_ZONES * MAX_ZONES;
+            let remaining_token_count = (TOKENS_PER_INSTANCE - own_ranges.len()) as u32;
+            let share = ((optimal_ownership - owned_key_count as f64) as u32 / remaining_token_count) / MAX_ZONES * MAX_ZONES;
             let no_room = || SpreadMinimizingError::NoRoom { token: own_ranges.len() + 1, instance, zone };
             let mut largest_owner = match instances.peek_mut() {
                 Some(largest_owner) if largest_owner.ownership > u64::from(share) => largest_owner,
                 _ => return Err(no_room()),
             };
-            let Some(mut widest_range) = ranges[largest_owner.item].peek_mut() else { return Err(no_room()) };
+            let Some(mut widest_range) = ranges_by_instance[largest_owner.item].peek_mut() else { return Err(no_room()) };
             if widest_range.ownership <= u64::from(share) {
                 drop(widest_range);
                 skipped_owners.push(std::collections::binary_heap::PeekMut::pop(largest_owner));
@@ -149,18 +151,18 @@ pub(super) fn tokens_of_all_instances(
             ));
             let remainder = token_distance(new_token, token);
             let transferred = widest_range.ownership - remainder;
-            owned += transferred;
+            owned_key_count += transferred;
             *widest_range = OwnershipItem::new(remainder, TokenRange { token, previous: new_token });
             largest_owner.ownership -= transferred;
         }
         instances.extend(skipped_owners);
-        instances.push(OwnershipItem::new(owned, instance));
-        ranges.push(own_ranges.into());
+        instances.push(OwnershipItem::new(owned_key_count, instance));
+        ranges_by_instance.push(own_ranges.into());
     }
     let into_tokens = |heap: BinaryHeap<OwnershipItem<TokenRange>>| {
         heap.into_iter().map(|range| range.item.token).collect::<Vec<_>>()
     };
-    Ok(ranges.into_iter().map(into_tokens).collect())
+    Ok(ranges_by_instance.into_iter().map(into_tokens).collect())
 }
 
 /// Returns a new token that owns `share` keys after `previous`. Near the end of the token space, the token

@@ -59,7 +59,7 @@ impl FromStr for InstanceState {
 /// An instance's state as `/ring` displays it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DisplayedState {
-    /// The state that the instance wrote, with a recent heartbeat.
+    /// The state that the instance wrote, which is displayed as long as its heartbeat is recent.
     Stated(InstanceState),
     /// The instance's heartbeat is too old, whatever state it wrote.
     Unhealthy,

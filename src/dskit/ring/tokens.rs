@@ -74,7 +74,7 @@ impl std::fmt::Debug for Tokens {
     }
 }
 
-/// Random tokens (dskit ring/token_generator.go), which all of Loki's rings use.
+/// The random token generator (dskit ring/token_generator.go), which all of Loki's rings use.
 ///
 /// Loki seeds it with the clock. A generator continues its sequence over several calls.
 #[derive(Debug, Clone)]
@@ -92,11 +92,11 @@ impl RandomTokenGenerator {
     pub fn generate_tokens(&mut self, count: usize, taken: &BTreeSet<u32>) -> Tokens {
         let mut tokens = Vec::with_capacity(count);
         while tokens.len() < count {
-            let missing = count - tokens.len();
+            let missing_count = count - tokens.len();
             tokens.extend(
                 std::iter::repeat_with(|| self.rand.uint32())
                     .filter(|token| !taken.contains(token))
-                    .take(missing),
+                    .take(missing_count),
             );
             tokens.sort_unstable();
             tokens.dedup();

@@ -17,7 +17,7 @@ pub struct Topology {
     zones: Vec<Arc<str>>,
     zone_by_instance: Vec<u32>,
     instances_per_zone: Vec<u32>,
-    /// For each zone the positions of its tokens; empty if there is only one zone.
+    /// For each zone, the positions of its tokens in `claims`; empty if there is only one zone.
     positions_by_zone: Vec<Vec<u32>>,
 }
 
@@ -29,40 +29,41 @@ pub(super) struct SortedClaims {
     /// The token space is divided into 2^k slots with about one token each. This holds the position of the
     /// first token in each slot, followed by the number of tokens.
     slot_starts: Vec<u32>,
-    /// A token is in slot `token >> shift`.
-    shift: u32,
+    /// A token is in slot `token >> slot_shift`.
+    slot_shift: u32,
 }
 
 /// How many tokens a lookup compares at once.
 const SEARCH_WINDOW: usize = 8;
 
 impl SortedClaims {
-    /// Sorts the claims of all `lists`. The owner is the index of the list.
+    /// Builds the sorted claims from `token_lists`, which has one list per instance. A token's owner is the
+    /// index of its list.
     ///
-    /// Tokens are usually spread evenly, so placing each by its upper bits does most of the work: first into buckets
-    /// that fit the cache, then within each bucket.
-    pub(super) fn sorted<'a>(lists: impl Iterator<Item = &'a [u32]> + Clone) -> Self {
+    /// Tokens are usually spread evenly, so distributing them by their upper bits does most of the sorting:
+    /// first into buckets that fit the CPU cache, then within each bucket.
+    pub(super) fn from_token_lists<'a>(token_lists: impl Iterator<Item = &'a [u32]> + Clone) -> Self {
         const BUCKET_SIZE: usize = 1 << FINE_BITS;
         const MAX_COARSE_BITS: u32 = 11;
 
-        let count: usize = lists.clone().map(<[u32]>::len).sum();
-        let coarse_bits = (count / BUCKET_SIZE).max(2).ilog2().min(MAX_COARSE_BITS);
-        let bucket = |token: u32| (token >> (u32::BITS - coarse_bits)) as usize;
+        let claim_count: usize = token_lists.clone().map(<[u32]>::len).sum();
+        let coarse_bits = (claim_count / BUCKET_SIZE).max(2).ilog2().min(MAX_COARSE_BITS);
+        let bucket_index = |token: u32| (token >> (u32::BITS - coarse_bits)) as usize;
         let mut offsets = vec![0; (1 << coarse_bits) + 1];
-        for &token in lists.clone().flatten() {
-            offsets[bucket(token) + 1] += 1;
+        for &token in token_lists.clone().flatten() {
+            offsets[bucket_index(token) + 1] += 1;
         }
         prefix_sum(&mut offsets);
-        let mut claims = vec![0u64; count];
-        for (owner, list) in lists.enumerate() {
+        let mut claims = vec![0u64; claim_count];
+        for (owner, list) in token_lists.enumerate() {
             for &token in list {
-                let offset = &mut offsets[bucket(token)];
+                let offset = &mut offsets[bucket_index(token)];
                 claims[*offset as usize] = u64::from(token) << 32 | owner as u64;
                 *offset += 1;
             }
         }
 
-        let (mut tokens, mut owners) = (Vec::with_capacity(count), Vec::with_capacity(count));
+        let (mut tokens, mut owners) = (Vec::with_capacity(claim_count), Vec::with_capacity(claim_count));
         let mut scratch = vec![0; 4 * BUCKET_SIZE];
         let mut start = 0;
         // Filling a bucket has advanced its offset to its end.
@@ -77,13 +78,13 @@ impl SortedClaims {
     }
 
     fn from_sorted(tokens: Vec<u32>, owners: Vec<u32>) -> Self {
-        let shift = u32::BITS - tokens.len().max(2).ilog2();
-        let mut slot_starts = vec![0; (1 << (u32::BITS - shift)) + 1];
+        let slot_shift = u32::BITS - tokens.len().max(2).ilog2();
+        let mut slot_starts = vec![0; (1 << (u32::BITS - slot_shift)) + 1];
         for token in &tokens {
-            slot_starts[(token >> shift) as usize + 1] += 1;
+            slot_starts[(token >> slot_shift) as usize + 1] += 1;
         }
         prefix_sum(&mut slot_starts);
-        Self { tokens, owners, slot_starts, shift }
+        Self { tokens, owners, slot_starts, slot_shift }
     }
 
     /// Keeps only the first owner of each token.
@@ -101,7 +102,7 @@ impl SortedClaims {
 /// How many bits of a token determine its position within a bucket.
 const FINE_BITS: u32 = 8;
 
-/// Sorts claims that are equal in the bits above `shift` + [`FINE_BITS`].
+/// Sorts one bucket, whose claims share all bits above `shift` + [`FINE_BITS`].
 fn sort_bucket(bucket: &mut [u64], shift: u32, scratch: &mut [u64]) {
     let Some(scratch) = scratch.get_mut(..bucket.len()) else { return bucket.sort_unstable() };
     let fine_index = |claim: u64| (claim >> shift) as usize & ((1 << FINE_BITS) - 1);
@@ -136,9 +137,9 @@ fn prefix_sum(numbers: &mut [u32]) {
 }
 
 impl Topology {
-    /// Prepares `instances`, which must be sorted by ID.
+    /// Builds the topology of `instances`, which must be sorted by ID.
     pub(super) fn new(instances: &[(Arc<str>, InstanceDesc)]) -> Self {
-        let claims = SortedClaims::sorted(instances.iter().map(|(_, instance)| &*instance.tokens));
+        let claims = SortedClaims::from_token_lists(instances.iter().map(|(_, instance)| &*instance.tokens));
         Self::from_claims(instances, claims.deduplicated())
     }
 
@@ -188,7 +189,8 @@ impl Topology {
         &self.claims.owners
     }
 
-    /// The names of all zones, sorted, including those of instances without tokens. A missing zone is `""`.
+    /// The names of all zones, sorted, including those of instances without tokens. Instances without a zone
+    /// are in the zone `""`.
     pub fn zones(&self) -> &[Arc<str>] {
         &self.zones
     }
@@ -228,9 +230,9 @@ impl Topology {
     /// ring/util.go:130-140). Returns 0 without tokens.
     #[inline]
     pub fn search(&self, key: u32) -> usize {
-        let SortedClaims { tokens, slot_starts: starts, shift, .. } = &self.claims;
+        let SortedClaims { tokens, slot_starts: slot_starts, slot_shift: shift, .. } = &self.claims;
         let slot = (key >> shift) as usize;
-        let (slot_start, slot_end) = (starts[slot] as usize, starts[slot + 1] as usize);
+        let (slot_start, slot_end) = (slot_starts[slot] as usize, slot_starts[slot + 1] as usize);
         let offset_in_slot = match tokens.get(slot_start..slot_start + SEARCH_WINDOW) {
             // Tokens after this slot are above the key, so the whole window can be counted without a branch.
             Some(window) if slot_end - slot_start <= SEARCH_WINDOW => {
@@ -279,7 +281,7 @@ mod tests {
             |owner: u32| (0..400u32).map(|i| i.wrapping_mul(2_654_435_761) ^ (owner & 1)).collect();
         let clustered = |owner: u32| (0..400u32).map(|i| (i * 7 + owner * 3) % 900).collect();
         for lists in [(0..40).map(scattered).collect::<Vec<Vec<u32>>>(), (0..40).map(clustered).collect()] {
-            let claims = SortedClaims::sorted(lists.iter().map(|list| &list[..]));
+            let claims = SortedClaims::from_token_lists(lists.iter().map(|list| &list[..]));
             let mut expected: Vec<(u32, u32)> = Vec::new();
             for (owner, list) in lists.iter().enumerate() {
                 expected.extend(list.iter().map(|&token| (token, owner as u32)));

@@ -59,6 +59,7 @@ struct WireInstance {
     read_only: bool,
 }
 
+/// Encodes a ring as a protobuf message, without compression.
 pub fn encode_proto(desc: &Desc) -> Vec<u8> {
     let entries = desc.ingesters.iter().map(|(id, instance)| WireEntry {
         key: Some(id.to_string()),

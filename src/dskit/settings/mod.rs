@@ -33,11 +33,12 @@ pub struct Setting {
 pub enum ValueKind {
     /// `true` or `false`.
     Bool,
+    /// An integer from `min` to `max`, inclusive.
     Count {
         min: u64,
         max: u64,
     },
-    /// A duration as Go writes it, such as `1m30s`.
+    /// A duration in Go's syntax, such as `1m30s`.
     Span {
         min: Duration,
     },
@@ -106,11 +107,11 @@ impl ConfigSection {
     fn iter_key_names(&self) -> impl Iterator<Item = &'static str> {
         let first_segment = |path: &'static str| path.split('.').next().unwrap_or(path);
         let ring = RINGS.iter().find(|ring| ring.path == self.path);
-        let applicable = self
+        let applicable_settings = self
             .settings
             .iter()
             .filter(move |setting| ring.is_none_or(|ring| ring.has_setting(setting.name)));
-        applicable.map(move |setting| first_segment(setting.name)).chain(self.more.iter().copied())
+        applicable_settings.map(move |setting| first_segment(setting.name)).chain(self.more.iter().copied())
     }
 
     pub fn has_key(&self, name: &str) -> bool {
@@ -246,16 +247,16 @@ mod tests {
 
     #[test]
     fn a_ring_section_has_only_the_keys_that_its_component_reads() {
-        let names = |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().key_names();
+        let key_names = |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().key_names();
         for key in ["instance_availability_zone", "replication_factor", "tokens_file_path"] {
             assert!(
-                !names("distributor.ring").contains(&key) && !names("ruler.ring").contains(&key),
+                !key_names("distributor.ring").contains(&key) && !key_names("ruler.ring").contains(&key),
                 "{key}"
             );
-            assert!(names("compactor.compactor_ring").contains(&key), "{key}");
+            assert!(key_names("compactor.compactor_ring").contains(&key), "{key}");
         }
         assert!(
-            !names("distributor.ring").contains(&"num_tokens") && names("ruler.ring").contains(&"num_tokens")
+            !key_names("distributor.ring").contains(&"num_tokens") && key_names("ruler.ring").contains(&"num_tokens")
         );
     }
 

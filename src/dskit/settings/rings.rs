@@ -7,7 +7,7 @@ use crate::dskit::lifecycle::RingKind;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RingSection {
     pub kind: RingKind,
-    /// The path of the ring's own keys.
+    /// The section's path in the configuration file, such as `distributor.ring`.
     pub path: &'static str,
     /// The section's schema, which determines its keys.
     pub form: RingSchema,
@@ -37,8 +37,8 @@ pub struct RingToggle {
     pub off: &'static str,
 }
 
-/// The settings of [`RING`] that a section with the `Bare` schema has.
-const BARE_KEYS: [&str; 9] = [
+/// The settings of [`RING`] that the minimal schema (`RingSchema::Bare`) has.
+const MINIMAL_SCHEMA_KEYS: [&str; 9] = [
     "kvstore.store",
     "kvstore.prefix",
     "heartbeat_period",
@@ -52,36 +52,36 @@ const BARE_KEYS: [&str; 9] = [
 
 /// The rings that can be configured. The ingester ring comes first.
 pub const RINGS: [RingSection; 7] = [
-    ring(RingKind::Ingester, "ingester.lifecycler", RingSchema::Lifecycler, None),
-    ring(
+    ring_section(RingKind::Ingester, "ingester.lifecycler", RingSchema::Lifecycler, None),
+    ring_section(
         RingKind::PatternIngester,
         "pattern_ingester.lifecycler",
         RingSchema::Lifecycler,
         toggle("pattern_ingester.enabled", "true", "false"),
     ),
-    ring(
+    ring_section(
         RingKind::Distributor,
         "distributor.ring",
         RingSchema::Bare,
         toggle("limits_config.ingestion_rate_strategy", "global", "local"),
     ),
-    ring(RingKind::Compactor, "compactor.compactor_ring", RingSchema::Whole, None),
-    ring(
+    ring_section(RingKind::Compactor, "compactor.compactor_ring", RingSchema::Whole, None),
+    ring_section(
         RingKind::Scheduler,
         "query_scheduler.scheduler_ring",
         RingSchema::Whole,
         toggle("query_scheduler.use_scheduler_ring", "true", "false"),
     ),
-    ring(
+    ring_section(
         RingKind::IndexGateway,
         "index_gateway.ring",
         RingSchema::Whole,
         toggle("index_gateway.mode", "ring", "simple"),
     ),
-    ring(RingKind::Ruler, "ruler.ring", RingSchema::Bare, toggle("ruler.enable_sharding", "true", "false")),
+    ring_section(RingKind::Ruler, "ruler.ring", RingSchema::Bare, toggle("ruler.enable_sharding", "true", "false")),
 ];
 
-const fn ring(
+const fn ring_section(
     kind: RingKind,
     path: &'static str,
     schema: RingSchema,
@@ -117,7 +117,7 @@ impl RingSection {
     /// `RING` otherwise.
     pub(super) fn has_setting(&self, name: &str) -> bool {
         let is_ruler_num_tokens = self.kind == RingKind::Ruler && name == "num_tokens";
-        self.form != RingSchema::Bare || BARE_KEYS.contains(&name) || is_ruler_num_tokens
+        self.form != RingSchema::Bare || MINIMAL_SCHEMA_KEYS.contains(&name) || is_ruler_num_tokens
     }
 
     /// The full path of a [`RING`] field in this ring. A `lifecycler:` block uses different names for some

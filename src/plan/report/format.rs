@@ -1,8 +1,9 @@
-//! Formats shares and failing requests for use in sentences.
+//! Phrases that describe a fraction of the streams, or the requests that fail, for use in sentences.
 
 use crate::plan::tolerance::LossImpact;
 
-/// For example, `all streams`, `half of the streams` or `26 % of the streams`.
+/// Describes a fraction from 0 to 1 in words, such as `all streams`, `half of the streams` or
+/// `26 % of the streams`.
 pub(crate) fn describe_share(share: f64, noun: &str) -> String {
     const COMMON_FRACTIONS: [(f64, &str); 5] = [
         (0.75, "three quarters of"),
@@ -40,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_read_well() {
+    fn shares_are_described_as_fractions_or_percentages() {
         let shares = [1.0, 0.52, 0.26, 0.16, 0.001]
             .map(|share| describe_share(share, "streams").replace('\u{202f}', " "));
         assert_eq!(

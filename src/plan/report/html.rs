@@ -43,36 +43,38 @@ impl PlanHtml {
 }
 
 impl Plan {
-    /// `site_url` ends with a slash; copied texts link to it.
+    /// Renders the plan as HTML fragments. `site_url` must end with a slash; it is used for the links in
+    /// texts that the user copies.
     pub fn to_html(&self, site_url: &str) -> PlanHtml {
         // maud lets control characters through, and an input file may contain them.
-        let printable = |markup: Markup| PreEscaped(replace_forbidden_chars(&markup.0));
+        let sanitize = |markup: Markup| PreEscaped(replace_forbidden_chars(&markup.0));
         PlanHtml {
-            headline: printable(html! { (self.headline) }),
-            reason: printable(html! { (self.reason) }),
-            old_summary: printable(html! { @if let Some(file) = self.files.first() { (file.what) } }),
-            new_summary: printable(new_file_summary(&self.files)),
-            changes: printable(changes(&self.files)),
-            assumptions: printable(assumptions(&self.assumed)),
-            findings: printable(findings(self, site_url)),
+            headline: sanitize(html! { (self.headline) }),
+            reason: sanitize(html! { (self.reason) }),
+            old_summary: sanitize(html! { @if let Some(file) = self.files.first() { (file.what) } }),
+            new_summary: sanitize(new_file_summary(&self.files)),
+            changes: sanitize(render_changes(&self.files)),
+            assumptions: sanitize(render_assumptions(&self.assumed)),
+            findings: sanitize(render_findings(self, site_url)),
         }
     }
 }
 
-fn findings(plan: &Plan, site_url: &str) -> Markup {
+fn render_findings(plan: &Plan, site_url: &str) -> Markup {
     html! {
-        (advice(plan.fix.as_ref(), &plan.order))
+        (render_advice(plan.fix.as_ref(), &plan.order))
         @if let Some(rollout) = plan.rollout.as_ref().filter(|rollout| rollout.seconds > 0) {
-            (timeline(rollout))
+            (render_timeline(rollout))
         }
-        (table(plan))
-        @if let [file] = plan.files.as_slice() { (key_settings(&file.changes)) }
+        (render_comparison_table(plan))
+        @if let [file] = plan.files.as_slice() { (render_key_settings(&file.changes)) }
         @if !plan.unknown.is_empty() { p class="note" { (plan.unknown.join(" ")) } }
-        @if !plan.is_first { (actions(plan, site_url)) }
+        @if !plan.is_first { (render_action_buttons(plan, site_url)) }
     }
 }
 
-/// The cluster that the new file deploys if that differs, and otherwise the number of changes.
+/// Summarizes the new file: a description of its cluster if that differs from the old file's, and otherwise
+/// the number of changes.
 fn new_file_summary(files: &[PlanFile]) -> Markup {
     let [old, new] = files else { return html! {} };
     html! {
@@ -86,7 +88,7 @@ fn new_file_summary(files: &[PlanFile]) -> Markup {
     }
 }
 
-fn changes(files: &[PlanFile]) -> Markup {
+fn render_changes(files: &[PlanFile]) -> Markup {
     let [_, new] = files else { return html! {} };
     html! {
         @for change in &new.changes { li { (line_button(change.line, None, describe_change(change))) } }
@@ -102,7 +104,7 @@ fn describe_change(ValueChange { key, was, is, .. }: &ValueChange) -> Markup {
     }
 }
 
-fn key_settings(settings: &[ValueChange]) -> Markup {
+fn render_key_settings(settings: &[ValueChange]) -> Markup {
     html! {
         @if !settings.is_empty() {
             table class="decisions" {
@@ -112,7 +114,7 @@ fn key_settings(settings: &[ValueChange]) -> Markup {
                         tr {
                             th scope="row" { code { (setting.key) } }
                             td { code { (setting.is.as_deref().unwrap_or_default()) } }
-                            td { @if let Some(line) = setting.line { (line_number(line, None)) } @else { "default" } }
+                            td { @if let Some(line) = setting.line { (line_number_button(line, None)) } @else { "default" } }
                         }
                     }
                 }
@@ -129,23 +131,23 @@ fn line_button(line: Option<usize>, title: Option<&str>, label: Markup) -> Marku
     }
 }
 
-fn line_number(line: usize, title: Option<&str>) -> Markup {
+fn line_number_button(line: usize, title: Option<&str>) -> Markup {
     line_button(Some(line), title, html! { "line " (line) })
 }
 
-/// The lines of the fix and the steps to take.
-fn advice(fix: Option<&Remedy>, steps: &[String]) -> Markup {
-    let list = html! { @if !steps.is_empty() { ol { @for step in steps { li { (step) } } } } };
+/// Renders the lines of the fix, and the manual steps to take.
+fn render_advice(fix: Option<&Remedy>, steps: &[String]) -> Markup {
+    let steps_list = html! { @if !steps.is_empty() { ol { @for step in steps { li { (step) } } } } };
     html! {
         @if let Some(fix) = fix {
             section class="fix" {
                 h2 { (fix.headline) }
                 pre tabindex="0" { code { (fix.lines.join("\n")) } }
-                (list)
+                (steps_list)
                 (copy_button("copy-patch", "Copy the patch", &fix.patch))
             }
         } @else if !steps.is_empty() {
-            section class="fix" { h2 { "What to do, in this order" } (list) }
+            section class="fix" { h2 { "What to do, in this order" } (steps_list) }
         }
     }
 }
@@ -154,21 +156,21 @@ fn copy_button(id: &str, label: &str, text: &str) -> Markup {
     html! { button type="button" class="copy" id=(id) value=(text) { (label) } }
 }
 
-/// One bar for each kind of request that fails.
-fn timeline(rollout: &RolloutSummary) -> Markup {
+/// Renders the rollout's timeline, with one bar for each kind of request that fails.
+fn render_timeline(rollout: &RolloutSummary) -> Markup {
     let end = Instant::START + Duration::from_secs(rollout.seconds);
     html! {
         div class="rollout" {
-            @for requests in ["queries", "pushes"] {
-                @let failing = rollout.failing.iter().filter(|period| period.what == requests).collect::<Vec<_>>();
+            @for request_kind in ["queries", "pushes"] {
+                @let failing = rollout.failing.iter().filter(|period| period.what == request_kind).collect::<Vec<_>>();
                 @if !failing.is_empty() {
-                    p class="bad" { (describe_failures(requests, &failing)) }
-                    (bar(rollout.seconds, &failing))
+                    p class="bad" { (describe_failures(request_kind, &failing)) }
+                    (render_timeline_bar(rollout.seconds, &failing))
                 }
             }
             @if rollout.failing.is_empty() {
                 p { "Nothing fails during the rollout." }
-                (bar(rollout.seconds, &[]))
+                (render_timeline_bar(rollout.seconds, &[]))
             }
             p class="ends" { span { "0:00" } span { (end.format_stopwatch(0)) } }
         }
@@ -177,16 +179,16 @@ fn timeline(rollout: &RolloutSummary) -> Markup {
 
 /// Renders the rollout's timeline as an SVG bar with the failure periods marked. The bar fills its container,
 /// so positions are in percent.
-fn bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
+fn render_timeline_bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
     // A minimum width keeps a one-second failure visible in a rollout of an hour.
-    const MIN_WIDTH: f64 = 0.6;
+    const MIN_WIDTH_PERCENT: f64 = 0.6;
 
     let percent = |seconds: u64| seconds.min(total_secs) as f64 / total_secs as f64 * 100.0;
     html! {
         svg width="100%" height="12" aria-hidden="true" {
             rect width="100%" height="12" rx="3" fill="var(--line)" {}
             @for period in failing {
-                @let width = (percent(period.to) - percent(period.from)).max(MIN_WIDTH);
+                @let width = (percent(period.to) - percent(period.from)).max(MIN_WIDTH_PERCENT);
                 @let from = percent(period.from).min(100.0 - width);
                 rect x=(format!("{from:.2}%")) width=(format!("{width:.2}%")) height="12" rx="3" fill="var(--bad)" {}
             }
@@ -194,7 +196,8 @@ fn bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
     }
 }
 
-/// How often and for how long one kind of request fails. The table gives the share that fails.
+/// Describes how often and for how long one kind of request fails. The share of requests that fail is left to
+/// the comparison table.
 fn describe_failures(request_kind: &str, failing: &[&PlanFailurePeriod]) -> String {
     let seconds: u64 = failing.iter().map(|period| period.to.saturating_sub(period.from)).sum();
     let subject = capitalize(request_kind);
@@ -204,7 +207,7 @@ fn describe_failures(request_kind: &str, failing: &[&PlanFailurePeriod]) -> Stri
     }
 }
 
-fn table(plan: &Plan) -> Markup {
+fn render_comparison_table(plan: &Plan) -> Markup {
     let is_pending = |row: &PlanRow| row.now.is_none() && row.after.is_none();
     // A preliminary plan keeps the rows that the simulation will fill.
     let rows: Vec<_> = plan.rows.iter().filter(|row| plan.is_first || !is_pending(row)).collect();
@@ -230,8 +233,8 @@ fn table(plan: &Plan) -> Markup {
                     tr {
                         th scope="row" { (row.what) }
                         @if has_now { td { (row.now.as_deref().unwrap_or(placeholder)) } }
-                        @if has_after { td class=[after_class(row)] { (row.after.as_deref().unwrap_or(placeholder)) } }
-                        td { (source(row)) }
+                        @if has_after { td class=[after_cell_class(row)] { (row.after.as_deref().unwrap_or(placeholder)) } }
+                        td { (render_cause_cell(row)) }
                     }
                 }
             }
@@ -239,7 +242,7 @@ fn table(plan: &Plan) -> Markup {
     }
 }
 
-fn after_class(row: &PlanRow) -> Option<&'static str> {
+fn after_cell_class(row: &PlanRow) -> Option<&'static str> {
     if row.is_worse {
         Some("bad")
     } else if row.now == row.after {
@@ -249,12 +252,13 @@ fn after_class(row: &PlanRow) -> Option<&'static str> {
     }
 }
 
-/// Where a row comes from: the line that decides it, and the run that demonstrates it.
-fn source(row: &PlanRow) -> Markup {
+/// Renders the last cell of a row: the line of the file that causes the row's value, and a link to the
+/// simulation that demonstrates it.
+fn render_cause_cell(row: &PlanRow) -> Markup {
     let cause = match row.line {
-        Some(line) => line_number(line, Some(&row.because)),
-        // The key of a setting is too long for a column.
-        None if row.names_default() => html! { span title=(row.because) { "default" } },
+        Some(line) => line_number_button(line, Some(&row.because)),
+        // A default's key is too long for the column, so it goes into the tooltip.
+        None if row.is_from_default() => html! { span title=(row.because) { "default" } },
         None => html! { (row.because) },
     };
     html! {
@@ -266,15 +270,15 @@ fn source(row: &PlanRow) -> Markup {
     }
 }
 
-/// The assumptions that can be edited in place, followed by the others.
-fn assumptions(assumed: &[Assumption]) -> Markup {
-    let fields: Vec<_> = assumed.iter().filter_map(assumption_field).collect();
+/// Renders the assumptions: first those that the user can edit in place, then the fixed ones.
+fn render_assumptions(assumptions: &[Assumption]) -> Markup {
+    let fields: Vec<_> = assumptions.iter().filter_map(assumption_field).collect();
     html! {
-        @if !assumed.is_empty() { "Assumed:" }
+        @if !assumptions.is_empty() { "Assumed:" }
         @for (index, field) in fields.iter().enumerate() {
             " " (field) @if index + 1 < fields.len() { "," } @else { "." }
         }
-        @for assumption in assumed.iter().filter(|assumption| assumption.key.is_none()) {
+        @for assumption in assumptions.iter().filter(|assumption| assumption.key.is_none()) {
             " " (assumption.label)
         }
     }
@@ -294,7 +298,7 @@ fn assumption_field(assumption: &Assumption) -> Option<Markup> {
     })
 }
 
-fn actions(plan: &Plan, site_url: &str) -> Markup {
+fn render_action_buttons(plan: &Plan, site_url: &str) -> Markup {
     html! {
         p class="row actions" {
             @if let Some(query) = plan.rollout.as_ref().and_then(|rollout| rollout.watch.as_ref()) {
@@ -316,7 +320,7 @@ mod tests {
     const SITE: &str = "https://x.example/";
 
     fn sample_rows() -> Vec<PlanRow> {
-        let failing = PlanRow {
+        let failure_row = PlanRow {
             key: "failing",
             what: "Failing during the rollout",
             now: None,
@@ -326,7 +330,7 @@ mod tests {
             because: "enabled: false".into(),
             watch: Some("s=abc".into()),
         };
-        let noticed = PlanRow {
+        let detection_row = PlanRow {
             key: "noticed",
             what: "A dead ingester is noticed after",
             now: Some("60 s".into()),
@@ -336,7 +340,7 @@ mod tests {
             because: "heartbeat_timeout: 1m0s, by default".into(),
             watch: None,
         };
-        vec![failing, noticed]
+        vec![failure_row, detection_row]
     }
 
     fn sample_plan() -> Plan {
@@ -445,7 +449,7 @@ mod tests {
 
     #[test]
     fn rollout_without_failures_renders_a_note() {
-        let html = timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }).0;
+        let html = render_timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }).0;
         assert!(html.contains("Nothing fails") && html.contains(">1:01:40<"), "{html}");
     }
 }

@@ -16,8 +16,8 @@ impl PlanRequest {
         let mut changed_lines = BTreeSet::new();
         if !old.trim().is_empty() {
             let reports = (examine(&old).ok()?, examine(&new).ok()?);
-            let changed = diff_configs((&old, &reports.0), (&new, &reports.1));
-            changed_lines.extend(changed.into_iter().filter_map(|change| change.line));
+            let changes = diff_configs((&old, &reports.0), (&new, &reports.1));
+            changed_lines.extend(changes.into_iter().filter_map(|change| change.line));
         }
         let redacted = Self {
             old: redact_config(&old, &BTreeSet::new())?,

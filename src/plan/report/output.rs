@@ -6,10 +6,10 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::table::{PlanRow, build_rows};
-use super::verdict::evaluate;
+use super::verdict::evaluate_plan;
 use crate::base::markdown;
 use crate::base::text::format_short_list;
-use crate::doctor::config::Change;
+use crate::doctor::config::ConfigChange;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::remedy::Remedy;
@@ -28,7 +28,7 @@ pub struct Plan {
     /// The input files, the old one first.
     pub files: Vec<PlanFile>,
     pub fix: Option<Remedy>,
-    /// The steps that avoid failures, in order.
+    /// The manual steps that avoid failures, in the order in which to take them.
     pub order: Vec<String>,
     pub rollout: Option<RolloutSummary>,
     pub rows: Vec<PlanRow>,
@@ -46,6 +46,7 @@ pub struct PlanFile {
     pub name: String,
     /// A summary of the cluster that the file deploys.
     pub what: String,
+    /// For the new file, the values that changed. For a single file, its most important settings.
     pub changes: Vec<ValueChange>,
 }
 
@@ -60,11 +61,12 @@ pub struct ValueChange {
     pub line: Option<usize>,
 }
 
-/// The simulated upgrade.
+/// The result of simulating the rollout.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct RolloutSummary {
     /// The duration of the rollout.
     pub seconds: u64,
+    /// The periods in which requests fail.
     pub failing: Vec<PlanFailurePeriod>,
     /// The query string of a link that opens the run in the simulator.
     pub watch: Option<String>,
@@ -96,7 +98,7 @@ const LIMITS_NOTE: &str = "Limits of machines, object storage and a service mesh
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
-        let (verdict, headline, reason) = evaluate(comparison, &concerns);
+        let (verdict, headline, reason) = evaluate_plan(comparison, &concerns);
         let top_concern_steps =
             concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
         let manual_steps = match &fix {
@@ -142,8 +144,8 @@ impl Plan {
         serde_json::to_value(self).unwrap_or_else(|error| json!({ "error": error.to_string() }))
     }
 
-    /// Renders a comment for a pull request. `site_url` ends with a slash; if it is empty, there are no
-    /// links.
+    /// Renders the plan as a comment for a pull request. `site_url` must end with a slash, or be empty to
+    /// leave out all links.
     pub fn to_markdown(&self, site_url: &str) -> String {
         let mut text = format!("### {}\n\n", markdown::escape(&self.headline));
         if !self.reason.is_empty() {
@@ -203,7 +205,8 @@ impl Plan {
             let after = if row.is_worse { format!("**{}**", cell(&row.after)) } else { cell(&row.after) };
             let values = if is_single { after } else { format!("{} | {after}", cell(&row.now)) };
             let line = row.line.map_or_else(String::new, |line| format!(", line {line}"));
-            // Only this row gets a link, because more links would make the comment too long for some sites.
+            // Only the row about failing requests gets a link, because more links would make the comment too
+            // long for some code hosting sites.
             let link = if row.key == "failing" { watch_link(&row.watch) } else { String::new() };
             let cause =
                 if row.because.is_empty() { "–".to_owned() } else { markdown::escape(&row.because) };
@@ -229,27 +232,27 @@ impl Plan {
             }
         }
         let (now, after) = (["now"], ["after"]);
-        let width = |cells: &[&str], cell_of: fn(&PlanRow) -> &str| {
+        let column_width = |cells: &[&str], cell_of: fn(&PlanRow) -> &str| {
             let cells = cells.iter().copied().chain(self.rows.iter().map(cell_of));
             cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
         };
         let (label_width, now_width, after_width) = (
-            width(&[], |row| row.what),
-            width(&now, |row| row.now.as_deref().unwrap_or("-")),
-            width(&after, |row| row.after.as_deref().unwrap_or("-")),
+            column_width(&[], |row| row.what),
+            column_width(&now, |row| row.now.as_deref().unwrap_or("-")),
+            column_width(&after, |row| row.after.as_deref().unwrap_or("-")),
         );
         // A single file only has one column of values.
-        let values = |now: &str, after: &str| match self.files.len() {
+        let format_values = |now: &str, after: &str| match self.files.len() {
             1 => format!("{after:after_width$}"),
             _ => format!("{now:now_width$}  {after:after_width$}"),
         };
-        let header = if self.files.len() == 1 { values("", now[0]) } else { values(now[0], after[0]) };
+        let header = if self.files.len() == 1 { format_values("", now[0]) } else { format_values(now[0], after[0]) };
         let _ = write!(text, "\n{}\n", format!("{:label_width$}  {header}", "").trim_end());
         for row in &self.rows {
             let (now, after) = (row.now.as_deref().unwrap_or("-"), row.after.as_deref().unwrap_or("-"));
             let line = row.line.map_or_else(String::new, |line| format!(" (line {line})"));
             let row_text =
-                format!("{:label_width$}  {}  {}{line}", row.what, values(now, after), row.because);
+                format!("{:label_width$}  {}  {}{line}", row.what, format_values(now, after), row.because);
             let _ = writeln!(text, "{}", row_text.trim_end());
         }
         if let Some(fix) = &self.fix {
@@ -266,7 +269,7 @@ impl Plan {
 
     /// Lists the assumptions, each with the key that overrides it.
     fn format_assumptions(&self) -> String {
-        let values = self.assumed.iter().filter_map(|assumption| {
+        let overridable_texts = self.assumed.iter().filter_map(|assumption| {
             let (key, value) = (assumption.key?, assumption.value.as_ref()?);
             let is_number = value.chars().all(|c| c.is_ascii_digit());
             let text = if is_number {
@@ -276,17 +279,17 @@ impl Plan {
             };
             Some(format!("{text} ({key})"))
         });
-        let others = self
+        let fixed_texts = self
             .assumed
             .iter()
             .filter(|assumption| assumption.key.is_none())
             .map(|assumption| format!(" {}", assumption.label));
-        format!("{}.{}", values.into_iter().collect::<Vec<_>>().join(", "), others.collect::<String>())
+        format!("{}.{}", overridable_texts.into_iter().collect::<Vec<_>>().join(", "), fixed_texts.collect::<String>())
     }
 }
 
 impl ValueChange {
-    /// For example, `loki.image.tag: 3.7.6 (was 3.7.2)`.
+    /// Describes the change in one line, such as `loki.image.tag: 3.7.6 (was 3.7.2)`.
     fn describe(&self) -> String {
         let Self { key, was: old_value, is: new_value, .. } = self;
         match (old_value, new_value) {
@@ -300,22 +303,22 @@ impl ValueChange {
 
 /// The steps for restarting ingesters that neither Kubernetes nor an operator restarts.
 fn manual_restart_steps(comparison: &ClusterComparison) -> Vec<String> {
-    let sets = comparison.new.stateful_sets().map(|set| match set.count {
+    let pod_ranges = comparison.new.stateful_sets().map(|set| match set.count {
         0 | 1 => format!("{}-0", set.name),
         count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
     });
-    let delete = |pods: String| format!("Delete {pods}, and wait until all ingesters are Ready.");
-    let flush = comparison.loses_volumes().then(|| concerns::FLUSH_STEP.to_owned());
-    flush.into_iter().chain(sets.map(delete)).collect()
+    let delete_step = |pods: String| format!("Delete {pods}, and wait until all ingesters are Ready.");
+    let flush_step = comparison.loses_volumes().then(|| concerns::FLUSH_STEP.to_owned());
+    flush_step.into_iter().chain(pod_ranges.map(delete_step)).collect()
 }
 
 fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
-    let file = |cluster: &DeployedCluster, changes| PlanFile {
-        name: cluster.name.clone(),
+    let to_plan_file = |cluster: &DeployedCluster, changes| PlanFile {
+        name: cluster.file_name.clone(),
         what: cluster.summary(),
         changes,
     };
-    let to_value_change = |Change { key, was: old_value, is: new_value, line }: &Change| ValueChange {
+    let to_value_change = |ConfigChange { key, was: old_value, is: new_value, line }: &ConfigChange| ValueChange {
         key: key.clone(),
         was: old_value.clone(),
         is: new_value.clone(),
@@ -324,9 +327,9 @@ fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
     match &comparison.old {
         Some(old) => {
             let changes = comparison.changes.iter().map(to_value_change).collect();
-            vec![file(old, Vec::new()), file(&comparison.new, changes)]
+            vec![to_plan_file(old, Vec::new()), to_plan_file(&comparison.new, changes)]
         }
-        None => vec![file(&comparison.new, key_settings(&comparison.new))],
+        None => vec![to_plan_file(&comparison.new, key_settings(&comparison.new))],
     }
 }
 
@@ -343,7 +346,7 @@ fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
         "ingester.lifecycler.unregister_on_shutdown",
         "ingester.wal.flush_on_shutdown",
     ];
-    let loki_values = KEYS.iter().filter_map(|key| cluster.get(key));
+    let loki_values = KEYS.iter().filter_map(|key| cluster.effective_value(key));
     let chart_values = cluster.rollout_settings().into_iter();
     let chart_values = chart_values.flat_map(|rollout_settings| {
         [&rollout_settings.strategy, &rollout_settings.operator, &rollout_settings.persistence]
@@ -382,7 +385,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
     };
     let mut assumptions = Vec::new();
     if matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator) {
-        let seconds = |name, cluster| rollout::assumed_seconds(settings, name, cluster).to_string();
+        let seconds = |name, cluster| rollout::assumed_duration_secs(settings, name, cluster).to_string();
         assumptions.push(overridable("wal_replay", "seconds to replay the WAL", seconds("wal_replay", new)));
         assumptions.push(overridable(
             "flush",
@@ -406,11 +409,11 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         ("chart", "release of the chart", Some(new)),
     ];
     for (key, label, cluster) in chart_versions {
-        let unnamed = cluster
+        let settings_with_assumed_version = cluster
             .and_then(DeployedCluster::rollout_settings)
             .filter(|rollout_settings| !rollout_settings.is_named);
         assumptions.extend(
-            unnamed.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
+            settings_with_assumed_version.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
         );
     }
     let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };

@@ -1,7 +1,7 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
 use super::table;
-use crate::base::text::{capitalize, format_whole_percent, join_sentences, plain_plural};
+use crate::base::text::{capitalize, format_whole_percent, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
@@ -11,7 +11,7 @@ use crate::plan::rollout::RolloutStrategy;
 use crate::plan::{PlanVerdict, restarts};
 
 /// Returns the verdict, the headline and the reason.
-pub(crate) fn evaluate(
+pub(crate) fn evaluate_plan(
     comparison: &ClusterComparison,
     concerns: &[Concern],
 ) -> (PlanVerdict, String, String) {
@@ -33,14 +33,14 @@ pub(crate) fn evaluate(
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
     };
-    let others = concerns.iter().filter(|other| *other != main_concern).take(2);
-    let others = others.map(|other| format!(" Also, {}.", other.summary));
-    let reason = format!("{}{}", main_concern.explanation, others.collect::<String>());
+    let other_concerns = concerns.iter().filter(|other| *other != main_concern).take(2);
+    let other_sentences = other_concerns.map(|other| format!(" Also, {}.", other.summary));
+    let reason = format!("{}{}", main_concern.explanation, other_sentences.collect::<String>());
     (main_concern.verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
 }
 
-/// Joins the two parts of a headline. A summary that is a whole sentence, as those of configuration findings
-/// are, follows a period; any other summary follows a colon.
+/// Joins the two parts of a headline. The separator is a period if the summary is a whole sentence (as with
+/// configuration findings), and a colon otherwise.
 fn join_headline(prefix: &str, summary: &str) -> String {
     let summary = summary.trim_end_matches('.');
     let is_sentence = summary.starts_with(char::is_uppercase) && !summary.starts_with("Helm")
@@ -48,25 +48,26 @@ fn join_headline(prefix: &str, summary: &str) -> String {
     format!("{prefix}{} {summary}.", if is_sentence { "." } else { ":" })
 }
 
+/// Returns the headline and the reason for a change that raises no concerns.
 fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
-    let (from, to) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
     let duration = comparison.simulation.as_ref().map(|run| DurationStyle::Words.format(run.outcome.lasts));
     let unchanged_note = || "The ring and its ingesters stay as they are.".to_owned();
-    let tolerance_note = describe_improvement(comparison);
+    let tolerance_note = describe_tolerance_gain(comparison);
     match comparison.upgrade.strategy {
-        RolloutStrategy::NoRestart if to > from => {
-            let moved =
+        RolloutStrategy::NoRestart if new_count > old_count => {
+            let moved_percent =
                 format_whole_percent(comparison.rings_after.moved_share(&comparison.rings_before) * 100.0);
             let (new_ingesters, verb) =
-                (plain_plural(to - from, "new ingester"), if to - from == 1 { "gets" } else { "get" });
+                (plural_without_separators(new_count - old_count, "new ingester"), if new_count - old_count == 1 { "gets" } else { "get" });
             (
-                format!("Safe to merge: {new_ingesters} {verb} {moved} of all new logs."),
+                format!("Safe to merge: {new_ingesters} {verb} {moved_percent} of all new logs."),
                 format!("No {} restarts. {tolerance_note}", unaffected_noun(comparison))
                     .trim_end()
                     .to_owned(),
             )
         }
-        RolloutStrategy::NoRestart if to < from => {
+        RolloutStrategy::NoRestart if new_count < old_count => {
             ("Safe to merge: no request fails while ingesters leave.".into(), tolerance_note)
         }
         RolloutStrategy::NoRestart if comparison.changes.is_empty() => {
@@ -80,14 +81,14 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
             "Their update strategy is OnDelete, and no rollout operator deletes them.".into(),
         ),
         _ => {
-            let duration =
+            let duration_clause =
                 duration.map(|duration| format!(", and the upgrade takes {duration}")).unwrap_or_default();
             let strategy_note = match comparison.upgrade.strategy {
                 RolloutStrategy::Operator => "The rollout operator restarts one zone after the other.",
                 _ => "Ingesters restart one at a time, and the others have enough copies of every stream.",
             };
             (
-                format!("Safe to merge: no request fails{duration}."),
+                format!("Safe to merge: no request fails{duration_clause}."),
                 join_sentences([&*comparison.restart_reason(), strategy_note, &*tolerance_note]),
             )
         }
@@ -100,11 +101,12 @@ fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
     if effects.any(|effect| matches!(effect, RestartEffect::Restarts(_))) { "ingester" } else { "pod" }
 }
 
-/// A warning if the change names a new store but the ring stays in the old one; otherwise empty.
+/// Returns a warning if the change sets a new key-value store but the ring stays in the old one, and an empty
+/// string otherwise.
 fn ineffective_store_note(comparison: &ClusterComparison) -> String {
     const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 
-    let store = |cluster: &DeployedCluster| cluster.get(STORE_KEY).map(|store| store.value.to_string());
+    let store = |cluster: &DeployedCluster| cluster.effective_value(STORE_KEY).map(|store| store.value.to_string());
     let (old_store, new_store) = (store(comparison.current()), store(&comparison.new));
     let store_change = comparison.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
     match (store_change.and_then(|change| Some((&change.key, change.is.as_ref()?))), new_store) {
@@ -121,7 +123,7 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
 }
 
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.
-fn describe_improvement(comparison: &ClusterComparison) -> String {
+fn describe_tolerance_gain(comparison: &ClusterComparison) -> String {
     let (current, new) = (comparison.current(), &comparison.new);
     let (before, after) =
         (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
@@ -131,7 +133,7 @@ fn describe_improvement(comparison: &ClusterComparison) -> String {
         } else {
             format!(
                 "Afterwards, you may lose {} and nothing fails.",
-                plain_plural(after.unwrap_or(0), "ingester")
+                plural_without_separators(after.unwrap_or(0), "ingester")
             )
         }
     } else {
@@ -139,13 +141,13 @@ fn describe_improvement(comparison: &ClusterComparison) -> String {
     }
 }
 
-/// The verdict, the headline and the reason for a single file.
+/// Returns the verdict, the headline and the reason when there is no old file to compare with.
 fn evaluate_single_file(
     comparison: &ClusterComparison,
     concerns: &[Concern],
 ) -> (PlanVerdict, String, String) {
     let new = &comparison.new;
-    let ingesters = plain_plural(new.ingester_count(), "ingester");
+    let ingesters = plural_without_separators(new.ingester_count(), "ingester");
     let zones = if new.is_zoned() { " in 3 zones" } else { "" };
     let tolerances = comparison.rings_after.push_tolerance().zip(comparison.rings_after.query_tolerance());
     let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {

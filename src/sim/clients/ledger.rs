@@ -7,7 +7,7 @@ use crate::base::time::Instant;
 /// Accounts for every pushed log line: whether it was accepted, where it is, and whether it was lost.
 #[derive(Debug, Clone, Default)]
 pub struct Ledger {
-    records: Vec<Record>,
+    records: Vec<LedgerRecord>,
     /// Totals of pushes, queries and lines.
     pub tally: RequestTotals,
     /// How often each error was returned.
@@ -16,15 +16,15 @@ pub struct Ledger {
 
 /// The log lines of one stream in one push.
 #[derive(Debug, Clone, Copy)]
-struct Record {
-    lines: u32,
+struct LedgerRecord {
+    line_count: u32,
     /// How many ingesters hold the record in memory or in their write-ahead log.
-    copies: u16,
+    copy_count: u16,
     /// Whether the record is in the object store.
-    flushed: bool,
-    /// Whether the push was accepted.
-    accepted: bool,
-    lost: bool,
+    is_flushed: bool,
+    /// Whether the distributor reported the push as successful to the client.
+    is_accepted: bool,
+    is_lost: bool,
 }
 
 /// Counts of requests and log lines since the start of the run.
@@ -55,77 +55,77 @@ impl RequestTotals {
 
 impl Ledger {
     /// The number of records: one per stream of each push.
-    pub(crate) fn len(&self) -> usize {
+    pub(crate) fn record_count(&self) -> usize {
         self.records.len()
     }
 
-    /// Adds a record with `lines` log lines, and returns its index.
-    pub(crate) fn add(&mut self, lines: u32) -> u32 {
-        self.records.push(Record { lines, copies: 0, flushed: false, accepted: false, lost: false });
+    /// Adds a record with `line_count` log lines, and returns its index.
+    pub(crate) fn add_record(&mut self, line_count: u32) -> u32 {
+        self.records.push(LedgerRecord { line_count, copy_count: 0, is_flushed: false, is_accepted: false, is_lost: false });
         self.records.len() as u32 - 1
     }
 
-    pub(crate) fn accept(&mut self, records: &[u32]) {
-        for record in records {
-            let entry = &mut self.records[*record as usize];
-            entry.accepted = true;
-            self.tally.lines_accepted += u64::from(entry.lines);
-            self.update_lost(*record);
+    pub(crate) fn mark_accepted(&mut self, record_indices: &[u32]) {
+        for record_index in record_indices {
+            let record = &mut self.records[*record_index as usize];
+            record.is_accepted = true;
+            self.tally.lines_accepted += u64::from(record.line_count);
+            self.update_lost(*record_index);
         }
     }
 
-    pub(crate) fn add_copy(&mut self, record: u32) {
-        self.records[record as usize].copies += 1;
+    pub(crate) fn add_copy(&mut self, record_index: u32) {
+        self.records[record_index as usize].copy_count += 1;
     }
 
-    pub(crate) fn remove_copy(&mut self, record: u32) {
-        let entry = &mut self.records[record as usize];
-        entry.copies = entry.copies.saturating_sub(1);
-        self.update_lost(record);
+    pub(crate) fn remove_copy(&mut self, record_index: u32) {
+        let record = &mut self.records[record_index as usize];
+        record.copy_count = record.copy_count.saturating_sub(1);
+        self.update_lost(record_index);
     }
 
     /// Removes the copies in a write-ahead log whose disk was lost.
     pub(crate) fn discard_wal(&mut self, wal: &[(Instant, u32)]) {
-        wal.iter().for_each(|(_, record)| self.remove_copy(*record));
+        wal.iter().for_each(|(_, record_index)| self.remove_copy(*record_index));
     }
 
-    pub(crate) fn mark_flushed(&mut self, record: u32) {
-        self.records[record as usize].flushed = true;
+    pub(crate) fn mark_flushed(&mut self, record_index: u32) {
+        self.records[record_index as usize].is_flushed = true;
     }
 
     /// Counts a record as lost if it was accepted and no copy is left.
-    fn update_lost(&mut self, record: u32) {
-        let entry = &mut self.records[record as usize];
-        if entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost {
-            entry.lost = true;
-            self.tally.lines_lost += u64::from(entry.lines);
+    fn update_lost(&mut self, record_index: u32) {
+        let record = &mut self.records[record_index as usize];
+        if record.is_accepted && record.copy_count == 0 && !record.is_flushed && !record.is_lost {
+            record.is_lost = true;
+            self.tally.lines_lost += u64::from(record.line_count);
         }
     }
 
-    /// Checks that every accepted line is stored somewhere or counted as lost. `stored` yields the records in
-    /// every ingester's memory and write-ahead log, once per copy.
-    pub(crate) fn check_accounting(&self, stored: impl Iterator<Item = u32>) -> Result<(), String> {
-        let mut copies = vec![0; self.records.len()];
-        stored.for_each(|record| copies[record as usize] += 1);
-        let recorded_copies = self.records.iter().map(|entry| entry.copies);
+    /// Checks that every accepted line is stored somewhere or counted as lost. `stored_records` yields the
+    /// indices of the records in every ingester's memory and write-ahead log, once per copy.
+    pub(crate) fn check_accounting(&self, stored_records: impl Iterator<Item = u32>) -> Result<(), String> {
+        let mut actual_copies = vec![0; self.records.len()];
+        stored_records.for_each(|record_index| actual_copies[record_index as usize] += 1);
+        let recorded_copies = self.records.iter().map(|record| record.copy_count);
         // Flushed records leave memory without their copy count being updated.
         let differs = |(index, (recorded, actual)): &(usize, (u16, u16))| {
-            !self.records[*index].flushed && recorded != actual
+            !self.records[*index].is_flushed && recorded != actual
         };
-        if let Some((index, (recorded, actual))) = recorded_copies.zip(copies).enumerate().find(differs) {
+        if let Some((index, (recorded, actual))) = recorded_copies.zip(actual_copies).enumerate().find(differs) {
             return Err(format!("record {index} has {recorded} copies by the books, and {actual} are found"));
         }
         let is_unaccounted =
-            |entry: &Record| entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost;
+            |record: &LedgerRecord| record.is_accepted && record.copy_count == 0 && !record.is_flushed && !record.is_lost;
         if let Some(index) = self.records.iter().position(is_unaccounted) {
             return Err(format!("record {index} was accepted and is nowhere"));
         }
-        let lost =
-            self.records.iter().filter(|entry| entry.lost).map(|entry| u64::from(entry.lines)).sum::<u64>();
-        if lost == self.tally.lines_lost && lost <= self.tally.lines_accepted {
+        let lost_lines =
+            self.records.iter().filter(|record| record.is_lost).map(|record| u64::from(record.line_count)).sum::<u64>();
+        if lost_lines == self.tally.lines_lost && lost_lines <= self.tally.lines_accepted {
             Ok(())
         } else {
-            Err(format!("{lost} lines are lost, {:?}", self.tally))
+            Err(format!("{lost_lines} lines are lost, {:?}", self.tally))
         }
     }
 

@@ -10,15 +10,15 @@ use crate::sim::World;
 
 /// A process's requests to ingesters, and the records it holds as an ingester.
 #[derive(Debug, Clone, Default)]
-pub struct Requests {
+pub struct RequestState {
     pub(crate) pushes: Vec<PendingPush>,
     pub(crate) queries: Vec<PendingQuery>,
     pub(crate) next_id: u32,
     /// The records that this ingester holds in memory, oldest first, each with its arrival time and its index
     /// in the `Ledger`.
-    pub(crate) memory: Vec<(Instant, u32)>,
-    pub(crate) shards: ShardTracker,
-    pub(crate) buffer: LookupBuffer,
+    pub(crate) unflushed: Vec<(Instant, u32)>,
+    pub(crate) shard_tracker: ShardTracker,
+    pub(crate) lookup_buffer: LookupBuffer,
 }
 
 #[derive(Debug, Clone)]
@@ -26,16 +26,18 @@ pub(crate) struct PendingPush {
     pub(crate) id: u32,
     pub(crate) started_at: Instant,
     pub(crate) tracker: PushTracker,
+    /// The `Ledger` index of each stream's record.
     pub(crate) records: Vec<u32>,
     pub(crate) targets: Vec<PushTarget>,
     /// The IDs of the ingesters that have accepted the push.
-    pub(crate) written: Vec<Arc<str>>,
+    pub(crate) accepted_by: Vec<Arc<str>>,
 }
 
+/// An ingester that receives some of the streams of a push.
 #[derive(Debug, Clone)]
 pub(crate) struct PushTarget {
-    pub(crate) id: Arc<str>,
-    pub(crate) streams: Vec<usize>,
+    pub(crate) ingester_id: Arc<str>,
+    pub(crate) stream_indices: Vec<usize>,
     pub(crate) has_responded: bool,
 }
 
@@ -50,27 +52,27 @@ pub(crate) struct PendingQuery {
     pub(crate) max_errors: usize,
 }
 
-impl Requests {
+impl RequestState {
     /// How many records this ingester holds in memory.
     pub fn in_memory_count(&self) -> usize {
-        self.memory.len()
+        self.unflushed.len()
     }
 
-    /// The records that this ingester holds in memory.
-    pub(crate) fn records(&self) -> impl Iterator<Item = u32> {
-        self.memory.iter().map(|(_, record)| *record)
+    /// The `Ledger` indices of the records that this ingester holds in memory.
+    pub(crate) fn record_indices(&self) -> impl Iterator<Item = u32> {
+        self.unflushed.iter().map(|(_, record)| *record)
     }
 
     /// Writes everything in memory to the object store.
     pub(crate) fn flush(&mut self, world: &mut World) {
-        for (_, record) in self.memory.drain(..) {
+        for (_, record) in self.unflushed.drain(..) {
             world.ledger.mark_flushed(record);
         }
     }
 
     /// Restores the records of the write-ahead log.
-    pub(crate) fn replay(&mut self, wal: Vec<(Instant, u32)>) {
-        self.memory.extend(wal);
+    pub(crate) fn replay_wal(&mut self, wal: Vec<(Instant, u32)>) {
+        self.unflushed.extend(wal);
     }
 
     /// Empties the memory of a process that has ended, and returns the records that survive in the
@@ -79,11 +81,11 @@ impl Requests {
         let now = world.now;
         let flush_after = world.options.ingester.flush_after.0;
         let mut wal = Vec::new();
-        for (at, record) in self.memory.drain(..) {
-            if now.since(at) >= flush_after {
+        for (arrived_at, record) in self.unflushed.drain(..) {
+            if now.since(arrived_at) >= flush_after {
                 world.ledger.mark_flushed(record);
             } else if keeps_wal {
-                wal.push((at, record));
+                wal.push((arrived_at, record));
             } else {
                 world.ledger.remove_copy(record);
             }
@@ -93,26 +95,27 @@ impl Requests {
 }
 
 impl PendingQuery {
-    /// Counts the groups that have at least one matching response.
+    /// Counts the quorum groups in which at least one response satisfies `predicate`.
     pub(crate) fn count_groups(
         responses: &[(usize, Option<bool>)],
-        matches: fn(&Option<bool>) -> bool,
+        predicate: fn(&Option<bool>) -> bool,
     ) -> usize {
         let mut groups: Vec<_> =
-            responses.iter().filter(|(_, response)| matches(response)).map(|(group, _)| *group).collect();
+            responses.iter().filter(|(_, response)| predicate(response)).map(|(group, _)| *group).collect();
         groups.sort_unstable();
         groups.dedup();
         groups.len()
     }
 
-    /// `Some(true)` once enough groups have responded in full, `Some(false)` once too many have failed, and
-    /// otherwise `None` (dskit ring/replication_set_tracker.go).
-    pub(crate) fn decision(&self) -> Option<bool> {
-        let count = |matches| Self::count_groups(&self.responses, matches);
-        if count(|response| *response == Some(false)) > self.max_errors {
+    /// Decides the query's outcome. Returns `Some(true)` once all ingesters of enough groups have succeeded,
+    /// `Some(false)` once too many groups have failed, and otherwise `None` (dskit
+    /// ring/replication_set_tracker.go).
+    pub(crate) fn quorum_outcome(&self) -> Option<bool> {
+        let count_groups_with = |predicate| Self::count_groups(&self.responses, predicate);
+        if count_groups_with(|response| *response == Some(false)) > self.max_errors {
             return Some(false);
         }
-        let complete = self.group_count - count(|response| *response != Some(true));
-        (complete >= self.group_count.saturating_sub(self.max_errors)).then_some(true)
+        let succeeded_groups = self.group_count - count_groups_with(|response| *response != Some(true));
+        (succeeded_groups >= self.group_count.saturating_sub(self.max_errors)).then_some(true)
     }
 }

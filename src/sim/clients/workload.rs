@@ -28,7 +28,7 @@ use crate::sim::{Options, World};
 #[derive(Debug, Clone)]
 pub(crate) struct PushStream {
     pub(crate) labels: Labels,
-    pub(crate) lines: u32,
+    pub(crate) line_count: u32,
 }
 
 const SHUTTING_DOWN_ERROR: &str = "rpc error: code = Unavailable desc = Ingester is shutting down";
@@ -94,14 +94,14 @@ impl Process {
         let mut keyed_streams: Vec<KeyedStream> = Vec::new();
         for stream in streams {
             let labels = with_service_name(&stream.labels);
-            let shards = u64::from(options.workload.shards);
-            let lines = stream.lines as usize;
+            let shard_count = u64::from(options.workload.shards);
+            let line_count = stream.line_count as usize;
             keyed_streams.extend(shard_stream(
                 &options.workload.tenant,
                 &labels,
-                shards,
-                lines,
-                &mut self.requests.shards,
+                shard_count,
+                line_count,
+                &mut self.requests.shard_tracker,
             ));
         }
         let is_distributor =
@@ -115,18 +115,18 @@ impl Process {
             // The workers that send to ingesters have already stopped, so the push hangs without a response.
             return self.send_push(&keyed_streams, Vec::new(), Vec::new(), world);
         }
-        let health = self.health(world);
-        let mut buffer = std::mem::take(&mut self.requests.buffer);
+        let health = self.heartbeat_health(world);
+        let mut buffer = std::mem::take(&mut self.requests.lookup_buffer);
         let routes = self.route_push(&keyed_streams, health, &mut buffer, world);
-        self.requests.buffer = buffer;
+        self.requests.lookup_buffer = buffer;
         match routes {
             Err(error) => self.finish_push(world.now, Some(error), Vec::new(), world),
-            Ok((sets, targets)) => self.send_push(&keyed_streams, sets, targets, world),
+            Ok((quorums, targets)) => self.send_push(&keyed_streams, quorums, targets, world),
         }
     }
 
-    /// Routes a push by this process's view of the ring. Returns each stream's replica count and allowed
-    /// errors, and each ingester's streams and address.
+    /// Routes a push using this process's view of the ring. Returns two lists: each stream's quorum (its
+    /// replica count and allowed errors), and each target ingester with its address.
     #[expect(clippy::type_complexity, reason = "two lists that live for one call")]
     fn route_push(
         &mut self,
@@ -136,21 +136,21 @@ impl Process {
         world: &World,
     ) -> Result<(Vec<(usize, usize)>, Vec<(PushTarget, Arc<str>)>), String> {
         let Some(ring) = self.ring(RingKind::Ingester, world) else { return Err("empty ring".into()) };
-        let mut sets = Vec::new();
+        let mut quorums = Vec::new();
         let mut targets: Vec<(PushTarget, Arc<str>)> = Vec::new();
-        for (stream, key) in keyed_streams.iter().enumerate() {
+        for (stream_index, keyed_stream) in keyed_streams.iter().enumerate() {
             let set = ring
-                .get(key.hash_key, Operation::WRITE_NO_EXTEND, health, buffer)
+                .get(keyed_stream.hash_key, Operation::WRITE_NO_EXTEND, health, buffer)
                 .map_err(|error| error.to_string())?;
-            sets.push((set.instances.len(), set.max_errors));
-            for instance in set.instances {
-                let addr = &ring.instance(*instance).addr;
+            quorums.push((set.instances.len(), set.max_errors));
+            for instance_index in set.instances {
+                let addr = &ring.instance(*instance_index).addr;
                 match targets.iter_mut().find(|(_, target_addr)| target_addr == addr) {
-                    Some((target, _)) => target.streams.push(stream),
+                    Some((target, _)) => target.stream_indices.push(stream_index),
                     None => {
                         let target = PushTarget {
-                            id: Arc::clone(ring.id(*instance)),
-                            streams: vec![stream],
+                            ingester_id: Arc::clone(ring.id(*instance_index)),
+                            stream_indices: vec![stream_index],
                             has_responded: false,
                         };
                         targets.push((target, Arc::clone(addr)));
@@ -158,43 +158,43 @@ impl Process {
                 }
             }
         }
-        Ok((sets, targets))
+        Ok((quorums, targets))
     }
 
     fn send_push(
         &mut self,
         keyed_streams: &[KeyedStream],
-        sets: Vec<(usize, usize)>,
+        quorums: Vec<(usize, usize)>,
         targets: Vec<(PushTarget, Arc<str>)>,
         world: &mut World,
     ) {
         let id = self.requests.next_id;
         self.requests.next_id += 1;
         let records: Vec<u32> =
-            keyed_streams.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
+            keyed_streams.iter().map(|stream| world.ledger.add_record(stream.entries as u32)).collect();
         let timeout = world.options.workload.push_timeout.0;
         for (index, (target, addr)) in targets.iter().enumerate() {
-            let instance = index as u32;
-            let target_records: Arc<[u32]> = target.streams.iter().map(|stream| records[*stream]).collect();
+            let target_index = index as u32;
+            let target_records: Arc<[u32]> = target.stream_indices.iter().map(|stream| records[*stream]).collect();
             let push = IngesterPush {
                 push: id,
                 from: self.pod,
                 from_epoch: self.epoch,
-                instance,
+                instance: target_index,
                 records: target_records,
             };
             let on_error =
-                |error: String| EventKind::PushBack { push: id, instance, error: Some(error.into()) };
+                |error: String| EventKind::PushBack { push: id, instance: target_index, error: Some(error.into()) };
             self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);
         }
-        let instances = targets.into_iter().map(|(target, _)| target).collect();
+        let push_targets = targets.into_iter().map(|(target, _)| target).collect();
         self.requests.pushes.push(PendingPush {
             id,
             started_at: world.now,
-            tracker: PushTracker::new(sets),
+            tracker: PushTracker::new(quorums),
             records,
-            targets: instances,
-            written: Vec::new(),
+            targets: push_targets,
+            accepted_by: Vec::new(),
         });
     }
 
@@ -205,7 +205,7 @@ impl Process {
         } else {
             for record in push.records.iter() {
                 world.ledger.add_copy(*record);
-                self.requests.memory.push((world.now, *record));
+                self.requests.unflushed.push((world.now, *record));
             }
             None
         };
@@ -217,33 +217,33 @@ impl Process {
 
     pub(crate) fn on_push_response(
         &mut self,
-        id: u32,
-        instance: u32,
+        push_id: u32,
+        target_index: u32,
         error: Option<Arc<str>>,
         world: &mut World,
     ) {
-        let Some(index) = self.requests.pushes.iter().position(|push| push.id == id) else { return };
+        let Some(index) = self.requests.pushes.iter().position(|push| push.id == push_id) else { return };
         let push = &mut self.requests.pushes[index];
-        let target = &mut push.targets[instance as usize];
+        let target = &mut push.targets[target_index as usize];
         if std::mem::replace(&mut target.has_responded, true) {
             return;
         }
         let response =
             if error.is_some() { InstanceResponse::Error(ErrorFamily::Server) } else { InstanceResponse::Ok };
         if error.is_none() {
-            push.written.push(Arc::clone(&target.id));
+            push.accepted_by.push(Arc::clone(&target.ingester_id));
         }
-        let streams = target.streams.clone();
-        match push.tracker.record(instance as usize, &streams, response) {
+        let streams = target.stream_indices.clone();
+        match push.tracker.record(target_index as usize, &streams, response) {
             None => {}
             Some(BatchOutcome::Success) => {
                 let push = self.requests.pushes.swap_remove(index);
-                world.ledger.accept(&push.records);
-                self.finish_push(push.started_at, None, push.written, world);
+                world.ledger.mark_accepted(&push.records);
+                self.finish_push(push.started_at, None, push.accepted_by, world);
             }
             Some(BatchOutcome::Failure { .. }) => {
                 let push = self.requests.pushes.swap_remove(index);
-                self.finish_push(push.started_at, error.as_deref().map(String::from), push.written, world);
+                self.finish_push(push.started_at, error.as_deref().map(String::from), push.accepted_by, world);
             }
         }
     }
@@ -252,7 +252,7 @@ impl Process {
         &mut self,
         started_at: Instant,
         error: Option<String>,
-        written: Vec<Arc<str>>,
+        accepted_by: Vec<Arc<str>>,
         world: &mut World,
     ) {
         world.add_to_fingerprint(u64::from(error.is_some()) << 48 | u64::from(self.pod));
@@ -261,29 +261,29 @@ impl Process {
             let line = failed_push_line(&world.options.workload.tenant, world.now.since(started_at), error);
             world.log_unfingerprinted(self.pod, self.clock_offset, line);
         }
-        world.record(Some(self.pod), JournalEvent::Push { error, written });
+        world.record(Some(self.pod), JournalEvent::Push { error, written: accepted_by });
     }
 
     /// Handles a query from a client by querying the ingesters.
     pub(crate) fn query(&mut self, world: &mut World) {
-        let health = self.health(world);
-        let mut buffer = std::mem::take(&mut self.requests.buffer);
+        let health = self.heartbeat_health(world);
+        let mut buffer = std::mem::take(&mut self.requests.lookup_buffer);
         let routes = match self.ring(RingKind::Ingester, world) {
             None => Err("empty ring".to_owned()),
             Some(ring) => ring
                 .replication_set_for_operation(Operation::READ, health, &mut buffer)
                 .map(|set| {
                     let is_zone_aware = set.zone_awareness_enabled;
-                    let group = |(index, instance): (usize, &u32)| {
+                    let to_target = |(index, instance): (usize, &u32)| {
                         let group = if is_zone_aware { ring.topology().zone_of(*instance) } else { index };
                         (group, Arc::clone(&ring.instance(*instance).addr))
                     };
-                    let ingesters: Vec<_> = set.instances.iter().enumerate().map(group).collect();
+                    let ingesters: Vec<_> = set.instances.iter().enumerate().map(to_target).collect();
                     (ingesters, if is_zone_aware { set.max_unavailable_zones } else { set.max_errors })
                 })
                 .map_err(|error| error.to_string()),
         };
-        self.requests.buffer = buffer;
+        self.requests.lookup_buffer = buffer;
         let (targets, max_errors) = match routes {
             Ok(routes) => routes,
             Err(error) => return self.finish_query(Some(error), 0, world),
@@ -292,9 +292,9 @@ impl Process {
         self.requests.next_id += 1;
         let timeout = world.options.workload.push_timeout.0;
         for (index, (_, addr)) in targets.iter().enumerate() {
-            let instance = index as u32;
-            let request = EventKind::QueryIn { query: id, instance, from: self.pod, from_epoch: self.epoch };
-            let on_error = |_| EventKind::QueryBack { query: id, instance, ok: false };
+            let target_index = index as u32;
+            let request = EventKind::QueryIn { query: id, instance: target_index, from: self.pod, from_epoch: self.epoch };
+            let on_error = |_| EventKind::QueryBack { query: id, instance: target_index, ok: false };
             self.call_grpc(addr, timeout, request, on_error, world);
         }
         let responses: Vec<_> = targets.iter().map(|(group, _)| (*group, None)).collect();
@@ -305,32 +305,32 @@ impl Process {
     /// Handles a query that arrives at this ingester.
     pub(crate) fn on_ingester_query(
         &mut self,
-        query: u32,
-        instance: u32,
-        from: u32,
-        from_epoch: u32,
+        query_id: u32,
+        target_index: u32,
+        querier_pod: u32,
+        querier_epoch: u32,
         world: &mut World,
     ) {
-        let ok = self.serves_ingester_queries();
-        if let Some(latency) = world.network.one_way_latency(self.pod, from) {
+        let is_success = self.serves_ingester_queries();
+        if let Some(latency) = world.network.one_way_latency(self.pod, querier_pod) {
             world.schedule(
                 world.now + latency,
-                from,
-                from_epoch,
-                EventKind::QueryBack { query, instance, ok },
+                querier_pod,
+                querier_epoch,
+                EventKind::QueryBack { query: query_id, instance: target_index, ok: is_success },
             );
         }
     }
 
-    pub(crate) fn on_query_response(&mut self, id: u32, instance: u32, ok: bool, world: &mut World) {
-        let Some(index) = self.requests.queries.iter().position(|query| query.id == id) else { return };
+    pub(crate) fn on_query_response(&mut self, query_id: u32, target_index: u32, is_success: bool, world: &mut World) {
+        let Some(index) = self.requests.queries.iter().position(|query| query.id == query_id) else { return };
         let query = &mut self.requests.queries[index];
-        query.responses[instance as usize].1.get_or_insert(ok);
-        let Some(ok) = query.decision() else { return };
+        query.responses[target_index as usize].1.get_or_insert(is_success);
+        let Some(has_quorum) = query.quorum_outcome() else { return };
         let queried_count = query.responses.len();
         self.requests.queries.swap_remove(index);
         let error =
-            (!ok).then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
+            (!has_quorum).then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
         self.finish_query(error, queried_count, world);
     }
 
@@ -356,12 +356,11 @@ fn failed_push_line(tenant: &str, elapsed: Duration, error: &str) -> LogLine {
 
 /// Picks the streams that the simulated clients push.
 #[derive(Debug, Clone)]
-pub(crate) struct Clients {
-    /// The cumulative weights of the streams.
+pub(crate) struct StreamSampler {
     cumulative_weights: Arc<[u64]>,
 }
 
-impl Clients {
+impl StreamSampler {
     pub(crate) fn new(options: &Options) -> Self {
         const MAX_WEIGHT: u64 = 1 << 36;
 
@@ -376,19 +375,19 @@ impl Clients {
         Self { cumulative_weights }
     }
 
-    /// Draws the streams of one push, by weight.
+    /// Picks the streams of one push at random, in proportion to their weights.
     pub(crate) fn draw_streams(
         &self,
         options: &Options,
         prng: &mut crate::base::prng::Prng,
     ) -> Vec<PushStream> {
-        let total = self.cumulative_weights.last().copied().unwrap_or(1);
+        let total_weight = self.cumulative_weights.last().copied().unwrap_or(1);
         (0..options.workload.streams_per_push)
             .map(|_| {
-                let point = prng.below(total);
-                let index = self.cumulative_weights.partition_point(|sum| *sum <= point);
+                let random_weight = prng.below(total_weight);
+                let index = self.cumulative_weights.partition_point(|sum| *sum <= random_weight);
                 let labels = Labels::from_pairs([("app", format!("app-{index}"))]);
-                PushStream { labels, lines: options.workload.lines_per_stream }
+                PushStream { labels, line_count: options.workload.lines_per_stream }
             })
             .collect()
     }

@@ -38,9 +38,9 @@ impl Exposition {
         labels: &[(&'static str, &str)],
         value: f64,
     ) {
-        let family = || MetricFamily { help, kind, samples: BTreeMap::new() };
+        let new_family = || MetricFamily { help, kind, samples: BTreeMap::new() };
         let labels = labels.iter().map(|(name, value)| (*name, (*value).to_owned())).collect();
-        self.families.entry(name.into()).or_insert_with(family).samples.insert(labels, value);
+        self.families.entry(name.into()).or_insert_with(new_family).samples.insert(labels, value);
     }
 }
 
@@ -54,9 +54,9 @@ impl fmt::Display for Exposition {
             writeln!(f, "# HELP {name} {}\n# TYPE {name} {kind}", family.help)?;
             for (labels, value) in &family.samples {
                 f.write_str(name)?;
-                for (index, (label, text)) in labels.iter().enumerate() {
+                for (index, (label_name, label_value)) in labels.iter().enumerate() {
                     let separator = if index == 0 { '{' } else { ',' };
-                    write!(f, "{separator}{label}=\"{}\"", escape(text))?;
+                    write!(f, "{separator}{label_name}=\"{}\"", escape_label_value(label_value))?;
                 }
                 writeln!(f, "{} {}", if labels.is_empty() { "" } else { "}" }, format_float(*value))?;
             }
@@ -65,12 +65,13 @@ impl fmt::Display for Exposition {
     }
 }
 
-fn escape(text: &str) -> String {
+fn escape_label_value(text: &str) -> String {
     text.replace('\\', "\\\\").replace('\n', "\\n").replace('"', "\\\"")
 }
 
-/// Go's `strconv.FormatFloat(value, 'g', -1, 64)` of a finite number.
+/// Formats a finite number like Go's `strconv.FormatFloat(value, 'g', -1, 64)`.
 fn format_float(value: f64) -> String {
+    /// The decimal exponents for which Go doesn't use scientific notation.
     const PLAIN_EXPONENTS: std::ops::Range<i32> = -4..6;
 
     // Like Go, Rust prints the fewest digits that identify the number.

@@ -10,21 +10,22 @@ use serde_json::ser::{CompactFormatter, Formatter, PrettyFormatter};
 pub(super) fn encode(value: &impl Serialize, is_pretty: bool) -> Result<String, serde_json::Error> {
     let mut out = Vec::new();
     if is_pretty {
-        value.serialize(&mut serializer(&mut out, PrettyFormatter::with_indent(b"    ")))?;
+        value.serialize(&mut go_serializer(&mut out, PrettyFormatter::with_indent(b"    ")))?;
     } else {
-        value.serialize(&mut serializer(&mut out, CompactFormatter))?;
+        value.serialize(&mut go_serializer(&mut out, CompactFormatter))?;
     }
     out.push(b'\n');
     String::from_utf8(out).map_err(serde::ser::Error::custom)
 }
 
-fn serializer<F: Formatter>(
+fn go_serializer<F: Formatter>(
     out: &mut Vec<u8>,
     inner: F,
 ) -> serde_json::Serializer<&mut Vec<u8>, GoFormatter<F>> {
     serde_json::Serializer::with_formatter(out, GoFormatter(inner))
 }
 
+/// Wraps a `serde_json` formatter and adds Go's escaping of strings.
 struct GoFormatter<F>(F);
 
 /// Delegates the layout methods to the inner formatter.
@@ -55,9 +56,9 @@ impl<F: Formatter> Formatter for GoFormatter<F> {
         writer: &mut W,
         fragment: &str,
     ) -> io::Result<()> {
-        let is_escaped = |c: char| matches!(c, '<' | '>' | '&' | '\u{2028}' | '\u{2029}');
+        let needs_escaping = |c: char| matches!(c, '<' | '>' | '&' | '\u{2028}' | '\u{2029}');
         let mut rest = fragment;
-        while let Some(offset) = rest.find(is_escaped) {
+        while let Some(offset) = rest.find(needs_escaping) {
             let (plain, tail) = rest.split_at(offset);
             writer.write_all(plain.as_bytes())?;
             let mut chars = tail.chars();

@@ -44,10 +44,12 @@ struct MemberJson<'a> {
     name: &'a str,
     addr: Ipv4Addr,
     port: u16,
-    /// Base64-encoded.
+    /// The node's metadata, encoded as Base64.
     meta: Option<String>,
     /// Always 0, because memberlist keeps the real state in another field, which is not serialized.
     state: u8,
+    /// The minimum, maximum and current version of the memberlist protocol (`p_*`) and of its delegate
+    /// (`d_*`).
     #[serde(rename = "PMin")]
     p_min: u8,
     #[serde(rename = "PMax")]
@@ -134,7 +136,7 @@ impl Process {
             }
         }
         if let Some(key) = query_parameter(query, "viewKey") {
-            return self.view_key(&key, &query_parameter(query, "format").unwrap_or_default(), world);
+            return self.view_key_response(&key, &query_parameter(query, "format").unwrap_or_default(), world);
         }
         // dskit's handler dereferences a node that doesn't exist yet or has failed, so Go closes the
         // connection.
@@ -158,15 +160,15 @@ impl Process {
         let mut sorted_members: Vec<_> =
             live_nodes.map(|node| member_json(node, routing.is_some(), world)).collect();
         sorted_members.sort_by_key(|member| member.name);
-        let values = || self.kv.store.keys().map(|(key, value)| (world.key_name(key), value));
-        let store_sizes: BTreeMap<_, _> = values()
+        let named_values = || self.kv.store.iter().map(|(key, value)| (world.key_name(key), value));
+        let store_sizes: BTreeMap<_, _> = named_values()
             .filter_map(|(name, value)| Some((name, wire::encode(value.desc()).ok()?.len())))
             .collect();
         StatusPageData {
             now: self.wall_time(world).to_rfc3339(),
             memberlist: EmptyObject {},
             sorted_members,
-            store: values()
+            store: named_values()
                 .map(|(name, value)| {
                     let codec_id = "ringDesc";
                     let value_json = StoreValueJson {
@@ -191,8 +193,8 @@ impl Process {
         }
     }
 
-    fn view_key(&self, name: &str, format: &str, world: &World) -> Response {
-        let Some((_, value)) = self.kv.store.keys().find(|(key, _)| world.key_name(*key) == name) else {
+    fn view_key_response(&self, key_name: &str, format: &str, world: &World) -> Response {
+        let Some((_, value)) = self.kv.store.iter().find(|(key, _)| world.key_name(*key) == key_name) else {
             return Response::error(404, "value not found");
         };
         let is_pretty = match format {

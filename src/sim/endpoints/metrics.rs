@@ -22,7 +22,7 @@ use crate::sim::process::ring_slot::RingSlot;
 const UNHEALTHY: &str = "Unhealthy";
 
 /// The states that a ring's metrics always report, even if no instance is in them.
-const STATES: [&str; 5] = [
+const REPORTED_STATES: [&str; 5] = [
     UNHEALTHY,
     InstanceState::Active.name(),
     InstanceState::Leaving.name(),
@@ -35,15 +35,15 @@ impl Process {
     pub(super) fn metrics(&self, world: &World) -> Exposition {
         let mut out = Exposition::default();
         for slot in &self.rings {
-            self.add_client_metrics(slot, world, &mut out);
+            self.add_ring_client_metrics(slot, world, &mut out);
             if let Some(lifecycler) = &slot.lifecycler {
                 self.add_lifecycler_metrics(slot.kind, lifecycler, &mut out);
             }
         }
         if self.has_module("distributor") {
-            let factor = world.options.replication_factor as f64;
+            let replication_factor = world.options.replication_factor as f64;
             let help = "The configured replication factor.";
-            out.add(Gauge, "loki_distributor_replication_factor", help, &[], factor);
+            out.add(Gauge, "loki_distributor_replication_factor", help, &[], replication_factor);
         }
         if self.uses_memberlist(world) {
             self.add_store_metrics(world, &mut out);
@@ -53,18 +53,18 @@ impl Process {
     }
 
     /// Adds the metrics of a ring client (dskit ring/ring.go:351-372, 868-920).
-    fn add_client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
-        let name = slot.kind.name();
-        let empty = Desc::default();
-        let has_started = self.client_state(slot.kind) != Some(ServiceState::Waiting);
-        let view = DescView::new(self.desc(slot.kind).filter(|_| has_started).unwrap_or(&empty));
-        let tokens: usize = view.iter().map(|(_, instance)| instance.tokens.len()).sum();
+    fn add_ring_client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
+        let ring_name = slot.kind.name();
+        let empty_desc = Desc::default();
+        let has_started = self.ring_client_state(slot.kind) != Some(ServiceState::Waiting);
+        let view = DescView::new(self.ring_desc(slot.kind).filter(|_| has_started).unwrap_or(&empty_desc));
+        let token_count: usize = view.iter().map(|(_, instance)| instance.tokens.len()).sum();
         out.add(
             Gauge,
             "loki_ring_tokens_total",
             "Number of tokens in the ring",
-            &[("name", name)],
-            tokens as f64,
+            &[("name", ring_name)],
+            token_count as f64,
         );
         if !has_started {
             return;
@@ -73,34 +73,34 @@ impl Process {
         // heartbeats while nothing else changes stays ACTIVE.
         let counted_at = self.ring_changed_at(slot, world);
         let health = HeartbeatHealth::at(counted_at, self.heartbeat_timeout);
-        let mut states = BTreeMap::from(STATES.map(|state| (state, (0_usize, 0_i64))));
+        let mut stats_by_state = BTreeMap::from(REPORTED_STATES.map(|state| (state, (0_usize, 0_i64))));
         for (_, instance) in view.iter() {
-            let (members, oldest_timestamp) = states.entry(state_name(instance, health)).or_default();
-            *members += 1;
+            let (member_count, oldest_timestamp) = stats_by_state.entry(state_name(instance, health)).or_default();
+            *member_count += 1;
             if *oldest_timestamp == 0 || instance.timestamp < *oldest_timestamp {
                 *oldest_timestamp = instance.timestamp;
             }
         }
-        for (state, (members, oldest_timestamp)) in states {
-            let labels = [("name", name), ("state", state)];
-            out.add(Gauge, "loki_ring_members", "Number of members in the ring", &labels, members as f64);
+        for (state, (member_count, oldest_timestamp)) in stats_by_state {
+            let labels = [("name", ring_name), ("state", state)];
+            out.add(Gauge, "loki_ring_members", "Number of members in the ring", &labels, member_count as f64);
             let help = "Timestamp of the oldest member in the ring.";
             out.add(Gauge, "loki_ring_oldest_member_timestamp", help, &labels, oldest_timestamp as f64);
         }
         if slot.kind == RingKind::Ingester && self.zone_awareness_enabled {
-            add_zone_metrics(name, view, health, out);
+            add_zone_metrics(ring_name, view, health, out);
         }
     }
 
     /// The state of the module that watches a ring.
-    fn client_state(&self, kind: RingKind) -> Option<ServiceState> {
-        let watches = |role: RingRole| matches!(role, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
-        self.modules.iter().find(|instance| watches(instance.work)).map(|instance| instance.state)
+    fn ring_client_state(&self, kind: RingKind) -> Option<ServiceState> {
+        let watches_ring = |role: RingRole| matches!(role, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
+        self.modules.iter().find(|instance| watches_ring(instance.work)).map(|instance| instance.state)
     }
 
     fn ring_changed_at(&self, slot: &RingSlot, world: &World) -> WallTime {
-        let at = if slot.watched.is_some() { slot.watched_at } else { self.kv.changed_at(slot.key) };
-        world.clock(self.clock_offset).at(at)
+        let changed_at = if slot.watched.is_some() { slot.watched_at } else { self.kv.changed_at(slot.key) };
+        world.clock(self.clock_offset).wall_time_at(changed_at)
     }
 
     fn add_lifecycler_metrics(&self, kind: RingKind, lifecycler: &Lifecycler, out: &mut Exposition) {
@@ -111,31 +111,31 @@ impl Process {
         };
         let labels = [("name", kind.name())];
         let id = &lifecycler.identity().id;
-        let own_entry = self.view(kind).and_then(|view| view.get(id));
+        let own_entry = self.ring_view(kind).and_then(|view| view.get(id));
         let read_only = f64::from(u8::from(own_entry.is_some_and(|entry| entry.read_only)));
         let help = "Set to 1 if this lifecycler's instance entry is in read-only state.";
         out.add(Gauge, format!("{prefix}lifecycler_read_only"), help, &labels, read_only);
         match lifecycler {
             Lifecycler::Ingester(ingester) => {
                 let help = "The total number of heartbeats sent to consul.";
-                let heartbeats = ingester.heartbeats() as f64;
+                let heartbeats = ingester.heartbeat_count() as f64;
                 out.add(Counter, "loki_member_consul_heartbeats_total", help, &labels, heartbeats);
                 if kind == RingKind::Ingester {
                     let help = "Total number of ingesters automatically forgotten";
                     let name = "loki_ingester_autoforget_unhealthy_ingesters_total";
-                    out.add(Counter, name, help, &[], ingester.forgotten() as f64);
+                    out.add(Counter, name, help, &[], ingester.forgotten_count() as f64);
                 }
             }
             Lifecycler::Basic(basic) => {
-                let counter = format!("{prefix}ring_member_heartbeats_total");
+                let metric_name = format!("{prefix}ring_member_heartbeats_total");
                 let help = "The total number of heartbeats sent.";
-                out.add(Counter, counter, help, &labels, basic.heartbeats() as f64);
-                let gauge = format!("{prefix}ring_member_tokens_owned");
+                out.add(Counter, metric_name, help, &labels, basic.heartbeat_count() as f64);
+                let metric_name = format!("{prefix}ring_member_tokens_owned");
                 let help = "The number of tokens owned in the ring.";
-                out.add(Gauge, gauge, help, &labels, basic.tokens().len() as f64);
-                let gauge = format!("{prefix}ring_member_tokens_to_own");
+                out.add(Gauge, metric_name, help, &labels, basic.tokens().len() as f64);
+                let metric_name = format!("{prefix}ring_member_tokens_to_own");
                 let help = "The number of tokens to own in the ring.";
-                out.add(Gauge, gauge, help, &labels, basic.tokens_to_own() as f64);
+                out.add(Gauge, metric_name, help, &labels, basic.tokens_to_own() as f64);
             }
         }
     }
@@ -170,47 +170,47 @@ impl Process {
             ),
         ];
         for (name, help, value) in counter_values {
-            out.add(Counter, client_metric_name(name), help, &[], value as f64);
+            out.add(Counter, memberlist_metric_name(name), help, &[], value as f64);
         }
         let node = self.swim.as_ref().filter(|_| self.is_memberlist_running());
-        let members = node.map_or(0, |node| node.num_members());
+        let member_count = node.map_or(0, |node| node.num_members());
         let help = "Number of members in memberlist cluster";
-        out.add(Gauge, client_metric_name("cluster_members_count"), help, &[], members as f64);
+        out.add(Gauge, memberlist_metric_name("cluster_members_count"), help, &[], member_count as f64);
         let score = node.map_or(0, |node| node.health_score());
         let help = "Health score of this cluster. Lower value is better. 0 = healthy";
-        out.add(Gauge, client_metric_name("cluster_node_health_score"), help, &[], score.into());
+        out.add(Gauge, memberlist_metric_name("cluster_node_health_score"), help, &[], score.into());
         let help = "Number of values in KV Store";
-        out.add(Gauge, client_metric_name("kv_store_count"), help, &[], self.kv.store.keys().count() as f64);
-        for (key, value) in self.kv.store.keys() {
+        out.add(Gauge, memberlist_metric_name("kv_store_count"), help, &[], self.kv.store.iter().count() as f64);
+        for (key, value) in self.kv.store.iter() {
             let labels = [("key", world.key_name(key))];
             let help = "Number of tombstones currently present in KV store values";
             let tombstones = count_tombstones(value.desc()) as f64;
-            out.add(Gauge, client_metric_name("kv_store_value_tombstones"), help, &labels, tombstones);
+            out.add(Gauge, memberlist_metric_name("kv_store_value_tombstones"), help, &labels, tombstones);
             let help = "Total number of tombstones which have been removed from KV store values";
             let removed = value.tombstones_removed as f64;
             out.add(
                 Counter,
-                client_metric_name("kv_store_value_tombstones_removed_total"),
+                memberlist_metric_name("kv_store_value_tombstones_removed_total"),
                 help,
                 &labels,
                 removed,
             );
         }
-        let queues = [("gossip", self.kv.queued_gossip()), ("local", self.kv.queued_local())];
-        for (queue, messages) in queues {
+        let queues = [("gossip", self.kv.queued_gossip_count()), ("local", self.kv.queued_local_count())];
+        for (queue, message_count) in queues {
             let help = "Number of user messages in the broadcast queue";
-            let messages = if node.is_some() { messages } else { 0 };
+            let message_count = if node.is_some() { message_count } else { 0 };
             out.add(
                 Gauge,
-                client_metric_name("messages_in_broadcast_queue"),
+                memberlist_metric_name("messages_in_broadcast_queue"),
                 help,
                 &[("queue", queue)],
-                messages as f64,
+                message_count as f64,
             );
         }
         let help = "Total size of messages waiting in the broadcast queue";
         let bytes = self.kv.queued_bytes() as f64;
-        out.add(Gauge, client_metric_name("messages_in_broadcast_queue_bytes"), help, &[], bytes);
+        out.add(Gauge, memberlist_metric_name("messages_in_broadcast_queue_bytes"), help, &[], bytes);
     }
 
     fn add_transport_metrics(&self, out: &mut Exposition) {
@@ -255,7 +255,7 @@ impl Process {
     }
 }
 
-fn client_metric_name(name: &str) -> String {
+fn memberlist_metric_name(name: &str) -> String {
     format!("loki_memberlist_client_{name}")
 }
 
@@ -264,24 +264,24 @@ fn state_name(instance: &InstanceDesc, health: HeartbeatHealth) -> &'static str 
 }
 
 /// Adds the member counts of each zone that owns tokens, for up to 32 zones.
-fn add_zone_metrics(name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
+fn add_zone_metrics(ring_name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
     const MAX_ZONES: usize = 32;
 
     let mut zones = BTreeMap::new();
     for (_, instance) in view.iter().filter(|(_, instance)| !instance.tokens.is_empty()) {
-        zones.insert(&*instance.zone, STATES.map(|state| (state, 0_usize)));
+        zones.insert(&*instance.zone, REPORTED_STATES.map(|state| (state, 0_usize)));
     }
     let mut zones: BTreeMap<_, _> = zones.into_iter().take(MAX_ZONES).collect();
     for (_, instance) in view.iter() {
         let state = state_name(instance, health);
         let counts = zones.get_mut(&*instance.zone).into_iter().flatten();
-        counts.filter(|(candidate, _)| *candidate == state).for_each(|(_, members)| *members += 1);
+        counts.filter(|(candidate, _)| *candidate == state).for_each(|(_, member_count)| *member_count += 1);
     }
     for (zone, counts) in zones {
-        for (state, members) in counts {
-            let labels = [("name", name), ("state", state), ("zone", zone)];
+        for (state, member_count) in counts {
+            let labels = [("name", ring_name), ("state", state), ("zone", zone)];
             let help = "Number of ring members for each zone/state pair";
-            out.add(Gauge, "loki_ring_zone_members", help, &labels, members as f64);
+            out.add(Gauge, "loki_ring_zone_members", help, &labels, member_count as f64);
         }
     }
 }

@@ -34,9 +34,9 @@ const JSON_CONTENT_TYPE: &str = "application/json";
 /// The response of a pod's process to `GET path` at the current simulation time. The path may include a query
 /// string.
 ///
-/// A request to `/ready` can make an ingester ready, so it changes the simulation as it would change the
-/// process. To make it part of the run's record, use the command [`super::Command::Ready`] instead. All other
-/// endpoints are read-only.
+/// A request to `/ready` can make an ingester ready, so it changes the simulated process just as it would
+/// change a real one. To record such a request with the run's commands, use [`super::Command::Ready`]
+/// instead. All other endpoints are read-only.
 pub fn http_get(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
     let Some(pod) = simulation.pods.get_mut(pod as usize) else {
         return Response::no_response(format!("there is no pod {pod}"));
@@ -68,10 +68,10 @@ impl Process {
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         match path {
             "/ready" => {
-                let (status, body) = self.ready(world);
+                let (status, body) = self.handle_ready_request(world);
                 Response { status, content_type: TEXT_CONTENT_TYPE, body }
             }
-            "/services" => Response::ok(TEXT_CONTENT_TYPE, self.services()),
+            "/services" => Response::ok(TEXT_CONTENT_TYPE, self.render_services()),
             "/memberlist" => self.memberlist_response(query, pod, world),
             "/metrics" => Response::ok(exposition::CONTENT_TYPE, self.metrics(world).to_string()),
             _ => self.ring_response(path, world).unwrap_or_else(Response::not_found),
@@ -79,11 +79,11 @@ impl Process {
     }
 
     /// The body of `/services`. Real Loki lists the modules in Go's unspecified map order.
-    fn services(&self) -> String {
-        let line = |instance: &super::ModuleInstance| {
+    fn render_services(&self) -> String {
+        let format_line = |instance: &super::ModuleInstance| {
             format!("{} => {}\n", instance.module.name, instance.state.name())
         };
-        self.modules.iter().map(line).collect()
+        self.modules.iter().map(format_line).collect()
     }
 }
 
@@ -122,11 +122,11 @@ impl Response {
 fn query_parameter(query: &str, name: &str) -> Option<String> {
     let pairs = query.split('&').map(|pair| pair.split_once('=').unwrap_or((pair, "")));
     pairs
-        .filter(|(key, _)| unescape(key).is_some_and(|key| key == name))
-        .find_map(|(_, value)| unescape(value))
+        .filter(|(key, _)| url_decode(key).is_some_and(|key| key == name))
+        .find_map(|(_, value)| url_decode(value))
 }
 
-fn unescape(text: &str) -> Option<String> {
+fn url_decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let [first, after @ ..] = rest {

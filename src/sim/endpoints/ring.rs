@@ -16,13 +16,14 @@ use crate::sim::{StoreKind, World};
 /// The JSON response of a ring endpoint. Mirrors `httpResponse` in dskit ring/ring_http.go.
 #[derive(Serialize)]
 struct RingResponse<'a> {
-    /// An empty ring's list is null.
-    shards: Option<Vec<Shard<'a>>>,
+    /// The ring's instances, or null if the ring is empty.
+    shards: Option<Vec<ShardJson<'a>>>,
     now: String,
 }
 
+/// One instance of the ring. dskit's JSON calls the instances "shards".
 #[derive(Serialize)]
-struct Shard<'a> {
+struct ShardJson<'a> {
     id: &'a str,
     state: &'static str,
     address: &'a str,
@@ -45,7 +46,7 @@ impl Process {
             return Some(response);
         }
         let server_state = self.serving_module_state(kind)?;
-        let desc = if reads_store(kind) {
+        let desc = if endpoint_reads_store(kind) {
             match self.read_store(kind, world) {
                 Ok(desc) => desc,
                 Err(response) => return Some(response),
@@ -53,10 +54,10 @@ impl Process {
         } else if server_state == ServiceState::Waiting {
             None
         } else {
-            self.desc(kind).cloned()
+            self.ring_desc(kind).cloned()
         };
-        let health = self.health(world);
-        Some(render(&desc.unwrap_or_default(), health, self.wall_time(world)))
+        let health = self.heartbeat_health(world);
+        Some(render_ring(&desc.unwrap_or_default(), health, self.wall_time(world)))
     }
 
     /// The state of the module that serves a ring's endpoint.
@@ -73,8 +74,8 @@ impl Process {
         self.modules.iter().find(|instance| is_server(instance.work)).map(|instance| instance.state)
     }
 
-    /// Distributors and rulers whose ring is disabled say so in HTML, regardless of the `Accept` header (loki
-    /// pkg/distributor/http.go:231-250, pkg/ruler/base/ruler.go:515-533).
+    /// The HTML notice that a distributor or ruler returns if its ring is disabled, regardless of the
+    /// `Accept` header (loki pkg/distributor/http.go:231-250, pkg/ruler/base/ruler.go:515-533).
     fn disabled_ring_response(&self, kind: RingKind) -> Option<Response> {
         let (module, title, text) = match kind {
             RingKind::Distributor => (
@@ -94,7 +95,7 @@ impl Process {
     /// Reads a ring from the store, without tombstones. If the store is unavailable, the error is the
     /// response to send.
     fn read_store(&self, kind: RingKind, world: &World) -> Result<Option<Desc>, Response> {
-        let Some(slot) = self.slot(kind) else { return Ok(None) };
+        let Some(slot) = self.ring_slot(kind) else { return Ok(None) };
         if world.options.store != StoreKind::Memberlist {
             if world.central.is_down() {
                 return Err(Response::error(500, world.options.store.unreachable_error()));
@@ -115,13 +116,13 @@ impl Process {
 }
 
 /// Whether a ring's endpoint is served by its lifecycler, which reads the store, rather than by its client.
-const fn reads_store(kind: RingKind) -> bool {
+const fn endpoint_reads_store(kind: RingKind) -> bool {
     matches!(kind, RingKind::Distributor | RingKind::PatternIngester)
 }
 
-fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
-    let shard = |(id, instance): (_, _)| to_shard(id, instance, health);
-    let shards: Vec<_> = DescView::new(desc).iter().map(shard).collect();
+fn render_ring(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
+    let entry_to_shard = |(id, instance): (_, _)| to_shard(id, instance, health);
+    let shards: Vec<_> = DescView::new(desc).iter().map(entry_to_shard).collect();
     let response = RingResponse { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
     match json::encode(&response, false) {
         Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
@@ -129,8 +130,8 @@ fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
     }
 }
 
-fn to_shard<'a>(id: &'a Arc<str>, instance: &'a InstanceDesc, health: HeartbeatHealth) -> Shard<'a> {
-    Shard {
+fn to_shard<'a>(id: &'a Arc<str>, instance: &'a InstanceDesc, health: HeartbeatHealth) -> ShardJson<'a> {
+    ShardJson {
         id,
         state: DisplayedState::from_instance(instance, health).name(),
         address: &instance.addr,

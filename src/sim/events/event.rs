@@ -10,17 +10,17 @@ use crate::dskit::ring::Desc;
 /// A scheduled event, and the pod it is for.
 #[derive(Debug, Clone)]
 pub struct Event {
-    /// The pod, or [`WORLD`] if the event concerns no single pod.
+    /// The index of the target pod, or [`WORLD_POD_INDEX`] if the event concerns no single pod.
     pub pod: u32,
-    /// Identifies the pod's process, so that a restarted process does not get its predecessor's events. 0
-    /// addresses the pod itself, whichever process runs in it.
+    /// Identifies the pod's process, so that a restarted process does not get its predecessor's events. An
+    /// epoch of 0 addresses the pod itself, whichever process runs in it.
     pub epoch: u32,
     /// The kind of event, with its payload.
     pub what: EventKind,
 }
 
 /// The pod index of events that concern no single pod.
-pub(crate) const WORLD: u32 = u32::MAX;
+pub(crate) const WORLD_POD_INDEX: u32 = u32::MAX;
 
 /// Kinds of events. Large ones are boxed to keep scheduling cheap.
 #[derive(Debug, Clone)]
@@ -39,9 +39,9 @@ pub enum EventKind {
     StreamIn(Box<StreamRequest>),
     /// The push/pull response arrives on a TCP stream that this process opened.
     StreamBack(Box<StreamReply>),
-    /// A stream that this process opened fails.
+    /// A TCP stream that this process opened fails. `exchange` is the ID of its push/pull exchange.
     StreamFailed { exchange: u32, error: StreamError },
-    /// The connection for a packet fails.
+    /// Sending a packet to `to` fails, because the connection can't be opened.
     WriteFailed { to: Address },
     /// A lifecycler's timer fires.
     Lifecycler {
@@ -74,7 +74,7 @@ pub enum EventKind {
         ring: u8,
         desc: Arc<Desc>,
     },
-    /// A delay during the join ends.
+    /// A delay during the memberlist join ends. `token` is the joiner's ID for that delay, not a ring token.
     Join { token: u32 },
     /// The rejoin interval has elapsed.
     Rejoin,
@@ -85,7 +85,7 @@ pub enum EventKind {
     },
     /// A compactor checks whether it is the leader.
     LeaderPoll,
-    /// A module has finished stopping.
+    /// The module with this index has finished stopping.
     ModuleStopped { module: u8 },
     /// A leaving process checks whether its local broadcasts have been sent.
     LeavePoll,
@@ -97,6 +97,7 @@ pub enum EventKind {
     PushIn(Box<IngesterPush>),
     /// An ingester's response to a push.
     PushBack {
+        /// The push's ID at the distributor.
         push: u32,
         /// The index of the ingester among those that the push went to.
         instance: u32,
@@ -104,15 +105,18 @@ pub enum EventKind {
     },
     /// A query arrives at an ingester.
     QueryIn {
+        /// The query's ID at the querier.
         query: u32,
         /// The index of the ingester among those that the query went to.
         instance: u32,
+        /// The index of the querier's pod.
         from: u32,
         /// The sender's epoch, so that a restarted process does not get the response.
         from_epoch: u32,
     },
     /// An ingester's response to a query.
     QueryBack {
+        /// The query's ID at the querier.
         query: u32,
         /// The index of the ingester among those that the query went to.
         instance: u32,
@@ -126,17 +130,18 @@ pub enum EventKind {
     GraceOver,
     /// The command with this index is due.
     Command(u32),
-    /// The next push of the workload.
+    /// The simulated clients send their next push.
     Push,
-    /// The next query of the workload.
+    /// The simulated clients send their next query.
     Query,
-    /// A rollout checks whether it can continue.
+    /// The rollout with this index checks whether it can continue.
     Rollout(u32),
 }
 
 /// A packet with its sender.
 #[derive(Debug, Clone)]
 pub struct PacketArrival {
+    /// The message ID, by which a command can drop or delay the packet.
     pub id: u64,
     /// The index of the sending pod.
     pub sender: u32,
@@ -148,6 +153,7 @@ pub struct PacketArrival {
 /// The request of a push/pull exchange.
 #[derive(Debug, Clone)]
 pub struct StreamRequest {
+    /// The message ID, by which a command can drop or delay the request.
     pub id: u64,
     /// The index of the pod that opened the stream.
     pub sender: u32,
@@ -162,6 +168,7 @@ pub struct StreamRequest {
 /// The reply of a push/pull exchange.
 #[derive(Debug, Clone)]
 pub struct StreamReply {
+    /// The message ID, by which a command can drop or delay the reply.
     pub id: u64,
     /// The exchange ID from the request.
     pub exchange: u32,
@@ -172,6 +179,7 @@ pub struct StreamReply {
 /// Why a stream failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StreamError {
+    /// The connection is refused.
     Refused,
     /// The connection attempt gets no response.
     DialTimeout,
@@ -186,12 +194,13 @@ pub enum StreamError {
 pub struct IngesterPush {
     /// The push's ID at the distributor.
     pub push: u32,
+    /// The index of the distributor's pod.
     pub from: u32,
     /// The sender's epoch, so that a restarted process does not get the response.
     pub from_epoch: u32,
     /// The index of the ingester among those that the push goes to.
     pub instance: u32,
-    /// The ledger records that this ingester receives.
+    /// The `Ledger` indices of the records that this ingester receives.
     pub records: Arc<[u32]>,
 }
 
@@ -200,7 +209,7 @@ impl EventKind {
     pub fn message_id(&self) -> Option<u64> {
         match self {
             Self::Packet(arrival) => Some(arrival.id),
-            Self::StreamIn(stream) => Some(stream.id),
+            Self::StreamIn(request) => Some(request.id),
             Self::StreamBack(reply) => Some(reply.id),
             _ => None,
         }

@@ -11,9 +11,12 @@ use crate::dskit::memberlist::{Delegate, PushPull};
 pub struct HeartbeatDelivery {
     /// The message's ID.
     pub id: u64,
+    /// The index of the sending pod.
     pub from: u32,
+    /// The index of the receiving pod.
     pub to: u32,
-    /// When the pod processed the message. This is later than its arrival if the pod was paused.
+    /// When the receiving pod processed the message. This is later than the arrival time if the pod was
+    /// paused.
     pub heard: Instant,
 }
 
@@ -28,7 +31,7 @@ pub(crate) enum GossipPayload<'a> {
 pub(crate) type FullState = PushPull<<MemberlistKv as Delegate>::State>;
 
 impl GossipPayload<'_> {
-    /// Whether the payload contains this heartbeat or a later one.
+    /// Whether the payload contains `heartbeat`, or a later heartbeat of the same instance.
     pub(crate) fn contains(self, heartbeat: &TracedHeartbeat, registry: &MessageRegistry) -> bool {
         match self {
             Self::Packet(batch) => batch.is_some_and(|batch| {

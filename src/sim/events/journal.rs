@@ -19,8 +19,8 @@ use crate::sim::MessageKind;
 pub struct Journal {
     full_pages: VecDeque<Arc<[JournalEntry]>>,
     current_page: Vec<JournalEntry>,
-    limit: usize,
-    dropped: u64,
+    max_entries: usize,
+    dropped_count: u64,
     /// How many entries other than network messages have been written.
     non_message_count: u64,
 }
@@ -31,7 +31,7 @@ const ENTRIES_PER_PAGE: usize = 256;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JournalEntry {
     pub at: Instant,
-    /// The pod; `None` for events that concern no single pod.
+    /// The pod's index, or `None` for events that concern no single pod.
     pub pod: Option<u32>,
     /// The event that was recorded.
     pub what: JournalEvent,
@@ -45,8 +45,9 @@ pub enum JournalEvent {
         /// The time on the process's own clock.
         clock: WallTime,
     },
-    /// A command was executed.
+    /// A command was executed. Despite the name, this includes commands that aren't faults.
     Fault {
+        /// The command's description.
         text: String,
         /// Whether the command can harm the cluster; see [`Command::is_harmful`](super::Command::is_harmful).
         hurts: bool,
@@ -100,7 +101,7 @@ pub enum JournalEvent {
         kind: MessageKind,
         /// How many piggybacked messages the packet carries.
         messages: u32,
-        /// The approximate size.
+        /// The approximate size of the packet.
         bytes: u32,
         /// Whether the packet carries the traced heartbeat.
         followed: bool,
@@ -153,35 +154,35 @@ pub enum ExitReason {
 }
 
 impl Journal {
-    /// An empty journal that keeps the newest `limit` entries, and up to a page more.
-    pub fn new(limit: usize) -> Self {
+    /// An empty journal that keeps the newest `max_entries` entries, and up to a page more.
+    pub fn new(max_entries: usize) -> Self {
         Self {
             full_pages: VecDeque::new(),
             current_page: Vec::new(),
-            limit,
-            dropped: 0,
+            max_entries,
+            dropped_count: 0,
             non_message_count: 0,
         }
     }
 
     pub fn write(&mut self, at: Instant, pod: Option<u32>, event: JournalEvent) {
         self.non_message_count += u64::from(!event.is_message());
-        if self.limit == 0 {
-            self.dropped += 1;
+        if self.max_entries == 0 {
+            self.dropped_count += 1;
             return;
         }
         self.current_page.push(JournalEntry { at, pod, what: event });
         if self.current_page.len() == ENTRIES_PER_PAGE {
             self.full_pages.push_back(std::mem::take(&mut self.current_page).into());
-            while (self.full_pages.len() - 1) * ENTRIES_PER_PAGE >= self.limit {
+            while (self.full_pages.len() - 1) * ENTRIES_PER_PAGE >= self.max_entries {
                 self.drop_oldest_page();
             }
         }
     }
 
-    /// Drops the full pages whose entries are all older than `at`.
-    pub(crate) fn drop_before(&mut self, at: Instant) {
-        let is_old = |page: &Arc<[JournalEntry]>| page.last().is_some_and(|last| last.at < at);
+    /// Drops the full pages whose entries are all older than `cutoff`.
+    pub(crate) fn drop_before(&mut self, cutoff: Instant) {
+        let is_old = |page: &Arc<[JournalEntry]>| page.last().is_some_and(|last| last.at < cutoff);
         while self.full_pages.front().is_some_and(is_old) {
             self.drop_oldest_page();
         }
@@ -189,7 +190,7 @@ impl Journal {
 
     fn drop_oldest_page(&mut self) {
         self.full_pages.pop_front();
-        self.dropped += ENTRIES_PER_PAGE as u64;
+        self.dropped_count += ENTRIES_PER_PAGE as u64;
     }
 
     /// All entries that have not been dropped.
@@ -199,7 +200,7 @@ impl Journal {
 
     /// How many entries have been written, including dropped ones.
     pub fn total_written(&self) -> u64 {
-        self.dropped + (self.full_pages.len() * ENTRIES_PER_PAGE + self.current_page.len()) as u64
+        self.dropped_count + (self.full_pages.len() * ENTRIES_PER_PAGE + self.current_page.len()) as u64
     }
 
     /// How many entries other than network messages have been written. This number does not depend on whether
@@ -208,13 +209,14 @@ impl Journal {
         self.non_message_count
     }
 
-    /// The entries after the first `offset` ever written, except those that have been dropped.
+    /// The entries from position `offset` on, where positions count every entry ever written. Dropped entries
+    /// are left out.
     pub fn since(&self, offset: u64) -> impl Iterator<Item = &JournalEntry> {
-        let skip = usize::try_from(offset.saturating_sub(self.dropped)).unwrap_or(usize::MAX);
-        let skipped_pages = (skip / ENTRIES_PER_PAGE).min(self.full_pages.len());
+        let skip_count = usize::try_from(offset.saturating_sub(self.dropped_count)).unwrap_or(usize::MAX);
+        let skipped_pages = (skip_count / ENTRIES_PER_PAGE).min(self.full_pages.len());
         let rest =
             self.full_pages.iter().skip(skipped_pages).flat_map(|page| page.iter()).chain(&self.current_page);
-        rest.skip(skip - skipped_pages * ENTRIES_PER_PAGE)
+        rest.skip(skip_count - skipped_pages * ENTRIES_PER_PAGE)
     }
 }
 

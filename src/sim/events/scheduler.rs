@@ -13,26 +13,26 @@ use crate::base::time::Instant;
 /// sorted queue (a lane). All other events go into a heap.
 #[derive(Debug, Clone)]
 pub struct Scheduler<E> {
-    /// Two sorted queues: one for events scheduled less than [`SHORT_HORIZON`] ahead, and one for those less
-    /// than [`LONG_HORIZON`] ahead.
+    /// Two sorted queues: one for events scheduled less than [`SHORT_HORIZON_NANOS`] ahead, and one for those
+    /// less than [`LONG_HORIZON_NANOS`] ahead.
     lanes: [VecDeque<QueuedEvent<E>>; 2],
     heap: BinaryHeap<QueuedEvent<E>>,
     /// The time of the last event that was popped.
-    now: u64,
-    next_order: u64,
+    now_nanos: u64,
+    next_sequence: u64,
 }
 
-/// How far ahead an event may be scheduled to go into the first lane, in nanoseconds.
-const SHORT_HORIZON: u64 = 20_000_000;
-/// How far ahead an event may be scheduled to go into the second lane, in nanoseconds.
-const LONG_HORIZON: u64 = 300_000_000;
+/// How far ahead an event may be scheduled to go into the first lane.
+const SHORT_HORIZON_NANOS: u64 = 20_000_000;
+/// How far ahead an event may be scheduled to go into the second lane.
+const LONG_HORIZON_NANOS: u64 = 300_000_000;
 
-/// Bounds the cost of inserting into a lane. An event that would overtake more than this many goes to the
-/// heap.
-const MAX_OVERTAKEN: usize = 64;
+/// Bounds the cost of inserting into a lane. An event that would have to be inserted ahead of more than this
+/// many events goes to the heap instead.
+const MAX_INSERT_DISTANCE: usize = 64;
 
-/// The `order` of the first ordinary event. Lower values are reserved for `schedule_first`.
-const FIRST_ORDER: u64 = 1 << 32;
+/// The sequence number of the first ordinary event. Lower values are reserved for `schedule_first`.
+const FIRST_SEQUENCE: u64 = 1 << 32;
 
 /// An event that is due.
 #[derive(Debug, Clone)]
@@ -44,8 +44,9 @@ pub struct DueEvent<E> {
 /// A pending event. The ordering is reversed, so that the max-heap yields the earliest first.
 #[derive(Debug, Clone)]
 struct QueuedEvent<E> {
-    at: u64,
-    order: u64,
+    at_nanos: u64,
+    /// Breaks ties between events that are due at the same time.
+    sequence: u64,
     event: E,
 }
 
@@ -54,36 +55,36 @@ impl<E> Scheduler<E> {
         Self {
             lanes: [VecDeque::new(), VecDeque::new()],
             heap: BinaryHeap::new(),
-            now: 0,
-            next_order: FIRST_ORDER,
+            now_nanos: 0,
+            next_sequence: FIRST_SEQUENCE,
         }
     }
 
     /// Schedules `event` after all events that are already scheduled for the time `at`.
     #[inline]
     pub fn schedule(&mut self, at: Instant, event: E) {
-        let (at, order) = (at.nanos(), self.next_order);
-        self.next_order += 1;
-        let delay = at.wrapping_sub(self.now);
-        if delay < LONG_HORIZON {
-            let lane = &mut self.lanes[usize::from(delay >= SHORT_HORIZON)];
+        let (at_nanos, sequence) = (at.nanos(), self.next_sequence);
+        self.next_sequence += 1;
+        let delay = at_nanos.wrapping_sub(self.now_nanos);
+        if delay < LONG_HORIZON_NANOS {
+            let lane = &mut self.lanes[usize::from(delay >= SHORT_HORIZON_NANOS)];
             let (end, mut index) = (lane.len(), lane.len());
-            while index > 0 && end - index <= MAX_OVERTAKEN && lane[index - 1].at > at {
+            while index > 0 && end - index <= MAX_INSERT_DISTANCE && lane[index - 1].at_nanos > at_nanos {
                 index -= 1;
             }
             if index == end {
-                return lane.push_back(QueuedEvent { at, order, event });
-            } else if end - index <= MAX_OVERTAKEN {
-                return lane.insert(index, QueuedEvent { at, order, event });
+                return lane.push_back(QueuedEvent { at_nanos, sequence, event });
+            } else if end - index <= MAX_INSERT_DISTANCE {
+                return lane.insert(index, QueuedEvent { at_nanos, sequence, event });
             }
         }
-        self.heap.push(QueuedEvent { at, order, event });
+        self.heap.push(QueuedEvent { at_nanos, sequence, event });
     }
 
     /// Schedules `event` before all events that [`Self::schedule`] adds for the time `at`. Events added this
     /// way are ordered by `rank`.
     pub fn schedule_first(&mut self, at: Instant, rank: u32, event: E) {
-        self.heap.push(QueuedEvent { at: at.nanos(), order: rank.into(), event });
+        self.heap.push(QueuedEvent { at_nanos: at.nanos(), sequence: rank.into(), event });
     }
 
     pub fn pending_count(&self) -> usize {
@@ -107,7 +108,7 @@ impl<E> Scheduler<E> {
     /// When the next event happens.
     #[inline]
     pub fn next_at(&self) -> Option<Instant> {
-        self.peek().map(|(queued, _)| Instant::from_nanos(queued.at))
+        self.peek().map(|(queued, _)| Instant::from_nanos(queued.at_nanos))
     }
 
     /// Takes the next event.
@@ -118,16 +119,17 @@ impl<E> Scheduler<E> {
     /// Takes the next event, unless it comes after `until`.
     #[inline(always)]
     pub(crate) fn pop_until(&mut self, until: Instant) -> Option<DueEvent<E>> {
-        let (_, lane) = self.peek().filter(|(queued, _)| queued.at <= until.nanos())?;
-        let QueuedEvent { at, event, .. } = match self.lanes.get_mut(lane) {
+        let (_, lane) = self.peek().filter(|(queued, _)| queued.at_nanos <= until.nanos())?;
+        let QueuedEvent { at_nanos: at, event, .. } = match self.lanes.get_mut(lane) {
             Some(lane) => lane.pop_front(),
             None => self.heap.pop(),
         }?;
-        self.now = at;
+        self.now_nanos = at;
         Some(DueEvent { at: Instant::from_nanos(at), event })
     }
 
-    /// The events of each lane, in order. Most of the next events are near the front of a lane.
+    /// The events of each lane, in order. The prefetcher uses them to predict the next events, most of which
+    /// are near the front of a lane.
     pub(crate) fn lanes(&self) -> [impl Iterator<Item = &E>; 2] {
         self.lanes.each_ref().map(|lane| lane.iter().map(|queued| &queued.event))
     }
@@ -143,20 +145,20 @@ impl<E> Scheduler<E> {
         let extracted = self.extract_matching(&predicate);
         let count = extracted.len();
         for queued in extracted {
-            self.heap.push(QueuedEvent { at: (Instant::from_nanos(queued.at) + delay).nanos(), ..queued });
+            self.heap.push(QueuedEvent { at_nanos: (Instant::from_nanos(queued.at_nanos) + delay).nanos(), ..queued });
         }
         count
     }
 
-    fn extract_matching(&mut self, matches: &dyn Fn(&E) -> bool) -> Vec<QueuedEvent<E>> {
+    fn extract_matching(&mut self, predicate: &dyn Fn(&E) -> bool) -> Vec<QueuedEvent<E>> {
         let mut extracted = Vec::new();
         for lane in &mut self.lanes {
             for queued in std::mem::take(lane) {
-                if matches(&queued.event) { extracted.push(queued) } else { lane.push_back(queued) }
+                if predicate(&queued.event) { extracted.push(queued) } else { lane.push_back(queued) }
             }
         }
         for queued in std::mem::take(&mut self.heap) {
-            if matches(&queued.event) { extracted.push(queued) } else { self.heap.push(queued) }
+            if predicate(&queued.event) { extracted.push(queued) } else { self.heap.push(queued) }
         }
         extracted
     }
@@ -164,20 +166,20 @@ impl<E> Scheduler<E> {
     /// All pending events with their times, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (Instant, &E)> {
         let pending = self.lanes.iter().flatten().chain(&self.heap);
-        pending.map(|queued| (Instant::from_nanos(queued.at), &queued.event))
+        pending.map(|queued| (Instant::from_nanos(queued.at_nanos), &queued.event))
     }
 }
 
 impl<E> QueuedEvent<E> {
     #[inline(always)]
     fn is_before(&self, other: &Self) -> bool {
-        self.at < other.at || self.at == other.at && self.order < other.order
+        self.at_nanos < other.at_nanos || self.at_nanos == other.at_nanos && self.sequence < other.sequence
     }
 }
 
 impl<E> Ord for QueuedEvent<E> {
     fn cmp(&self, other: &Self) -> Ordering {
-        other.at.cmp(&self.at).then(other.order.cmp(&self.order))
+        other.at_nanos.cmp(&self.at_nanos).then(other.sequence.cmp(&self.sequence))
     }
 }
 
@@ -219,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn removed_events_vanish_and_postponed_ones_keep_their_order() {
+    fn remove_drops_events_and_postpone_keeps_their_scheduling_order() {
         let mut scheduler = Scheduler::new();
         for (at, event) in [(5, 'c'), (3, 'x'), (5, 'd'), (3, 'a'), (4, 'b')] {
             scheduler.schedule(Instant::from_nanos(at), event);
@@ -241,7 +243,7 @@ mod tests {
             let at = now + Duration::from_millis([0, 3, 19, 40, 290, 5_000][prng.index(6)]);
             scheduler.schedule(at, number);
             expected.push((at, number));
-            // Let the lanes fill first, so that new events overtake many others.
+            // Let the lanes fill first, so that new events are inserted ahead of many others.
             if number > 600 && prng.below(3) > 0 {
                 expected.sort_unstable();
                 let (at, number) = expected.remove(0);

@@ -2,7 +2,7 @@
 
 use crate::sim::Scenario;
 
-/// Embeds a scenario's JSON. The site serves the same files.
+/// Embeds a scenario's JSON file. The website serves the same files.
 macro_rules! file {
     ($name:literal) => {
         include_str!(concat!("../../../public/scenarios/", $name, ".json"))
@@ -11,7 +11,7 @@ macro_rules! file {
 
 macro_rules! catalog {
     ($($heading:literal: [$($name:literal,)*],)*) => {
-        /// Names and files by group, in display order.
+        /// Each group's heading, with the name and the JSON text of each of its scenarios, in display order.
         const GROUPS: &[(&str, &[(&str, &str)])] = &[$(($heading, &[$(($name, file!($name))),*])),*];
     };
 }
@@ -85,20 +85,21 @@ pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
 
 /// The scenario names, in display order.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    files().map(|(name, _)| name)
+    names_and_json().map(|(name, _)| name)
 }
 
 /// All scenarios, in display order.
 pub fn all() -> impl Iterator<Item = Scenario> {
-    files().filter_map(|(_, text)| Scenario::parse(text).ok())
+    names_and_json().filter_map(|(_, text)| Scenario::parse(text).ok())
 }
 
 pub fn find(name: &str) -> Option<Scenario> {
-    let (_, text) = files().find(|(candidate, _)| *candidate == name)?;
+    let (_, text) = names_and_json().find(|(candidate, _)| *candidate == name)?;
     Scenario::parse(text).ok()
 }
 
-fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
+/// The name and the JSON text of each scenario, in display order.
+fn names_and_json() -> impl Iterator<Item = (&'static str, &'static str)> {
     GROUPS.iter().flat_map(|(_, files)| *files).copied()
 }
 
@@ -112,12 +113,13 @@ mod tests {
     /// fingerprints, so they must not change.
     const FINGERPRINTS: &str = include_str!("../../../tests/fixtures/fingerprints.txt");
 
-    const SEEDS: u64 = 3;
+    const DEFAULT_SEED_COUNT: u64 = 3;
 
-    /// Runs `SEEDS` seeds, or `RINGSIDE_SEEDS` if that is set.
+    /// Runs `DEFAULT_SEED_COUNT` seeds, unless the environment variable `RINGSIDE_SEEDS` gives another
+    /// number.
     #[test]
     fn scenario_expectations_hold_for_every_seed() {
-        let seeds = std::env::var("RINGSIDE_SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
+        let seeds = std::env::var("RINGSIDE_SEEDS").map_or(DEFAULT_SEED_COUNT, |seeds| seeds.parse().unwrap());
         for (scenario, seed) in
             all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
         {
@@ -131,20 +133,20 @@ mod tests {
     }
 
     #[test]
-    fn every_scenario_has_one_fingerprint_and_a_seed_that_is_run() {
-        let mut listed: Vec<_> = FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
-        let mut built_in: Vec<_> = names().collect();
-        listed.sort_unstable();
-        built_in.sort_unstable();
-        assert_eq!(listed, built_in);
+    fn every_scenario_has_one_fingerprint_and_a_tested_default_seed() {
+        let mut fingerprinted_names: Vec<_> = FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
+        let mut built_in_names: Vec<_> = names().collect();
+        fingerprinted_names.sort_unstable();
+        built_in_names.sort_unstable();
+        assert_eq!(fingerprinted_names, built_in_names);
         for scenario in all() {
-            assert!((1..=SEEDS).contains(&scenario.seed), "{}", scenario.name);
+            assert!((1..=DEFAULT_SEED_COUNT).contains(&scenario.seed), "{}", scenario.name);
         }
     }
 
     #[test]
     fn every_scenario_parses_and_is_documented() {
-        for (name, text) in files() {
+        for (name, text) in names_and_json() {
             let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(scenario.name, name);
             assert!(!scenario.title.is_empty() && !scenario.about.is_empty(), "{name}");
@@ -160,10 +162,10 @@ mod tests {
             groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name).collect();
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/public/scenarios");
-        let names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
-        let mut names: Vec<_> = names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();
-        names.sort_unstable();
-        assert_eq!(listed, names);
+        let file_names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
+        let mut file_stems: Vec<_> = file_names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();
+        file_stems.sort_unstable();
+        assert_eq!(listed, file_stems);
     }
 
     #[test]
@@ -178,13 +180,13 @@ mod tests {
 
     #[test]
     fn paired_scenarios_differ_only_in_one_setting() {
-        let [stays, mut rejoins] = ["split-that-stays", "split-and-rejoin"].map(|name| find(name).unwrap());
-        assert_ne!(stays.options, rejoins.options);
-        rejoins.options.memberlist.rejoin_interval = stays.options.memberlist.rejoin_interval;
+        let [lasting_split, mut rejoining_split] = ["split-that-stays", "split-and-rejoin"].map(|name| find(name).unwrap());
+        assert_ne!(lasting_split.options, rejoining_split.options);
+        rejoining_split.options.memberlist.rejoin_interval = lasting_split.options.memberlist.rejoin_interval;
         let [mixed, mut labelled] = ["two-clusters-mix", "cluster-label"].map(|name| find(name).unwrap());
         assert_ne!(mixed.options, labelled.options);
         labelled.options.groups[1].cluster_label = None;
-        for (baseline, variant) in [(stays, rejoins), (mixed, labelled)] {
+        for (baseline, variant) in [(lasting_split, rejoining_split), (mixed, labelled)] {
             assert_eq!((baseline.steps, baseline.until), (variant.steps, variant.until));
             assert_eq!(baseline.options, variant.options);
         }

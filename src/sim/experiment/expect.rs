@@ -13,11 +13,11 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
             check_equal(&displayed_state(process, simulation, ring, id), state)
         }
         Condition::Members { via, count } => {
-            let members = running_process(simulation, via)?
+            let member_count = running_process(simulation, via)?
                 .swim
                 .as_ref()
                 .map_or(0, crate::dskit::memberlist::Memberlist::num_members);
-            check_equal(&members.to_string(), &count.to_string())
+            check_equal(&member_count.to_string(), &count.to_string())
         }
         Condition::Ready { pod, ready } => {
             let index = simulation.find_pod(pod).map_err(|error| error.to_string())?;
@@ -28,9 +28,9 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
                 Err(format!("/ready says {status} {}", body.trim_end()))
             }
         }
-        Condition::Logged { pod, text, times } => {
+        Condition::Logged { pod, text, times: min_count } => {
             let count = count_log_lines(simulation, pod, text)?;
-            if count >= *times { Ok(()) } else { Err(format!("logged {count} times")) }
+            if count >= *min_count { Ok(()) } else { Err(format!("logged {count} times")) }
         }
         Condition::NeverLogged { pod, text } => match count_log_lines(simulation, pod, text)? {
             0 => Ok(()),
@@ -55,8 +55,8 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
 
 /// Describes the first two live processes whose copies of the ingester ring differ.
 pub(super) fn find_disagreement(simulation: &Simulation) -> Option<String> {
-    let live = simulation.pods.iter().filter(|pod| !pod.paused && !pod.foreign);
-    let mut views = live.filter_map(|pod| Some((pod, pod.process.as_ref()?.view(RingKind::Ingester))));
+    let live_pods = simulation.pods.iter().filter(|pod| !pod.paused && !pod.foreign);
+    let mut views = live_pods.filter_map(|pod| Some((pod, pod.process.as_ref()?.ring_view(RingKind::Ingester))));
     let (first_pod, first_view) = views.next()?;
     let (other_pod, _) = views.find(|(_, other_view)| match (first_view, *other_view) {
         (Some(first_view), Some(other_view)) => first_view.first_difference(other_view).is_some(),
@@ -72,8 +72,8 @@ fn running_process<'a>(simulation: &'a Simulation, name: &str) -> Result<&'a Pro
 
 /// The state that a process's `/ring` currently shows for an instance.
 fn displayed_state(process: &Process, simulation: &Simulation, ring: RingKind, id: &str) -> String {
-    let health = process.health(&simulation.world);
-    match process.view(ring).and_then(|view| view.get(id)) {
+    let health = process.heartbeat_health(&simulation.world);
+    match process.ring_view(ring).and_then(|view| view.get(id)) {
         None => "absent".into(),
         Some(entry) => DisplayedState::from_instance(entry, health).to_string(),
     }

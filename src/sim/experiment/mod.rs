@@ -1,4 +1,5 @@
-//! Experiments: scenarios with expectations, random clusters, and measurements.
+//! Experiments that run on the simulation: scenarios with expectations, randomized clusters, and measurements
+//! of rollouts and of gossip convergence.
 
 pub mod catalog;
 pub mod convergence;

@@ -19,6 +19,7 @@ pub struct ScenarioReport {
     pub checked: Vec<ExpectationResult>,
     name: String,
     seed: u64,
+    /// The simulated time at which the scenario ends.
     until: GoDuration,
 }
 
@@ -76,7 +77,7 @@ impl ScenarioReport {
                 "paused": pod.paused,
                 "ready": pod.ready,
                 "runs": pod.epoch,
-                "ring": self.state_counts(pod.index),
+                "ring": self.format_state_counts(pod.index),
             })).collect::<Vec<_>>(),
             "tally": totals,
             "errors": self.simulation.world.ledger.errors,
@@ -101,14 +102,14 @@ impl ScenarioReport {
             self.until,
             simulation.event_count()
         );
-        let width = simulation.pods.iter().map(|pod| pod.name.len()).max().unwrap_or(0);
+        let name_width = simulation.pods.iter().map(|pod| pod.name.len()).max().unwrap_or(0);
         for pod in simulation.pods.iter().take(50) {
             let status = match (pod.is_up(), pod.paused) {
                 (false, _) => "down",
                 (true, true) => "paused",
                 (true, false) => "up",
             };
-            let _ = writeln!(out, "  {:width$}  {status:6}  {}", pod.name, self.state_counts(pod.index));
+            let _ = writeln!(out, "  {:name_width$}  {status:6}  {}", pod.name, self.format_state_counts(pod.index));
         }
         if simulation.pods.len() > 50 {
             let _ = writeln!(out, "  and {} more", simulation.pods.len() - 50);
@@ -140,12 +141,12 @@ impl ScenarioReport {
         out
     }
 
-    /// How many ingesters a pod sees in each state, such as `3 ACTIVE`.
-    fn state_counts(&self, pod: u32) -> String {
+    /// Formats how many ingesters a pod sees in each state, such as `3 ACTIVE`.
+    fn format_state_counts(&self, pod: u32) -> String {
         let world = &self.simulation.world;
         let Some(process) = &self.simulation.pods[pod as usize].process else { return "-".into() };
-        let Some(view) = process.view(RingKind::Ingester) else { return "no ring".into() };
-        let health = process.health(world);
+        let Some(view) = process.ring_view(RingKind::Ingester) else { return "no ring".into() };
+        let health = process.heartbeat_health(world);
         let mut counts: Vec<(&str, usize)> = Vec::new();
         for (_, entry) in view.iter() {
             let state = DisplayedState::from_instance(entry, health).name();

@@ -47,8 +47,8 @@ pub enum RequestKind {
 }
 
 const SECOND: Duration = Duration::from_secs(1);
-/// Pushes per second and ingester. Each push has one stream, and a restart affects a smaller share of the
-/// streams in a larger cluster, so more pushes are needed to detect it.
+/// The push rate per ingester, per second. The total rate grows with the cluster, because each push has one
+/// stream and a restart affects a smaller share of the streams in a larger cluster.
 const PUSHES_PER_INGESTER: u32 = 3;
 const QUERIES_PER_SECOND: u32 = 2;
 const STREAM_COUNT: u32 = 10_000;
@@ -62,9 +62,9 @@ impl RolloutRun {
 
     /// The time of the first command that can stop a pod.
     fn start_offset(&self) -> Duration {
-        let stops_pods = |timed: &&TimedCommand| {
+        let stops_pods = |step: &&TimedCommand| {
             matches!(
-                timed.command,
+                step.command,
                 Command::Rollout { .. }
                     | Command::OperatorRollout { .. }
                     | Command::Terminate { .. }
@@ -72,22 +72,22 @@ impl RolloutRun {
                     | Command::Scale { .. }
             )
         };
-        self.scenario.steps.iter().filter(stops_pods).map(|timed| timed.at.0).min().unwrap_or_default()
+        self.scenario.steps.iter().filter(stops_pods).map(|step| step.at.0).min().unwrap_or_default()
     }
 
     pub fn run(&self, seed: u64) -> Result<RolloutOutcome, SimulationError> {
         let start_offset = self.start_offset();
         let mut simulation = Simulation::from_scenario(&self.measuring_scenario(seed, start_offset))?;
-        let last_step = self.scenario.steps.iter().map(|timed| timed.at.0).max().unwrap_or_default();
-        let (start, last_step) = (Instant::START + start_offset, Instant::START + last_step);
+        let last_step_offset = self.scenario.steps.iter().map(|step| step.at.0).max().unwrap_or_default();
+        let (start, last_step_at) = (Instant::START + start_offset, Instant::START + last_step_offset);
         simulation.run_until(start);
-        let mut per_second = Vec::new();
+        let mut counts_per_second = Vec::new();
         let mut finished = false;
         while !finished && simulation.now() < start + self.limit {
             let before = simulation.world.ledger.tally;
             simulation.run_until(simulation.now() + SECOND);
             let after = simulation.world.ledger.tally;
-            per_second.push([
+            counts_per_second.push([
                 RequestCounts::new(
                     after.pushes_failed - before.pushes_failed,
                     after.pushes_ok - before.pushes_ok,
@@ -98,10 +98,10 @@ impl RolloutRun {
                 ),
             ]);
             finished =
-                simulation.now() > last_step && !simulation.is_rolling() && all_pods_are_ready(&simulation);
+                simulation.now() > last_step_at && !simulation.is_rollout_in_progress() && all_pods_are_ready(&simulation);
         }
         let periods_of = |kind: RequestKind| {
-            failure_periods(kind, per_second.iter().map(move |second| second[kind as usize]))
+            failure_periods(kind, counts_per_second.iter().map(move |counts| counts[kind as usize]))
         };
         let mut failing = [periods_of(RequestKind::Pushes), periods_of(RequestKind::Queries)].concat();
         failing.sort_by_key(|period| (period.from, period.what));
@@ -113,25 +113,25 @@ impl RolloutRun {
         let mut scenario =
             Scenario { seed, until: GoDuration(start_offset + self.limit), ..self.scenario.clone() };
         scenario.options.journal = 0;
-        // Requests don't depend on the other rings, whose heartbeats are most of the work. Only the pattern
-        // ingester's ring delays readiness.
-        let is_needed = |name: &String| {
+        // Requests only depend on the ingester ring, so the other rings are disabled: their heartbeats would
+        // be most of the simulation's work. The pattern ingester's ring stays, because it delays readiness.
+        let is_ring_needed = |name: &String| {
             let forgets_in_ring =
-                |timed: &TimedCommand| matches!(&timed.command, Command::Forget { ring, .. } if ring == name);
+                |step: &TimedCommand| matches!(&step.command, Command::Forget { ring, .. } if ring == name);
             name == "pattern-ingester" || self.scenario.steps.iter().any(forgets_in_ring)
         };
-        scenario.options.lifecycler.rings.retain(is_needed);
-        let ingesters = scenario.options.groups.iter().filter(|group| group.target.has_ingester());
-        let ingesters = ingesters.map(|group| group.count as u32).sum::<u32>();
+        scenario.options.lifecycler.rings.retain(is_ring_needed);
+        let ingester_groups = scenario.options.groups.iter().filter(|group| group.target.has_ingester());
+        let ingester_count = ingester_groups.map(|group| group.count as u32).sum::<u32>();
         let workload = &mut scenario.options.workload;
         *workload = WorkloadOptions {
             tenant: std::mem::take(&mut workload.tenant),
             streams: STREAM_COUNT,
             ..Default::default()
         };
-        scenario.steps.retain(|timed| !matches!(timed.command, Command::Workload(_)));
+        scenario.steps.retain(|step| !matches!(step.command, Command::Workload(_)));
         let change = WorkloadChange {
-            pushes_per_second: Some((ingesters * PUSHES_PER_INGESTER).clamp(12, 90)),
+            pushes_per_second: Some((ingester_count * PUSHES_PER_INGESTER).clamp(12, 90)),
             queries_per_second: Some(QUERIES_PER_SECOND),
             ..WorkloadChange::default()
         };
@@ -155,8 +155,8 @@ struct RequestCounts {
 }
 
 impl RequestCounts {
-    /// Clients never pause, so a second without any response counts as a failure: no process accepted
-    /// requests.
+    /// The counts for one second. Clients never pause, so a second without any response means that no process
+    /// accepted requests, and counts as one failure.
     fn new(failed: u64, ok: u64) -> Self {
         match failed + ok {
             0 => Self { failed: 1, total: 1 },
@@ -171,10 +171,10 @@ fn all_pods_are_ready(simulation: &Simulation) -> bool {
 }
 
 /// Groups per-second counts into periods in which some requests failed.
-fn failure_periods(kind: RequestKind, seconds: impl Iterator<Item = RequestCounts>) -> Vec<FailurePeriod> {
+fn failure_periods(kind: RequestKind, counts_per_second: impl Iterator<Item = RequestCounts>) -> Vec<FailurePeriod> {
     let mut periods: Vec<(usize, usize, RequestCounts)> = Vec::new();
     let mut since_last_failure = RequestCounts::default();
-    for (second, counts) in seconds.enumerate() {
+    for (second, counts) in counts_per_second.enumerate() {
         since_last_failure = RequestCounts {
             failed: since_last_failure.failed + counts.failed,
             total: since_last_failure.total + counts.total,
@@ -208,20 +208,20 @@ mod tests {
     use super::*;
 
     /// Ingesters in three zones, plus a distributor and a querier that aren't restarted.
-    fn three_zones(per_zone: usize, restart: &str) -> RolloutRun {
-        let zone = |zone: &str| {
+    fn three_zone_rollout(pods_per_zone: usize, steps_json: &str) -> RolloutRun {
+        let zone_group_json = |zone: &str| {
             format!(
-                r#"{{"name":"zone-{zone}","count":{per_zone},"target":"ingester","zones":["zone-{zone}"]}}"#
+                r#"{{"name":"zone-{zone}","count":{pods_per_zone},"target":"ingester","zones":["zone-{zone}"]}}"#
             )
         };
         let scenario = format!(
             r#"{{"name":"t","until":"1m","options":{{"settled":true,"zone_awareness_enabled":true,"groups":[{},{},{},
                 {{"name":"distributor","count":1,"target":"distributor"}},{{"name":"querier","count":1,"target":"querier"}}],
                 "lifecycler":{{"unregister_on_shutdown":false}},"ingester":{{"wal_replay":"30s"}},
-                "deployment":{{"replacement":"6s"}}}},"steps":[{restart}]}}"#,
-            zone("a"),
-            zone("b"),
-            zone("c"),
+                "deployment":{{"replacement":"6s"}}}},"steps":[{steps_json}]}}"#,
+            zone_group_json("a"),
+            zone_group_json("b"),
+            zone_group_json("c"),
         );
         RolloutRun::new(Scenario::parse(&scenario).unwrap())
     }
@@ -230,11 +230,11 @@ mod tests {
     fn parallel_rollouts_in_three_zones_fail_all_queries() {
         let rollouts = ["a", "b", "c"]
             .map(|zone| format!(r#"{{"at":"5s","do":{{"rollout":{{"group":"zone-{zone}"}}}}}}"#));
-        let outcome = three_zones(2, &rollouts.join(",")).run(1).unwrap();
+        let outcome = three_zone_rollout(2, &rollouts.join(",")).run(1).unwrap();
         assert!(outcome.finished);
         assert!((110..150).contains(&outcome.lasts.as_secs()), "{outcome:?}");
-        let queries = outcome.failure_duration(RequestKind::Queries).as_secs();
-        assert!((70..85).contains(&queries), "{outcome:?}");
+        let query_failure_secs = outcome.failure_duration(RequestKind::Queries).as_secs();
+        assert!((70..85).contains(&query_failure_secs), "{outcome:?}");
         let periods_of = |kind: RequestKind| outcome.failing.iter().filter(move |period| period.what == kind);
         assert!(periods_of(RequestKind::Queries).all(|period| period.share > 0.9), "{outcome:?}");
         // 1 of 2 ingesters in each zone is down, so half of the streams have lost at least 2 of their 3
@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn the_rollout_operator_takes_longer_and_nothing_fails() {
         let operator = r#"{"at":"5s","do":{"operator_rollout":{"groups":["zone-a","zone-b","zone-c"]}}}"#;
-        let outcome = three_zones(2, operator).run(1).unwrap();
+        let outcome = three_zone_rollout(2, operator).run(1).unwrap();
         assert!(outcome.finished && outcome.lasts.as_secs() > 300, "{outcome:?}");
         assert_eq!(outcome.failing, []);
     }
@@ -266,7 +266,7 @@ mod tests {
     fn a_rollout_that_never_ends_stops_at_its_limit() {
         let steps = r#"{"at":"1s","do":{"kill":{"pod":"zone-a-0","dark":true}}},
             {"at":"70s","do":{"rollout":{"group":"zone-b"}}}"#;
-        let mut rollout = three_zones(2, steps);
+        let mut rollout = three_zone_rollout(2, steps);
         rollout.scenario.options.deployment.restart_backoff = GoDuration::ZERO;
         rollout.limit = Duration::from_secs(400);
         let outcome = rollout.run(1).unwrap();
@@ -275,11 +275,11 @@ mod tests {
 
     #[test]
     fn a_short_gap_does_not_end_a_failure_period() {
-        let seconds = |failed: &[u64]| {
+        let counts_per_second = |failed: &[u64]| {
             failed.iter().map(|failed| RequestCounts { failed: *failed, total: 10 }).collect::<Vec<_>>()
         };
         let periods_for = |failed: &[u64]| {
-            let periods = failure_periods(RequestKind::Pushes, seconds(failed).into_iter());
+            let periods = failure_periods(RequestKind::Pushes, counts_per_second(failed).into_iter());
             periods
                 .iter()
                 .map(|period| (period.from.as_secs(), period.to.as_secs(), period.share))

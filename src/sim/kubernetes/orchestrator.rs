@@ -24,15 +24,15 @@ impl Pod {
         world.add_to_fingerprint(u64::from(self.index) << 32 | u64::from(self.epoch));
         world.record(Some(self.index), JournalEvent::Started { run: self.epoch });
         self.process = Some(Box::new(Process::new(self, world)));
-        let init = self.next_init.memberlist_delay.take().unwrap_or(world.options.deployment.init);
-        world.schedule(world.now + init.0, self.index, self.epoch, EventKind::Begin);
-        if world.dns.publishes_not_ready() {
-            self.publish_in_dns(ip, true, world);
+        let init_delay = self.init_override.memberlist_delay.take().unwrap_or(world.options.deployment.init);
+        world.schedule(world.now + init_delay.0, self.index, self.epoch, EventKind::Begin);
+        if world.dns.publishes_not_ready_pods() {
+            self.set_listed_in_dns(ip, true, world);
         }
         let deployment = &world.options.deployment;
         if deployment.readiness_period.0 > Duration::ZERO {
-            let first_probe = world.now + deployment.readiness_initial_delay.0;
-            world.schedule(first_probe, self.index, self.epoch, EventKind::Probe);
+            let first_probe_at = world.now + deployment.readiness_initial_delay.0;
+            world.schedule(first_probe_at, self.index, self.epoch, EventKind::Probe);
         }
     }
 
@@ -43,22 +43,22 @@ impl Pod {
         // The part of the write-ahead log that had not been replayed yet stays on disk.
         self.wal.extend(process.requests.crash(keeps_wal, world));
         self.paused = false;
-        self.backlog.clear();
+        self.events_while_paused.clear();
         let host = &mut world.hosts[self.index as usize];
         (host.epoch, host.gossips, host.serves) = (0, false, false);
         let ip = host.ip;
         world.central.drop_owner(self.index + 1);
-        self.publish_in_dns(ip, false, world);
+        self.set_listed_in_dns(ip, false, world);
         world.add_to_fingerprint(u64::from(self.index) << 8 | reason as u64);
         world.record(Some(self.index), JournalEvent::Exited { reason });
         self.set_ready(false, String::new(), world);
         let backoff = world.options.deployment.restart_backoff.0;
-        // A pod that was told to stop is not restarted, even if it was killed in the end.
+        // A pod that received SIGTERM is not restarted, even if it was killed when its grace period ended.
         if reason != ExitReason::Stopped && !process.stop_received && backoff > Duration::ZERO {
             const MAX_BACKOFF: Duration = Duration::from_secs(300);
 
-            let backoff = backoff.saturating_mul(1 << self.crashes.min(16)).min(MAX_BACKOFF);
-            self.crashes += 1;
+            let backoff = backoff.saturating_mul(1 << self.crash_count.min(16)).min(MAX_BACKOFF);
+            self.crash_count += 1;
             world.schedule(world.now + backoff, self.index, 0, EventKind::Start);
         }
     }
@@ -70,12 +70,12 @@ impl Pod {
         let period = world.options.deployment.readiness_period.0;
         world.schedule(world.now + period, self.index, self.epoch, EventKind::Probe);
         let response = match &mut self.process {
-            Some(process) if !self.paused => process.ready(world),
+            Some(process) if !self.paused => process.handle_ready_request(world),
             _ => (0, "no answer".into()),
         };
         if response.0 == 200 {
             self.probe_failures = 0;
-            self.crashes = 0;
+            self.crash_count = 0;
             self.set_ready(true, response.1, world);
         } else {
             self.probe_failures += 1;
@@ -90,15 +90,15 @@ impl Pod {
             return;
         }
         world.record(Some(self.index), JournalEvent::Readiness { ready, body });
-        if !world.dns.publishes_not_ready() {
+        if !world.dns.publishes_not_ready_pods() {
             let ip = world.hosts[self.index as usize].ip;
-            self.publish_in_dns(ip, ready, world);
+            self.set_listed_in_dns(ip, ready, world);
         }
     }
 
-    fn publish_in_dns(&self, ip: u32, is_listed: bool, world: &mut World) {
+    fn set_listed_in_dns(&self, ip: u32, is_listed: bool, world: &mut World) {
         if !self.foreign {
-            world.dns.publish(world.now, ip, is_listed);
+            world.dns.set_listed(world.now, ip, is_listed);
         }
     }
 }

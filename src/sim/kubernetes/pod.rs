@@ -15,18 +15,22 @@ use crate::sim::{GoDuration, Target, World};
 
 #[derive(Debug, Clone)]
 pub struct Pod {
+    /// The pod's index in the simulation, which is also the index of its host.
     pub index: u32,
     /// The pod's name, which is also its instance ID in every ring.
     pub name: Arc<str>,
+    /// The index of the pod's group.
     pub group: u32,
     /// The pod's index in its group.
     pub ordinal: usize,
     pub zone: Arc<str>,
+    /// The index of `zone` in `World::zones`.
     pub zone_number: u16,
     /// Whether the pod is its zone's bridge for zone-aware routing.
     pub is_bridge: bool,
     /// Whether the pod belongs to another cluster.
     pub foreign: bool,
+    /// The Loki components that the pod runs (Loki's `-target` flag).
     pub target: Target,
     /// Counts the pod's processes: 0 before the first starts, then 1, 2 and so on.
     pub epoch: u32,
@@ -43,13 +47,15 @@ pub struct Pod {
     /// The records in the pod's write-ahead log.
     pub(crate) wal: Vec<(Instant, u32)>,
     /// Overrides the duration of the next WAL replay.
-    pub(crate) wal_replay: Option<GoDuration>,
-    pub(crate) next_init: InitOverride,
-    pub(crate) final_sleep: Option<GoDuration>,
+    pub(crate) wal_replay_override: Option<GoDuration>,
+    pub(crate) init_override: InitOverride,
+    pub(crate) final_sleep_override: Option<GoDuration>,
     pub(crate) bind: BindConfig,
     /// The events that arrived while the process was paused.
-    pub(crate) backlog: Vec<EventKind>,
-    pub(crate) crashes: u32,
+    pub(crate) events_while_paused: Vec<EventKind>,
+    /// The number of crashes since the pod was last ready, which determines the restart backoff.
+    pub(crate) crash_count: u32,
+    /// The number of consecutive failed readiness probes.
     pub(crate) probe_failures: u32,
 }
 
@@ -98,7 +104,7 @@ impl Pod {
 
     /// How long the next replay of the write-ahead log takes. Consumes the pod's override.
     pub(crate) fn take_wal_replay_time(&mut self, world: &World) -> Duration {
-        let duration = self.wal_replay.take().unwrap_or(world.options.ingester.wal_replay);
+        let duration = self.wal_replay_override.take().unwrap_or(world.options.ingester.wal_replay);
         if world.options.ingester.wal { duration.0 } else { Duration::ZERO }
     }
 
@@ -142,7 +148,7 @@ impl Pod {
         if bind.is_port_taken {
             return listen_error("address already in use");
         }
-        let foreign_ip = self.specific_bind_ip().filter(|ip| *ip != own_ip && ip >> 24 != 127);
-        foreign_ip.and_then(|_| listen_error("cannot assign requested address"))
+        let non_local_ip = self.specific_bind_ip().filter(|ip| *ip != own_ip && ip >> 24 != 127);
+        non_local_ip.and_then(|_| listen_error("cannot assign requested address"))
     }
 }

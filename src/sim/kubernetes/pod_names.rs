@@ -18,24 +18,24 @@ impl Simulation {
 
     /// Checks that a pod has this name, or gets it from a past or scheduled command.
     pub(crate) fn check_pod_name(&self, name: &str) -> Result<(), CommandError> {
-        let creates_name = |timed: &TimedCommand| match &timed.command {
+        let creates_name = |step: &TimedCommand| match &step.command {
             Command::Start { rename, .. } => rename.as_deref() == Some(name),
-            Command::Scale { group, count } => self.is_in_group(name, group, *count),
+            Command::Scale { group, count } => self.is_in_scaled_group(name, group, *count),
             _ => false,
         };
         if self.commands.iter().any(creates_name) { Ok(()) } else { self.find_pod(name).map(drop) }
     }
 
-    /// Whether a group of this size has a pod of this name.
-    fn is_in_group(&self, name: &str, group: &str, count: usize) -> bool {
-        let Ok(group) = self.find_group(group) else { return false };
-        let settings = &self.world.options.groups[group];
-        if settings.names.iter().take(count).any(|pod_name| pod_name == name) {
+    /// Whether the group `group_name` contains a pod called `name` once it is scaled to `pod_count` pods.
+    fn is_in_scaled_group(&self, name: &str, group_name: &str, pod_count: usize) -> bool {
+        let Ok(group_index) = self.find_group(group_name) else { return false };
+        let group = &self.world.options.groups[group_index];
+        if group.names.iter().take(pod_count).any(|pod_name| pod_name == name) {
             return true;
         }
-        let number = name.strip_prefix(&*settings.name).and_then(|rest| rest.strip_prefix('-'));
-        let ordinal = number.and_then(|number| number.parse::<usize>().ok()?.checked_sub(settings.first));
-        ordinal.is_some_and(|ordinal| ordinal < count && settings.pod_name(ordinal) == name)
+        let number = name.strip_prefix(&*group.name).and_then(|rest| rest.strip_prefix('-'));
+        let ordinal = number.and_then(|number| number.parse::<usize>().ok()?.checked_sub(group.first));
+        ordinal.is_some_and(|ordinal| ordinal < pod_count && group.pod_name(ordinal) == name)
     }
 
     pub(crate) fn find_group(&self, name: &str) -> Result<usize, CommandError> {
@@ -56,8 +56,8 @@ impl Simulation {
         if zones.contains(&name) || name.is_empty() {
             return Ok(());
         }
-        let zones = if zones.is_empty() { "none".into() } else { zones.join(", ") };
-        Err(CommandError::UnknownZone { name: name.into(), known: zones })
+        let zone_list = if zones.is_empty() { "none".into() } else { zones.join(", ") };
+        Err(CommandError::UnknownZone { name: name.into(), known: zone_list })
     }
 
     /// The ring with this name, if it is enabled.
@@ -70,8 +70,8 @@ impl Simulation {
     }
 
     /// Checks that `zone:NAME`, `group:NAME` or a pod name refers to pods that exist or will exist.
-    pub(crate) fn check_selector(&self, name: &str) -> Result<(), CommandError> {
-        match parse_selector(name) {
+    pub(crate) fn check_selector(&self, selector: &str) -> Result<(), CommandError> {
+        match parse_selector(selector) {
             PodSelector::Zone(zone) => self.check_zone(zone),
             PodSelector::Group(group) => self.find_group(group).map(drop),
             PodSelector::Pod(pod) => self.check_pod_name(pod),
@@ -79,8 +79,8 @@ impl Simulation {
     }
 
     /// The indices of the pods that `zone:NAME`, `group:NAME` or a pod name currently matches.
-    pub fn select_pods(&self, name: &str) -> Result<Vec<u32>, CommandError> {
-        match parse_selector(name) {
+    pub fn select_pods(&self, selector: &str) -> Result<Vec<u32>, CommandError> {
+        match parse_selector(selector) {
             PodSelector::Zone(zone) => {
                 self.check_zone(zone)?;
                 Ok(self.pods.iter().filter(|pod| *pod.zone == *zone).map(|pod| pod.index).collect())
@@ -97,14 +97,14 @@ enum PodSelector<'a> {
     Pod(&'a str),
 }
 
-fn parse_selector(name: &str) -> PodSelector<'_> {
-    let group = || name.strip_prefix("group:").map_or(PodSelector::Pod(name), PodSelector::Group);
-    name.strip_prefix("zone:").map_or_else(group, PodSelector::Zone)
+fn parse_selector(selector: &str) -> PodSelector<'_> {
+    let parse_group_or_pod = || selector.strip_prefix("group:").map_or(PodSelector::Pod(selector), PodSelector::Group);
+    selector.strip_prefix("zone:").map_or_else(parse_group_or_pod, PodSelector::Zone)
 }
 
-/// Whether a name selects a zone or a group, and so may match several pods.
-pub(crate) fn is_multi_pod_selector(name: &str) -> bool {
-    !matches!(parse_selector(name), PodSelector::Pod(_))
+/// Whether a selector names a zone or a group, and so may match several pods.
+pub(crate) fn is_multi_pod_selector(selector: &str) -> bool {
+    !matches!(parse_selector(selector), PodSelector::Pod(_))
 }
 
 #[cfg(test)]
@@ -124,21 +124,21 @@ mod tests {
 
     #[test]
     fn commands_can_name_pods_that_earlier_commands_create() {
-        let scale = r#"{"at": "10s", "do": {"scale": {"group": "loki", "count": 6}}}"#;
-        let kill = |name: &str| format!(r#"{{"at": "60s", "do": {{"kill": {{"pod": "{name}"}}}}}}"#);
-        assert_eq!(check_steps(&format!("{scale}, {}", kill("loki-4"))), Ok(()));
-        assert_eq!(check_steps(&format!("{scale}, {}", kill("loki-6"))), Ok(()));
-        let unknown =
+        let scale_step = r#"{"at": "10s", "do": {"scale": {"group": "loki", "count": 6}}}"#;
+        let kill_step = |name: &str| format!(r#"{{"at": "60s", "do": {{"kill": {{"pod": "{name}"}}}}}}"#);
+        assert_eq!(check_steps(&format!("{scale_step}, {}", kill_step("loki-4"))), Ok(()));
+        assert_eq!(check_steps(&format!("{scale_step}, {}", kill_step("loki-6"))), Ok(()));
+        let unknown_pod_error =
             |name: &str| Err(format!("1: there is no pod {name:?}; pods are loki-1, loki-2, loki-3"));
-        for invalid in ["loki-0", "loki-7", "loki-04", "loki-+4", "loki-", "other-4"] {
-            assert_eq!(check_steps(&format!("{scale}, {}", kill(invalid))), unknown(invalid));
+        for invalid_name in ["loki-0", "loki-7", "loki-04", "loki-+4", "loki-", "other-4"] {
+            assert_eq!(check_steps(&format!("{scale_step}, {}", kill_step(invalid_name))), unknown_pod_error(invalid_name));
         }
-        let without_scale = check_steps(&kill("loki-4"));
+        let without_scale = check_steps(&kill_step("loki-4"));
         assert_eq!(
             without_scale,
             Err("0: there is no pod \"loki-4\"; pods are loki-1, loki-2, loki-3".into())
         );
-        let renamed = r#"{"at": "10s", "do": {"start": {"pod": "loki-1", "rename": "loki-x"}}}"#;
-        assert_eq!(check_steps(&format!("{renamed}, {}", kill("loki-x"))), Ok(()));
+        let rename_step = r#"{"at": "10s", "do": {"start": {"pod": "loki-1", "rename": "loki-x"}}}"#;
+        assert_eq!(check_steps(&format!("{rename_step}, {}", kill_step("loki-x"))), Ok(()));
     }
 }

@@ -5,14 +5,15 @@
 use std::time::Duration;
 
 use crate::sim::Simulation;
-use crate::sim::events::event::{EventKind, WORLD};
-use crate::sim::simulation::{OperatorSet, RestartStage, Rollout};
+use crate::sim::events::event::{EventKind, WORLD_POD_INDEX};
+use crate::sim::simulation::{OperatorStatefulSet, RestartStage, Rollout};
 
 /// How often a rollout checks whether it can continue.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl Simulation {
-    pub(crate) fn begin_rollout(&mut self, group: usize) {
+    /// Starts a rolling update of one group, as Kubernetes does for a StatefulSet.
+    pub(crate) fn start_rolling_update(&mut self, group: usize) {
         let remaining = self.pods_to_restart(group);
         let is_empty = remaining.is_empty();
         self.start_rollout(if is_empty {
@@ -23,12 +24,12 @@ impl Simulation {
     }
 
     /// Starts a rollout of `groups` by the rollout operator.
-    pub(crate) fn begin_operator_rollout(&mut self, groups: &[usize], max_unavailable: Option<usize>) {
+    pub(crate) fn start_operator_rollout(&mut self, groups: &[usize], max_unavailable: Option<usize>) {
         let new_set = |group: &usize| {
             let pods = self.pods_to_restart(*group);
             // The Helm chart's default is 33 %, rounded up.
             let max_unavailable = max_unavailable.unwrap_or((pods.len() * 33).div_ceil(100)).max(1);
-            OperatorSet { remaining: pods.clone(), pods, stopping: Vec::new(), max_unavailable }
+            OperatorStatefulSet { remaining: pods.clone(), pods, stopping: Vec::new(), max_unavailable }
         };
         let sets = groups.iter().map(new_set).collect();
         self.start_rollout(Rollout::Operator(sets));
@@ -37,16 +38,16 @@ impl Simulation {
     fn start_rollout(&mut self, rollout: Rollout) {
         self.rollouts.push(rollout);
         let index = self.rollouts.len() as u32 - 1;
-        self.world.schedule(self.world.now, WORLD, 0, EventKind::Rollout(index));
+        self.world.schedule(self.world.now, WORLD_POD_INDEX, 0, EventKind::Rollout(index));
     }
 
     fn pods_to_restart(&self, group: usize) -> Vec<u32> {
         let group = &self.groups[group];
-        group.pods.iter().take(group.desired).copied().collect()
+        group.pods.iter().take(group.desired_count).copied().collect()
     }
 
     /// Whether a rollout is in progress.
-    pub fn is_rolling(&self) -> bool {
+    pub fn is_rollout_in_progress(&self) -> bool {
         self.rollouts.iter().any(|rollout| !matches!(rollout, Rollout::Finished))
     }
 
@@ -54,14 +55,14 @@ impl Simulation {
     pub(crate) fn advance_rollout(&mut self, index: usize) {
         let Some(rollout) = self.rollouts.get_mut(index) else { return };
         self.rollouts[index] = match std::mem::take(rollout) {
-            Rollout::RollingUpdate { remaining, stage } => self.advance_update(remaining, stage),
-            Rollout::Operator(sets) => self.advance_operator(sets),
+            Rollout::RollingUpdate { remaining, stage } => self.advance_rolling_update(remaining, stage),
+            Rollout::Operator(sets) => self.advance_operator_rollout(sets),
             Rollout::Finished => return,
         };
-        self.world.schedule(self.world.now + POLL_INTERVAL, WORLD, 0, EventKind::Rollout(index as u32));
+        self.world.schedule(self.world.now + POLL_INTERVAL, WORLD_POD_INDEX, 0, EventKind::Rollout(index as u32));
     }
 
-    fn advance_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
+    fn advance_rolling_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
         let current_pod = remaining.last().copied();
         remaining.retain(|pod| self.is_desired(*pod));
         let Some(pod) = remaining.last().copied() else { return Rollout::Finished };
@@ -84,7 +85,7 @@ impl Simulation {
         if remaining.is_empty() { Rollout::Finished } else { Rollout::RollingUpdate { remaining, stage } }
     }
 
-    fn advance_operator(&mut self, mut sets: Vec<OperatorSet>) -> Rollout {
+    fn advance_operator_rollout(&mut self, mut sets: Vec<OperatorStatefulSet>) -> Rollout {
         for set in &mut sets {
             set.pods.retain(|pod| self.is_desired(*pod));
             set.remaining.retain(|pod| self.is_desired(*pod));
@@ -95,29 +96,29 @@ impl Simulation {
             set.stopping = running;
             ended.into_iter().for_each(|pod| self.schedule_replacement(pod));
         }
-        let is_unavailable = |set: &OperatorSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
+        let is_unavailable = |set: &OperatorStatefulSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
         let count_unavailable =
-            |set: &OperatorSet| set.pods.iter().filter(|pod| is_unavailable(set, **pod)).count();
-        let unavailable: Vec<_> = sets.iter().map(count_unavailable).collect();
-        let mut unready = (0..sets.len()).filter(|set| unavailable[*set] > 0);
-        let next = match (unready.next(), unready.next()) {
+            |set: &OperatorStatefulSet| set.pods.iter().filter(|pod| is_unavailable(set, **pod)).count();
+        let unavailable_counts: Vec<_> = sets.iter().map(count_unavailable).collect();
+        let mut unready_sets = (0..sets.len()).filter(|index| unavailable_counts[*index] > 0);
+        let next_set_index = match (unready_sets.next(), unready_sets.next()) {
             // The operator first finishes the StatefulSet that has unready pods, and waits if several have some.
             (Some(only_unready), None) => only_unready,
             (Some(_), Some(_)) => return Rollout::Operator(sets),
             (None, _) => match sets.iter().position(|set| !set.remaining.is_empty()) {
-                Some(next) => next,
+                Some(index) => index,
                 None => return Rollout::Finished,
             },
         };
-        let set = &mut sets[next];
-        let budget = set.max_unavailable.saturating_sub(unavailable[next]).min(set.remaining.len());
-        let deleted: Vec<_> = set.remaining.drain(..budget).collect();
-        set.stopping.extend(&deleted);
-        deleted.into_iter().for_each(|pod| self.terminate(pod));
+        let set = &mut sets[next_set_index];
+        let delete_count = set.max_unavailable.saturating_sub(unavailable_counts[next_set_index]).min(set.remaining.len());
+        let deleted_pods: Vec<_> = set.remaining.drain(..delete_count).collect();
+        set.stopping.extend(&deleted_pods);
+        deleted_pods.into_iter().for_each(|pod| self.terminate(pod));
         Rollout::Operator(sets)
     }
 
-    /// Whether a pod still belongs to its group, which may be scaled down during the rollout.
+    /// Whether a pod still belongs to its group. A group may be scaled down during a rollout.
     fn is_desired(&self, pod: u32) -> bool {
         !self.is_scaled_down(&self.pods[pod as usize])
     }

@@ -14,7 +14,8 @@ pub struct Dns {
     is_down: bool,
     /// The additions and removals of addresses, each with the time when it takes effect.
     changes: Vec<RecordChange>,
-    cached: Option<(Instant, Vec<u32>)>,
+    /// The cached answer: the time of the lookup, and the addresses.
+    cached_answer: Option<(Instant, Vec<u32>)>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -34,7 +35,7 @@ pub enum DnsAnswer {
     Timeout,
 }
 
-/// `host:port`, where either may be missing.
+/// A parsed `host:port` address, in which the port is optional.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct HostPort<'a> {
     /// A host name or an IP address.
@@ -60,11 +61,11 @@ impl<'a> HostPort<'a> {
 impl Dns {
     /// A name server without any addresses.
     pub fn new(options: &DnsOptions) -> Self {
-        Self { options: options.clone(), is_down: false, changes: Vec::new(), cached: None }
+        Self { options: options.clone(), is_down: false, changes: Vec::new(), cached_answer: None }
     }
 
     /// Whether pods are listed before they are ready.
-    pub fn publishes_not_ready(&self) -> bool {
+    pub fn publishes_not_ready_pods(&self) -> bool {
         self.options.publish_not_ready_addresses
     }
 
@@ -74,7 +75,7 @@ impl Dns {
     }
 
     /// The server's address as it appears in error messages.
-    pub fn server(&self) -> &str {
+    pub fn server_address(&self) -> &str {
         &self.options.server
     }
 
@@ -82,12 +83,12 @@ impl Dns {
         self.is_down
     }
 
-    pub fn set_down(&mut self, down: bool) {
-        self.is_down = down;
+    pub fn set_down(&mut self, is_down: bool) {
+        self.is_down = is_down;
     }
 
     /// Adds an address to the service or removes it. Lookups reflect the change after `update_delay`.
-    pub fn publish(&mut self, now: Instant, ip: u32, is_listed: bool) {
+    pub fn set_listed(&mut self, now: Instant, ip: u32, is_listed: bool) {
         let effective_at = now + self.options.update_delay.0;
         self.changes.push(RecordChange { effective_at, ip, is_listed });
     }
@@ -107,11 +108,11 @@ impl Dns {
         let is_fresh = |cached_at: Instant| {
             self.options.cache.0 > Duration::ZERO && now.since(cached_at) < self.options.cache.0
         };
-        let addresses = match &self.cached {
+        let addresses = match &self.cached_answer {
             Some((cached_at, addresses)) if is_fresh(*cached_at) => addresses.clone(),
             _ => {
                 let addresses = self.listed_addresses(now);
-                self.cached = Some((now, addresses.clone()));
+                self.cached_answer = Some((now, addresses.clone()));
                 addresses
             }
         };
@@ -153,11 +154,11 @@ mod tests {
     fn addresses_appear_and_disappear_after_the_update_delay() {
         let mut dns = Dns::new(&DnsOptions { update_delay: GoDuration::secs(1), ..DnsOptions::default() });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);
-        dns.publish(at(0), 1, true);
+        dns.set_listed(at(0), 1, true);
         assert_eq!(dns.resolve(at(0), "gossip-ring"), DnsAnswer::NoSuchHost);
         assert_eq!(dns.resolve(at(1), "gossip-ring.loki.svc"), DnsAnswer::Addresses(vec![1]));
-        dns.publish(at(2), 2, true);
-        dns.publish(at(2), 1, false);
+        dns.set_listed(at(2), 2, true);
+        dns.set_listed(at(2), 1, false);
         assert_eq!(dns.resolve(at(2), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
         assert_eq!(dns.resolve(at(3), "gossip-ring"), DnsAnswer::Addresses(vec![2]));
         assert_eq!(dns.resolve(at(3), "gossip-ringer"), DnsAnswer::NoSuchHost);
@@ -173,9 +174,9 @@ mod tests {
             ..DnsOptions::default()
         });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);
-        dns.publish(at(0), 1, true);
+        dns.set_listed(at(0), 1, true);
         assert_eq!(dns.resolve(at(1), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
-        dns.publish(at(2), 2, true);
+        dns.set_listed(at(2), 2, true);
         assert_eq!(dns.resolve(at(30), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
         assert_eq!(dns.resolve(at(31), "gossip-ring"), DnsAnswer::Addresses(vec![1, 2]));
     }

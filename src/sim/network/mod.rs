@@ -21,16 +21,18 @@ use crate::base::time::saturating_nanos;
 #[derive(Debug, Clone)]
 pub struct Network {
     options: NetworkOptions,
-    latency: Latency,
+    latency: LatencyRange,
     seed: u64,
-    /// How many random draws each host has made, so that a draw depends only on its sender's history.
-    draw_counts: Vec<u64>,
+    /// How many connections each host has opened. The count seeds a connection's random numbers, so they
+    /// depend only on the sender's history.
+    connection_counts: Vec<u64>,
     host_zones: Vec<u16>,
     host_partitions: Vec<u16>,
     is_partitioned: bool,
     /// One-way link faults, by source host and then by destination host.
     link_faults: LiteMap<u32, LiteMap<u32, LinkFaults>>,
-    blocked_ports: LiteMap<u32, ()>,
+    /// The hosts whose memberlist port is blocked.
+    blocked_hosts: LiteMap<u32, ()>,
     loss: Ratio,
 }
 
@@ -63,9 +65,9 @@ pub enum DialResult {
 /// The durations of [`DialResult::Open`], in nanoseconds.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DialTiming {
-    pub(super) connected: u64,
-    pub(super) delivered: u64,
-    pub(super) duplicate: Option<u64>,
+    pub(super) connected_after: u64,
+    pub(super) delivered_after: u64,
+    pub(super) duplicate_after: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -77,14 +79,15 @@ pub(super) enum DialFailure {
 
 /// The one-way latency, in nanoseconds.
 #[derive(Debug, Clone, Copy)]
-struct Latency {
+struct LatencyRange {
     min: u64,
     /// The number of possible values, starting at `min`.
     range_size: u64,
+    /// The extra latency between hosts in different zones.
     between_zones: u64,
 }
 
-impl Latency {
+impl LatencyRange {
     fn from_options(options: &NetworkOptions) -> Self {
         let (min, max) = (saturating_nanos(options.latency_min.0), saturating_nanos(options.latency_max.0));
         let between_zones = saturating_nanos(options.latency_between_zones.0);
@@ -101,65 +104,65 @@ impl Network {
     pub fn new(options: &NetworkOptions, seed: u64) -> Self {
         Self {
             options: options.clone(),
-            latency: Latency::from_options(options),
+            latency: LatencyRange::from_options(options),
             seed,
-            draw_counts: Vec::new(),
+            connection_counts: Vec::new(),
             host_zones: Vec::new(),
             host_partitions: Vec::new(),
             is_partitioned: false,
             link_faults: LiteMap::new_vec(),
-            blocked_ports: LiteMap::new_vec(),
+            blocked_hosts: LiteMap::new_vec(),
             loss: options.loss(),
         }
     }
 
-    /// Adds the next host.
+    /// Adds a host in `zone`. The host gets the next free index.
     pub fn add_host(&mut self, zone: u16) {
-        self.draw_counts.push(0);
+        self.connection_counts.push(0);
         self.host_zones.push(zone);
         self.host_partitions.push(0);
     }
 
-    /// Opens a connection from one host to another and sends data. All random numbers are drawn first, so
-    /// that cutting a link does not change later draws.
+    /// Opens a connection from one host to another and sends data. Random numbers are drawn before faults are
+    /// applied, so that cutting a link does not change those of later connections.
     pub fn dial(&mut self, from: u32, to: u32, is_memberlist_port: bool, timeout: Duration) -> DialResult {
         self.dial_nanos(from, to, is_memberlist_port, saturating_nanos(timeout)).map_or(
             DialResult::Silence,
             |timing| DialResult::Open {
-                connected: Duration::from_nanos(timing.connected),
-                delivered: Duration::from_nanos(timing.delivered),
-                doubled: timing.duplicate.map(Duration::from_nanos),
+                connected: Duration::from_nanos(timing.connected_after),
+                delivered: Duration::from_nanos(timing.delivered_after),
+                doubled: timing.duplicate_after.map(Duration::from_nanos),
             },
         )
     }
 
-    /// Like `dial`, but with times in nanoseconds, because it runs for every packet. Returns `None` if there
-    /// is no response.
+    /// Like `dial`, but with times in integer nanoseconds, which is faster for a function that runs for every
+    /// packet. Returns `None` if there is no response.
     #[inline]
     pub(super) fn dial_nanos(
         &mut self,
         from: u32,
         to: u32,
         is_memberlist_port: bool,
-        timeout: u64,
+        timeout_nanos: u64,
     ) -> Option<DialTiming> {
-        let draw_count = &mut self.draw_counts.as_mut_slice()[from as usize];
-        let random_source = ConnectionRandom { seed: self.seed, from, to, serial: *draw_count };
-        *draw_count += 1;
+        let connection_count = &mut self.connection_counts.as_mut_slice()[from as usize];
+        let random_source = ConnectionRandom { seed: self.seed, from, to, connection_number: *connection_count };
+        *connection_count += 1;
         let zones = self.host_zones.as_slice();
-        let Latency { min, range_size, between_zones } = self.latency;
+        let LatencyRange { min, range_size, between_zones } = self.latency;
         let base_latency = min + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
-        let one_way = |random: u64| {
+        let sample_latency = |random: u64| {
             base_latency + random * (range_size >> 32) + ((random * (range_size & 0xffff_ffff)) >> 32)
         };
-        let bits = random_source.bits(0);
-        let connected = one_way(bits & 0xffff_ffff) + one_way(bits >> 32);
-        let delivered = connected + one_way(random_source.bits(1) & 0xffff_ffff);
-        let mut timing = DialTiming { connected, delivered, duplicate: None };
+        let bits = random_source.random_u64(0);
+        let connected_after = sample_latency(bits & 0xffff_ffff) + sample_latency(bits >> 32);
+        let delivered_after = connected_after + sample_latency(random_source.random_u64(1) & 0xffff_ffff);
+        let mut timing = DialTiming { connected_after, delivered_after, duplicate_after: None };
         if self.has_faults() || self.loss.millionths() > 0 || self.options.duplication > 0 {
             timing = self.apply_faults(timing, random_source, is_memberlist_port)?;
         }
-        (timing.connected <= timeout).then_some(timing)
+        (timing.connected_after <= timeout_nanos).then_some(timing)
     }
 
     /// Applies cuts, delays, loss and duplication to a connection's timing.
@@ -173,48 +176,48 @@ impl Network {
         if self.is_unreachable(random_source.from, random_source.to, is_memberlist_port) {
             return None;
         }
-        let (link, link_back) = (
-            self.link(random_source.from, random_source.to),
-            self.link(random_source.to, random_source.from),
+        let (forward_faults, reverse_faults) = (
+            self.faults_of_link(random_source.from, random_source.to),
+            self.faults_of_link(random_source.to, random_source.from),
         );
-        let delay = |link: LinkFaults| link.delay.map_or(0, saturating_nanos);
-        let mut connected = timing.connected + delay(link) + delay(link_back);
-        let mut sending = timing.delivered - timing.connected + delay(link);
-        let mut duplicate = None;
-        let (loss, loss_back) = (self.effective_loss(link), self.effective_loss(link_back));
-        if loss.max(loss_back) > Ratio::ZERO || self.options.duplication > 0 {
-            let mut prng = Prng::stream(random_source.bits(2), "loss", 0);
-            connected +=
-                saturating_nanos(retransmit_delay(&mut prng, CONNECT_RETRY_DELAY, &[loss, loss_back]));
-            sending += saturating_nanos(retransmit_delay(&mut prng, SEND_RETRY_DELAY, &[loss]));
+        let delay_of = |faults: LinkFaults| faults.delay.map_or(0, saturating_nanos);
+        let mut connected_after = timing.connected_after + delay_of(forward_faults) + delay_of(reverse_faults);
+        let mut send_time = timing.delivered_after - timing.connected_after + delay_of(forward_faults);
+        let mut duplicate_after = None;
+        let (forward_loss, reverse_loss) = (self.effective_loss(forward_faults), self.effective_loss(reverse_faults));
+        if forward_loss.max(reverse_loss) > Ratio::ZERO || self.options.duplication > 0 {
+            let mut prng = Prng::stream(random_source.random_u64(2), "loss", 0);
+            connected_after +=
+                saturating_nanos(retransmit_delay(&mut prng, CONNECT_RETRY_DELAY, &[forward_loss, reverse_loss]));
+            send_time += saturating_nanos(retransmit_delay(&mut prng, SEND_RETRY_DELAY, &[forward_loss]));
             if prng.chance(self.options.duplication()) {
-                duplicate = Some(connected + sending + sending);
+                duplicate_after = Some(connected_after + send_time + send_time);
             }
         }
-        Some(DialTiming { connected, delivered: connected + sending, duplicate })
+        Some(DialTiming { connected_after, delivered_after: connected_after + send_time, duplicate_after })
     }
 
     /// The one-way latency over an open connection, or `None` if nothing gets through.
     pub fn one_way_latency(&mut self, from: u32, to: u32) -> Option<Duration> {
         self.dial_nanos(from, to, false, u64::MAX)
-            .map(|timing| Duration::from_nanos(timing.delivered - timing.connected))
+            .map(|timing| Duration::from_nanos(timing.delivered_after - timing.connected_after))
     }
 
     /// The one-way loss of a link: its own or the whole network's, whichever is higher.
-    fn effective_loss(&self, link: LinkFaults) -> Ratio {
-        link.loss.map_or(self.loss, |loss| self.loss.max(loss))
+    fn effective_loss(&self, faults: LinkFaults) -> Ratio {
+        faults.loss.map_or(self.loss, |loss| self.loss.max(loss))
     }
 
-    fn link(&self, from: u32, to: u32) -> LinkFaults {
+    fn faults_of_link(&self, from: u32, to: u32) -> LinkFaults {
         self.link_faults.get(&from).and_then(|links| links.get(&to)).copied().unwrap_or_default()
     }
 
-    fn set_link(&mut self, from: u32, to: u32, link: LinkFaults) {
+    fn set_link_faults(&mut self, from: u32, to: u32, faults: LinkFaults) {
         let links = self.link_faults.entry(from).or_insert_with(LiteMap::new_vec);
-        if link == LinkFaults::default() {
+        if faults == LinkFaults::default() {
             links.remove(&to)
         } else {
-            links.insert(to, link)
+            links.insert(to, faults)
         };
         if links.is_empty() {
             self.link_faults.remove(&from);
@@ -222,25 +225,25 @@ impl Network {
     }
 
     fn faulty_links(&self) -> impl Iterator<Item = (u32, u32, &LinkFaults)> {
-        self.link_faults.iter().flat_map(|(from, links)| links.iter().map(|(to, link)| (*from, *to, link)))
+        self.link_faults.iter().flat_map(|(from, links)| links.iter().map(|(to, faults)| (*from, *to, faults)))
     }
 
     #[inline(always)]
     fn has_faults(&self) -> bool {
-        self.is_partitioned || !self.link_faults.is_empty() || !self.blocked_ports.is_empty()
+        self.is_partitioned || !self.link_faults.is_empty() || !self.blocked_hosts.is_empty()
     }
 
     /// Whether no connection from one host to the other is possible.
     fn is_unreachable(&self, from: u32, to: u32, is_memberlist_port: bool) -> bool {
         // A connection needs both directions, because the reply has to come back.
-        !self.reaches(from, to)
-            || !self.reaches(to, from)
-            || is_memberlist_port && from != to && self.blocked_ports.contains_key(&to)
+        !self.can_reach(from, to)
+            || !self.can_reach(to, from)
+            || is_memberlist_port && from != to && self.blocked_hosts.contains_key(&to)
     }
 
     /// Whether segments from one host reach the other.
-    pub fn reaches(&self, from: u32, to: u32) -> bool {
-        self.in_same_partition(from, to) && !self.link(from, to).is_cut
+    pub fn can_reach(&self, from: u32, to: u32) -> bool {
+        self.in_same_partition(from, to) && !self.faults_of_link(from, to).is_cut
     }
 
     /// Whether two hosts are in the same network partition. A host that does not exist is in no partition.
@@ -257,38 +260,38 @@ impl Network {
 
     /// Drops all traffic in one direction.
     pub fn cut(&mut self, from: u32, to: u32) {
-        self.set_link(from, to, LinkFaults { is_cut: true, ..self.link(from, to) });
+        self.set_link_faults(from, to, LinkFaults { is_cut: true, ..self.faults_of_link(from, to) });
     }
 
     /// Delays all traffic in one direction.
     pub fn set_link_delay(&mut self, from: u32, to: u32, delay: Duration) {
-        self.set_link(from, to, LinkFaults { delay: Some(delay), ..self.link(from, to) });
+        self.set_link_faults(from, to, LinkFaults { delay: Some(delay), ..self.faults_of_link(from, to) });
     }
 
     /// Sets the loss in one direction. Zero falls back to the whole network's loss.
     pub fn set_link_loss(&mut self, from: u32, to: u32, loss: Ratio) {
         let loss = (loss > Ratio::ZERO).then_some(loss);
-        self.set_link(from, to, LinkFaults { loss, ..self.link(from, to) });
+        self.set_link_faults(from, to, LinkFaults { loss, ..self.faults_of_link(from, to) });
     }
 
     /// Removes the cut, delay and loss in one direction. Partitions stay.
     pub fn heal_link(&mut self, from: u32, to: u32) {
-        self.set_link(from, to, LinkFaults::default());
+        self.set_link_faults(from, to, LinkFaults::default());
     }
 
     /// Blocks or opens a host's memberlist port.
-    pub fn block_port(&mut self, host: u32, blocked: bool) {
-        if blocked {
-            self.blocked_ports.insert(host, ());
+    pub fn set_port_blocked(&mut self, host: u32, is_blocked: bool) {
+        if is_blocked {
+            self.blocked_hosts.insert(host, ());
         } else {
-            self.blocked_ports.remove(&host);
+            self.blocked_hosts.remove(&host);
         }
     }
 
     /// Changes latency and duplication. Use [`Self::set_loss`] to change the loss.
     pub fn set_options(&mut self, options: &NetworkOptions) {
         self.options = options.clone();
-        self.latency = Latency::from_options(options);
+        self.latency = LatencyRange::from_options(options);
     }
 
     /// Sets the share of lost segments.
@@ -300,7 +303,7 @@ impl Network {
     /// configured value.
     pub fn heal(&mut self) {
         self.link_faults.clear();
-        self.blocked_ports.clear();
+        self.blocked_hosts.clear();
         self.host_partitions.fill(0);
         self.is_partitioned = false;
         self.loss = self.options.loss();
@@ -322,22 +325,22 @@ impl Network {
 
     /// The one-way cuts, as `(from, to)`.
     pub fn cuts(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.faulty_links().filter_map(|(from, to, link)| link.is_cut.then_some((from, to)))
+        self.faulty_links().filter_map(|(from, to, faults)| faults.is_cut.then_some((from, to)))
     }
 
     /// The one-way delays, as `(from, to, delay)`.
     pub fn link_delays(&self) -> impl Iterator<Item = (u32, u32, Duration)> {
-        self.faulty_links().filter_map(|(from, to, link)| Some((from, to, link.delay?)))
+        self.faulty_links().filter_map(|(from, to, faults)| Some((from, to, faults.delay?)))
     }
 
     /// The one-way losses, as `(from, to, loss)`.
     pub fn link_losses(&self) -> impl Iterator<Item = (u32, u32, Ratio)> {
-        self.faulty_links().filter_map(|(from, to, link)| Some((from, to, link.loss?)))
+        self.faulty_links().filter_map(|(from, to, faults)| Some((from, to, faults.loss?)))
     }
 
     /// The indices of the hosts whose memberlist port is blocked.
-    pub fn blocked_ports(&self) -> impl Iterator<Item = u32> {
-        self.blocked_ports.keys().copied()
+    pub fn hosts_with_blocked_port(&self) -> impl Iterator<Item = u32> {
+        self.blocked_hosts.keys().copied()
     }
 }
 
@@ -364,16 +367,17 @@ struct ConnectionRandom {
     seed: u64,
     from: u32,
     to: u32,
-    serial: u64,
+    /// The number of connections that the source opened before this one.
+    connection_number: u64,
 }
 
 impl ConnectionRandom {
     #[inline(always)]
-    fn bits(self, index: u64) -> u64 {
-        // SplitMix64's finalizer, applied to the draw's identity.
+    fn random_u64(self, index: u64) -> u64 {
+        // SplitMix64's finalizer, applied to a mix of the connection's fields and `index`.
         let mut z = self.seed
             ^ (u64::from(self.from) << 32 | u64::from(self.to)).wrapping_mul(0x9e37_79b9_7f4a_7c15)
-            ^ (self.serial << 2 | index).wrapping_mul(0xd1b5_4a32_d192_ed03);
+            ^ (self.connection_number << 2 | index).wrapping_mul(0xd1b5_4a32_d192_ed03);
         z = (z ^ z >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         z = (z ^ z >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
         z ^ z >> 31
@@ -385,20 +389,20 @@ mod tests {
     use super::*;
     use crate::sim::GoDuration;
 
-    fn network(hosts: usize) -> Network {
+    fn new_network(host_count: usize) -> Network {
         let options = NetworkOptions {
             latency_min: GoDuration::millis(1),
             latency_max: GoDuration::millis(3),
             ..NetworkOptions::default()
         };
         let mut network = Network::new(&options, 7);
-        (0..hosts).for_each(|_| network.add_host(0));
+        (0..host_count).for_each(|_| network.add_host(0));
         network
     }
 
     #[test]
     fn connecting_takes_a_round_trip_and_data_one_more_hop() {
-        let mut network = network(2);
+        let mut network = new_network(2);
         for _ in 0..100 {
             let DialResult::Open { connected, delivered, doubled: duplicate } =
                 network.dial(0, 1, true, CONNECT_RETRY_DELAY)
@@ -412,30 +416,30 @@ mod tests {
     }
 
     #[test]
-    fn cutting_a_link_does_not_change_other_draws() {
-        let (mut intact, mut cut) = (network(3), network(3));
-        cut.cut(0, 1);
+    fn cutting_a_link_does_not_change_the_latency_of_other_links() {
+        let (mut intact_network, mut cut_network) = (new_network(3), new_network(3));
+        cut_network.cut(0, 1);
         for _ in 0..10 {
-            assert_eq!(cut.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Silence);
-            intact.dial(0, 1, true, CONNECT_RETRY_DELAY);
+            assert_eq!(cut_network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Silence);
+            intact_network.dial(0, 1, true, CONNECT_RETRY_DELAY);
             assert_eq!(
-                intact.dial(0, 2, true, CONNECT_RETRY_DELAY),
-                cut.dial(0, 2, true, CONNECT_RETRY_DELAY)
+                intact_network.dial(0, 2, true, CONNECT_RETRY_DELAY),
+                cut_network.dial(0, 2, true, CONNECT_RETRY_DELAY)
             );
             assert_eq!(
-                intact.dial(2, 0, true, CONNECT_RETRY_DELAY),
-                cut.dial(2, 0, true, CONNECT_RETRY_DELAY)
+                intact_network.dial(2, 0, true, CONNECT_RETRY_DELAY),
+                cut_network.dial(2, 0, true, CONNECT_RETRY_DELAY)
             );
         }
     }
 
     #[test]
     fn loss_causes_timeouts_until_healed() {
-        let mut network = network(2);
+        let mut network = new_network(2);
         network.set_loss(Ratio::from_millionths(300_000));
         let dials: Vec<_> = (0..1000).map(|_| network.dial(0, 1, true, Duration::from_secs(2))).collect();
-        let timeouts = dials.iter().filter(|dial| **dial == DialResult::Silence).count();
-        assert!((150..400).contains(&timeouts), "{timeouts}");
+        let timeout_count = dials.iter().filter(|dial| **dial == DialResult::Silence).count();
+        assert!((150..400).contains(&timeout_count), "{timeout_count}");
         network.heal();
         assert!(network.is_healthy());
         assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
@@ -443,19 +447,19 @@ mod tests {
 
     #[test]
     fn a_blocked_port_is_reachable_only_from_its_own_host() {
-        let mut network = network(2);
-        network.block_port(1, true);
+        let mut network = new_network(2);
+        network.set_port_blocked(1, true);
         assert_eq!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Silence);
         assert!(matches!(network.dial(1, 0, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
         assert!(matches!(network.dial(1, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
         assert!(matches!(network.dial(0, 1, false, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
-        network.block_port(1, false);
+        network.set_port_blocked(1, false);
         assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
     }
 
     #[test]
     fn a_lossy_link_affects_both_directions_and_no_other_link() {
-        let (mut intact, mut lossy) = (network(3), network(3));
+        let (mut intact, mut lossy) = (new_network(3), new_network(3));
         lossy.set_link_loss(0, 1, Ratio::from_millionths(500_000));
         let count_timeouts = |network: &mut Network, from, to| {
             (0..200)

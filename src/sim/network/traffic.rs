@@ -6,9 +6,9 @@ use crate::dskit::memberlist::{ProbeMessage, PushPull};
 /// Counts every message sent since the start, by kind, whether or not it arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
-    sent: [TrafficTotals; MessageKind::ALL.len()],
+    totals_by_kind: [TrafficTotals; MessageKind::ALL.len()],
     /// The total over all kinds.
-    messages: u64,
+    message_count: u64,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -34,33 +34,33 @@ pub enum MessageKind {
 }
 
 impl Traffic {
-    pub fn by_kind(&self, kind: MessageKind) -> TrafficTotals {
-        self.sent[kind as usize]
+    pub fn totals_for(&self, kind: MessageKind) -> TrafficTotals {
+        self.totals_by_kind[kind as usize]
     }
 
     /// The total of all kinds.
     pub fn total(&self) -> TrafficTotals {
-        self.sent.iter().fold(TrafficTotals::default(), |sum, sent| TrafficTotals {
-            messages: sum.messages + sent.messages,
-            bytes: sum.bytes + sent.bytes,
+        self.totals_by_kind.iter().fold(TrafficTotals::default(), |sum, totals| TrafficTotals {
+            messages: sum.messages + totals.messages,
+            bytes: sum.bytes + totals.bytes,
         })
     }
 
     /// Counts a message, and returns its zero-based ID.
     #[inline]
     pub(crate) fn record(&mut self, kind: MessageKind, bytes: u32) -> u64 {
-        let id = self.messages;
-        self.messages += 1;
-        let sent = &mut self.sent[kind as usize];
-        sent.messages += 1;
-        sent.bytes += u64::from(bytes);
+        let id = self.message_count;
+        self.message_count += 1;
+        let totals = &mut self.totals_by_kind[kind as usize];
+        totals.messages += 1;
+        totals.bytes += u64::from(bytes);
         id
     }
 
     /// How many messages have been sent, which is also the ID of the next one.
     #[inline]
     pub fn message_count(&self) -> u64 {
-        self.messages
+        self.message_count
     }
 }
 
@@ -92,8 +92,9 @@ impl MessageKind {
 }
 
 /// The approximate wire size of the request or the reply of a full state exchange.
-pub(crate) fn exchange_bytes(state: &PushPull<std::sync::Arc<[std::sync::Arc<KvMessage>]>>) -> u32 {
-    /// A MessagePack map of seven fields, with a typical Loki node name and an IPv4 address.
+pub(crate) fn push_pull_bytes(state: &PushPull<std::sync::Arc<[std::sync::Arc<KvMessage>]>>) -> u32 {
+    /// The size of one member's state: a MessagePack map of seven fields, with a typical Loki node name and
+    /// an IPv4 address.
     const MEMBER_BYTES: usize = 82;
 
     let values = state.user_state.iter().flat_map(|values| values.iter());
@@ -106,11 +107,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_shared_and_totals_are_per_kind() {
+    fn message_ids_are_sequential_across_kinds_and_totals_are_per_kind() {
         let mut traffic = Traffic::default();
         let kinds = [MessageKind::Ping, MessageKind::Gossip, MessageKind::Ping];
         assert_eq!(kinds.map(|kind| traffic.record(kind, 10)), [0, 1, 2]);
-        assert_eq!(traffic.by_kind(MessageKind::Ping), TrafficTotals { messages: 2, bytes: 20 });
+        assert_eq!(traffic.totals_for(MessageKind::Ping), TrafficTotals { messages: 2, bytes: 20 });
         assert_eq!(traffic.total(), TrafficTotals { messages: 3, bytes: 30 });
     }
 }

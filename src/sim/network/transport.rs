@@ -12,9 +12,10 @@ use crate::dskit::memberlist::{Address, NodeName};
 /// few writers. If none is free in time, the packet is dropped without memberlist being told.
 #[derive(Debug, Clone)]
 pub struct WriterPool {
+    /// For each writer, the time at which it becomes free.
     free_at: Vec<Instant>,
-    /// How long a packet waits for a free writer, in nanoseconds.
-    acquire_timeout: u64,
+    /// How long a packet waits for a free writer.
+    acquire_timeout_nanos: u64,
     /// Counters for the process's metrics.
     pub counters: TransportCounters,
 }
@@ -37,28 +38,29 @@ pub struct TransportCounters {
     pub incoming_streams: u64,
 }
 
-/// The streams that a process has opened and that are still pending.
+/// The push/pull exchanges that a process has started and that are still pending. Each has its own TCP
+/// stream.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OpenExchanges {
-    pub(crate) open: Vec<Exchange>,
+    pub(crate) open: Vec<PendingExchange>,
     pub(crate) next_id: u32,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Exchange {
+pub(crate) struct PendingExchange {
     pub(crate) id: u32,
     pub(crate) to: Address,
     /// The peer's name, which is unknown during a join.
-    pub(crate) name: Option<NodeName>,
+    pub(crate) peer_name: Option<NodeName>,
 }
 
 impl WriterPool {
-    /// Creates `count` idle writers. A packet waits at most `acquire_timeout` for one.
-    pub fn new(count: usize, acquire_timeout: Duration) -> Self {
-        let acquire_timeout = saturating_nanos(acquire_timeout);
+    /// Creates `writer_count` idle writers. A packet waits at most `acquire_timeout` for one.
+    pub fn new(writer_count: usize, acquire_timeout: Duration) -> Self {
+        let acquire_timeout_nanos = saturating_nanos(acquire_timeout);
         Self {
-            free_at: vec![Instant::START; count.max(1)],
-            acquire_timeout,
+            free_at: vec![Instant::START; writer_count.max(1)],
+            acquire_timeout_nanos,
             counters: TransportCounters::default(),
         }
     }
@@ -67,25 +69,26 @@ impl WriterPool {
     /// `None` means that the packet is dropped.
     #[inline]
     pub fn acquire(&mut self, now: Instant) -> Option<(usize, Instant)> {
-        let (writer, free_at) = self.first_free();
-        if free_at > now.add_nanos(self.acquire_timeout) {
+        let (writer, free_at) = self.earliest_free_writer();
+        if free_at > now.add_nanos(self.acquire_timeout_nanos) {
             self.counters.packets_dropped += 1;
             return None;
         }
         Some((writer, free_at.max(now)))
     }
 
+    /// The writer that becomes free first, and the time at which it does.
     #[inline(always)]
-    fn first_free(&self) -> (usize, Instant) {
+    fn earliest_free_writer(&self) -> (usize, Instant) {
         let free_times = self.free_at.as_slice();
-        let (mut earliest, mut earliest_at, mut writer) = (0, u64::MAX, 0);
+        let (mut earliest_writer, mut earliest_at, mut writer) = (0, u64::MAX, 0);
         while writer < free_times.len() {
             let free_at = free_times[writer].nanos();
-            (earliest, earliest_at) =
-                (if free_at < earliest_at { writer } else { earliest }, earliest_at.min(free_at));
+            (earliest_writer, earliest_at) =
+                (if free_at < earliest_at { writer } else { earliest_writer }, earliest_at.min(free_at));
             writer += 1;
         }
-        (earliest, Instant::from_nanos(earliest_at))
+        (earliest_writer, Instant::from_nanos(earliest_at))
     }
 
     /// Marks a writer as busy until `until`.
@@ -97,8 +100,8 @@ impl WriterPool {
     /// Reads the pool's memory so that it is in the CPU cache for an upcoming event; see
     /// [`crate::sim::events::prefetch`].
     #[inline(always)]
-    pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
-        match (depth, self.free_at.as_slice()) {
+    pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
+        match (pointer_depth, self.free_at.as_slice()) {
             (0, free_times) => {
                 free_times.len()
                     ^ (self.counters.packets_sent ^ self.counters.packets_received_bytes) as usize
@@ -108,9 +111,10 @@ impl WriterPool {
         }
     }
 
-    /// When a sender stops waiting for a writer, either because one is free or because it times out.
+    /// The time at which a sender stops waiting for a writer, either because one becomes free or because the
+    /// wait times out.
     pub fn blocked_until(&self, now: Instant) -> Instant {
-        self.first_free().1.min(now.add_nanos(self.acquire_timeout)).max(now)
+        self.earliest_free_writer().1.min(now.add_nanos(self.acquire_timeout_nanos)).max(now)
     }
 }
 

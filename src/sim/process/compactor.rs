@@ -25,8 +25,8 @@ impl Process {
 
     /// Restores the leader state of a process that was already running when the run began, and schedules its
     /// next poll.
-    pub(crate) fn resume_leader_polls(&mut self, leader: Option<&Arc<str>>, world: &mut World) {
-        self.compacts = leader.is_some() && leader == self.own_address().as_ref();
+    pub(crate) fn resume_leader_polls(&mut self, leader_address: Option<&Arc<str>>, world: &mut World) {
+        self.compacts = leader_address.is_some() && leader_address == self.own_compactor_address().as_ref();
         world.schedule(
             world.now + until_next_tick(self.prior_uptime, POLL_INTERVAL),
             self.pod,
@@ -37,7 +37,7 @@ impl Process {
 
     /// Checks whether this compactor should be the active one.
     pub(crate) fn poll_leader(&mut self, world: &mut World) {
-        if self.compactor().is_none_or(|compactor| compactor.state != ServiceState::Running) {
+        if self.compactor_module().is_none_or(|compactor| compactor.state != ServiceState::Running) {
             return;
         }
         self.schedule_leader_poll(world);
@@ -61,27 +61,28 @@ impl Process {
     }
 
     /// The compactor module, if this process has one.
-    pub(crate) fn compactor(&self) -> Option<&ModuleInstance> {
+    pub(crate) fn compactor_module(&self) -> Option<&ModuleInstance> {
         self.modules.iter().find(|instance| matches!(instance.work, RingRole::Member(RingKind::Compactor, _)))
     }
 
-    fn own_address(&self) -> Option<Arc<str>> {
-        let lifecycler = self.slot(RingKind::Compactor)?.lifecycler.as_ref()?;
+    fn own_compactor_address(&self) -> Option<Arc<str>> {
+        let lifecycler = self.ring_slot(RingKind::Compactor)?.lifecycler.as_ref()?;
         Some(Arc::clone(&lifecycler.identity().addr))
     }
 
     fn should_compact(&mut self, world: &World) -> Result<bool, LogLine> {
-        let own_address = self.own_address();
-        self.leader(world).map(|leader| own_address.is_some_and(|address| address == leader))
+        let own_address = self.own_compactor_address();
+        self.find_compactor_leader(world).map(|leader| own_address.is_some_and(|address| address == leader))
     }
 
-    /// The address of the compactor that should be the active one.
-    pub(crate) fn leader(&mut self, world: &World) -> Result<Arc<str>, LogLine> {
+    /// The address of the compactor that should be the active one. The error is the line that Loki logs if
+    /// the ring lookup fails.
+    pub(crate) fn find_compactor_leader(&mut self, world: &World) -> Result<Arc<str>, LogLine> {
         let error_line = |error: String| {
             let text = "error asking ring for who should run the compactor, will check again";
-            LogLine::new(Level::Error, "compactor.go:481", text).with("err", error)
+            LogLine::new(Level::Error, "compactor.go:481", text).with_field("err", error)
         };
-        let health = self.health(world);
+        let health = self.heartbeat_health(world);
         let ring = self.ring(RingKind::Compactor, world).ok_or_else(|| error_line("empty ring".into()))?;
         let mut buffer = LookupBuffer::default();
         let set = ring.get(LEADER_KEY, Operation::WRITE, health, &mut buffer);

@@ -27,7 +27,7 @@ pub(crate) fn enabled_rings(options: &Options) -> Vec<RingKind> {
 
 /// Creates one slot for each ring that the modules use. One module may watch a ring that another module
 /// joins.
-pub(crate) fn ring_slots(
+pub(crate) fn build_ring_slots(
     modules: &[ModuleInstance],
     options: &Options,
     pod: &Pod,
@@ -35,7 +35,7 @@ pub(crate) fn ring_slots(
 ) -> Vec<RingSlot> {
     let mut slots: Vec<RingSlot> = Vec::new();
     for instance in modules {
-        let (kind, joins) = match instance.work {
+        let (kind, joins_ring) = match instance.work {
             RingRole::Client(kind) => (kind, false),
             RingRole::Member(kind, _) => (kind, true),
             RingRole::Ingester => (RingKind::Ingester, true),
@@ -46,7 +46,7 @@ pub(crate) fn ring_slots(
             slots.push(RingSlot::new(kind, Key(ring_index as u8), None));
             slots.len() - 1
         });
-        if joins {
+        if joins_ring {
             slots[slot_index].lifecycler = Some(build_lifecycler(kind, options, pod, world));
         }
     }
@@ -90,7 +90,7 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
                 config.observe_period = settings.observe_period.0;
                 config.join_after = settings.join_after.0;
                 config.min_ready_duration = settings.min_ready_duration.0;
-                config.final_sleep = pod.final_sleep.unwrap_or(settings.final_sleep).0;
+                config.final_sleep = pod.final_sleep_override.unwrap_or(settings.final_sleep).0;
                 config.readiness_check_ring_health = settings.readiness_check_ring_health;
                 config.num_tokens = settings.num_tokens;
                 config.unregister_on_shutdown = settings.unregister_on_shutdown;
@@ -120,6 +120,7 @@ pub(crate) fn heartbeat_timeout(options: &Options, pod: &Pod) -> Duration {
     options.groups[pod.group as usize].heartbeat_timeout.unwrap_or(options.lifecycler.heartbeat_timeout).0
 }
 
+/// The `memberlist:` block for a pod's process, with its group's override of `join_members`.
 pub(crate) fn memberlist_options(options: &Options, pod: &Pod) -> Arc<MemberlistOptions> {
     let mut memberlist = options.memberlist.clone();
     if let Some(members) = &options.groups[pod.group as usize].join_members {
@@ -128,6 +129,7 @@ pub(crate) fn memberlist_options(options: &Options, pod: &Pod) -> Arc<Memberlist
     Arc::new(memberlist)
 }
 
+/// The configuration of the memberlist node itself (hashicorp/memberlist's `Config`) for a pod's process.
 pub(crate) fn memberlist_config(options: &Options, pod: &Pod) -> Config {
     let memberlist = &options.memberlist;
     let config = Config {

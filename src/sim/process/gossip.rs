@@ -15,14 +15,15 @@ use crate::sim::events::event::{EventKind, PacketArrival, StreamError, StreamRep
 use crate::sim::events::heartbeat_trace::{FullState, GossipPayload};
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::kubernetes::pod::Pod;
-use crate::sim::network::traffic::exchange_bytes;
-use crate::sim::network::transport::Exchange;
+use crate::sim::network::traffic::push_pull_bytes;
+use crate::sim::network::transport::PendingExchange;
 use crate::sim::network::{DialFailure, DialTiming};
 use crate::sim::{Joiner, MessageKind, World};
 
-/// Identifies the request or the reply of a full state exchange.
+/// Describes one message of a full state exchange: whether it is the request or the reply, and whether it is
+/// part of a join.
 #[derive(Clone, Copy)]
-struct ExchangeLeg {
+struct PushPullMessageInfo {
     is_reply: bool,
     is_join: bool,
 }
@@ -38,12 +39,12 @@ impl Process {
     ) -> bool {
         let Some(memberlist) = &mut self.swim else { return false };
         let mut out = std::mem::take(&mut world.buffers.outputs);
-        self.kv.set_members(memberlist.num_members());
-        self.kv.store.set_contested(&world.contested);
+        self.kv.set_member_count(memberlist.num_members());
+        self.kv.store.set_contested_tokens(&world.contested);
         std::mem::swap(&mut self.kv.registry, &mut world.updates);
         action(memberlist, &mut self.kv, &mut out);
         std::mem::swap(&mut self.kv.registry, &mut world.updates);
-        self.kv.end_round();
+        self.kv.end_gossip_round();
         let has_left = !out.is_empty() && self.drain_outputs(&mut out, world);
         if self.kv.store.has_transitions() {
             self.record_transitions(world);
@@ -110,7 +111,7 @@ impl Process {
     fn process_packet(&mut self, arrival: &PacketArrival, pod: &mut Pod, world: &mut World) {
         self.writers.counters.packets_received += 1;
         self.writers.counters.packets_received_bytes += u64::from(arrival.packet.bytes);
-        if !self.accepts_label_of(arrival.sender, world) {
+        if !self.accepts_cluster_label_of(arrival.sender, world) {
             let label = world.hosts[arrival.sender as usize].label.to_string();
             let text = format!("discarding packet with unacceptable label {label:?}: from={}", arrival.from);
             return self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
@@ -125,8 +126,9 @@ impl Process {
         }
     }
 
+    /// Whether this process accepts messages with the cluster label of the pod `sender`.
     #[inline(always)]
-    fn accepts_label_of(&self, sender: u32, world: &World) -> bool {
+    fn accepts_cluster_label_of(&self, sender: u32, world: &World) -> bool {
         let hosts = world.hosts.as_slice();
         let (own_label, sender_label) = (&hosts[self.pod as usize].label, &hosts[sender as usize].label);
         std::sync::Arc::ptr_eq(own_label, sender_label)
@@ -136,19 +138,19 @@ impl Process {
 
     /// Sends a packet. Each packet uses its own connection, through one of a limited number of writers.
     fn send_packet(&mut self, to: Address, packet: Packet<Batch>, world: &mut World) {
-        let Some((writer, start)) = self.writers.acquire(world.now) else { return };
+        let Some((writer, send_start)) = self.writers.acquire(world.now) else { return };
         self.writers.counters.packets_sent += 1;
         self.writers.counters.packets_sent_bytes += u64::from(packet.bytes);
         let kind = MessageKind::from_probe(packet.head);
         let id = world.traffic.record(kind, packet.bytes);
         let timeout = saturating_nanos(world.options.memberlist.packet_dial_timeout.0);
-        let (host, result) = world.dial(self.pod, to, timeout);
+        let (host, dial_result) = world.dial(self.pod, to, timeout);
         if let Some(host) = host.filter(|_| world.watch_packets || world.followed.is_some()) {
             let carries_traced_heartbeat = world.trace_send(GossipPayload::Packet(packet.batch.as_ref()));
-            world.record_sent(self.pod, || JournalEvent::Packet {
+            world.record_sent_message(self.pod, || JournalEvent::Packet {
                 id,
                 to: host,
-                arrives: result.ok().map(|timing| start.add_nanos(timing.delivered)),
+                arrives: dial_result.ok().map(|timing| send_start.add_nanos(timing.delivered_after)),
                 kind,
                 messages: (packet.rumours.len()
                     + packet.batch.as_ref().map_or(0, |batch| MemberlistKv::batch_size(batch).1))
@@ -157,11 +159,11 @@ impl Process {
                 followed: carries_traced_heartbeat,
             });
         }
-        match (host, result) {
-            (Some(host), Ok(DialTiming { connected, delivered, duplicate })) => {
-                self.writers.occupy(writer, start.add_nanos(connected));
+        match (host, dial_result) {
+            (Some(host), Ok(DialTiming { connected_after: connected, delivered_after: delivered, duplicate_after: duplicate })) => {
+                self.writers.occupy(writer, send_start.add_nanos(connected));
                 let epoch = world.hosts.as_slice()[host as usize].epoch;
-                let (sender, from) = (self.pod, self.address().unwrap_or(to));
+                let (sender, from) = (self.pod, self.memberlist_address().unwrap_or(to));
                 let arrival = match world.buffers.arrival_boxes.pop() {
                     Some(mut pooled_box) => {
                         *pooled_box = PacketArrival { id, sender, from, packet };
@@ -171,22 +173,22 @@ impl Process {
                 };
                 if let Some(duplicate) = duplicate {
                     world.schedule(
-                        start.add_nanos(duplicate),
+                        send_start.add_nanos(duplicate),
                         host,
                         epoch,
                         EventKind::Packet(arrival.clone()),
                     );
                 }
-                world.schedule(start.add_nanos(delivered), host, epoch, EventKind::Packet(arrival));
+                world.schedule(send_start.add_nanos(delivered), host, epoch, EventKind::Packet(arrival));
             }
-            (_, Err(DialFailure::Refused(after))) => {
+            (_, Err(DialFailure::Refused(refused_after))) => {
                 // A refused connection is neither reported to memberlist nor logged.
-                self.writers.occupy(writer, start.add_nanos(after));
+                self.writers.occupy(writer, send_start.add_nanos(refused_after));
                 self.writers.counters.packets_sent_errors += 1;
             }
             _ => {
-                self.writers.occupy(writer, start.add_nanos(timeout));
-                world.schedule(start.add_nanos(timeout), self.pod, self.epoch, EventKind::WriteFailed { to });
+                self.writers.occupy(writer, send_start.add_nanos(timeout));
+                world.schedule(send_start.add_nanos(timeout), self.pod, self.epoch, EventKind::WriteFailed { to });
             }
         }
     }
@@ -196,74 +198,75 @@ impl Process {
         self.writers.counters.packets_sent_errors += 1;
         let line = LogLine::new(Level::Warn, "tcp_transport.go:507", "WriteTo failed")
             .with_context("component", "memberlist TCPTransport")
-            .with("addr", to.to_string())
-            .with("err", StreamError::DialTimeout.go_message(to));
+            .with_field("addr", to.to_string())
+            .with_field("err", StreamError::DialTimeout.go_message(to));
         self.log(world, line);
     }
 
-    /// Opens a stream and sends the full local state.
-    fn open_stream(&mut self, to: Address, name: Option<NodeName>, world: &mut World) {
-        let id = self.exchanges.next_id;
+    /// Opens a stream and sends the full local state. `peer_name` is `None` during a join.
+    fn open_stream(&mut self, to: Address, peer_name: Option<NodeName>, world: &mut World) {
+        let exchange_id = self.exchanges.next_id;
         self.exchanges.next_id += 1;
-        self.exchanges.open.push(Exchange { id, to, name });
+        self.exchanges.open.push(PendingExchange { id: exchange_id, to, peer_name });
         self.writers.counters.outgoing_streams += 1;
         let timeout = saturating_nanos(world.options.memberlist.stream_timeout.0);
-        let leg = ExchangeLeg { is_reply: false, is_join: name.is_none() };
-        let (delay, error) = match world.dial(self.pod, to, timeout) {
-            (Some(host), Ok(DialTiming { connected, delivered, .. })) => {
+        let message_info = PushPullMessageInfo { is_reply: false, is_join: peer_name.is_none() };
+        let (failure_delay, error) = match world.dial(self.pod, to, timeout) {
+            (Some(host), Ok(DialTiming { connected_after: connected, delivered_after: delivered, .. })) => {
                 let Some(memberlist) = &mut self.swim else { return };
-                let state = memberlist.local_push_pull(&mut self.kv, leg.is_join);
-                let arrives = world.now.add_nanos(delivered);
-                let message_id = self.record_exchange_leg(host, leg, Some(&state), Some(arrives), world);
+                let state = memberlist.local_push_pull(&mut self.kv, message_info.is_join);
+                let arrives_at = world.now.add_nanos(delivered);
+                let message_id = self.record_push_pull_message(host, message_info, Some(&state), Some(arrives_at), world);
                 let request = StreamRequest {
                     id: message_id,
                     sender: self.pod,
                     epoch: self.epoch,
-                    exchange: id,
+                    exchange: exchange_id,
                     state,
                 };
                 let epoch = world.hosts[host as usize].epoch;
-                world.schedule(arrives, host, epoch, EventKind::StreamIn(Box::new(request)));
+                world.schedule(arrives_at, host, epoch, EventKind::StreamIn(Box::new(request)));
                 (connected + timeout, StreamError::ReadTimeout)
             }
-            (host, result) => {
+            (host, dial_result) => {
                 if let Some(host) = host {
-                    self.record_exchange_leg(host, leg, None, None, world);
+                    self.record_push_pull_message(host, message_info, None, None, world);
                 }
-                match result {
-                    Err(DialFailure::Refused(after)) => (after, StreamError::Refused),
+                match dial_result {
+                    Err(DialFailure::Refused(refused_after)) => (refused_after, StreamError::Refused),
                     _ => (timeout, StreamError::DialTimeout),
                 }
             }
         };
-        let event = EventKind::StreamFailed { exchange: id, error };
-        world.schedule(world.now.add_nanos(delay), self.pod, self.epoch, event);
+        let event = EventKind::StreamFailed { exchange: exchange_id, error };
+        world.schedule(world.now.add_nanos(failure_delay), self.pod, self.epoch, event);
     }
 
-    /// Records one leg of a full state exchange, sent or failed, and returns its message ID.
-    fn record_exchange_leg(
+    /// Records the request or the reply of a full state exchange, whether it was sent or failed, and returns
+    /// its message ID.
+    fn record_push_pull_message(
         &self,
         to: u32,
-        leg: ExchangeLeg,
+        message_info: PushPullMessageInfo,
         state: Option<&FullState>,
-        arrives: Option<Instant>,
+        arrives_at: Option<Instant>,
         world: &mut World,
     ) -> u64 {
-        let bytes = state.map_or(0, exchange_bytes);
+        let bytes = state.map_or(0, push_pull_bytes);
         let id = world.traffic.record(MessageKind::PushPull, bytes);
-        let ExchangeLeg { is_reply, is_join } = leg;
+        let PushPullMessageInfo { is_reply, is_join } = message_info;
         let carries_traced_heartbeat =
             state.is_some_and(|state| world.trace_send(GossipPayload::Exchange(state)));
         let event = || JournalEvent::PushPull {
             id,
             to,
-            arrives,
+            arrives: arrives_at,
             answer: is_reply,
             join: is_join,
             bytes,
             followed: carries_traced_heartbeat,
         };
-        world.record_sent(self.pod, event);
+        world.record_sent_message(self.pod, event);
         id
     }
 
@@ -271,7 +274,7 @@ impl Process {
     pub(crate) fn on_stream_request(&mut self, request: StreamRequest, pod: &mut Pod, world: &mut World) {
         self.writers.counters.incoming_streams += 1;
         let latency = world.network.one_way_latency(self.pod, request.sender);
-        if !self.accepts_label_of(request.sender, world) {
+        if !self.accepts_cluster_label_of(request.sender, world) {
             let label = world.hosts[request.sender as usize].label.to_string();
             let text = format!("discarding stream with unacceptable label {label:?}");
             self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
@@ -289,10 +292,10 @@ impl Process {
             reply = Some(memberlist.handle_push_pull(now, &request.state, kv, out));
         });
         if let Some(state) = reply {
-            let arrives = latency.map(|latency| now + latency);
-            let leg = ExchangeLeg { is_reply: true, is_join: request.state.join };
-            let id = self.record_exchange_leg(request.sender, leg, Some(&state), arrives, world);
-            if let Some(at) = arrives {
+            let arrives_at = latency.map(|latency| now + latency);
+            let message_info = PushPullMessageInfo { is_reply: true, is_join: request.state.join };
+            let id = self.record_push_pull_message(request.sender, message_info, Some(&state), arrives_at, world);
+            if let Some(at) = arrives_at {
                 let stream_reply = StreamReply { id, exchange: request.exchange, state };
                 world.schedule(
                     at,
@@ -316,7 +319,7 @@ impl Process {
         let has_left = self.with_memberlist(world, |memberlist, kv, out| {
             memberlist.handle_push_pull_reply(now, &reply.state, kv, out)
         });
-        if exchange.name.is_none() {
+        if exchange.peer_name.is_none() {
             self.with_joiner(pod, world, |joiner, ctx| joiner.on_exchange_done(Ok(()), ctx));
         }
         if has_left {
@@ -324,13 +327,13 @@ impl Process {
         }
     }
 
-    pub(crate) fn on_stream_failed(&mut self, id: u32, error: StreamError, pod: &mut Pod, world: &mut World) {
-        let Some(exchange) = self.close_exchange(id) else { return };
+    pub(crate) fn on_stream_failed(&mut self, exchange_id: u32, error: StreamError, pod: &mut Pod, world: &mut World) {
+        let Some(exchange) = self.close_exchange(exchange_id) else { return };
         if matches!(error, StreamError::Refused | StreamError::DialTimeout) {
             self.writers.counters.outgoing_stream_errors += 1;
         }
         let text = error.go_message(exchange.to);
-        match exchange.name {
+        match exchange.peer_name {
             None => self.with_joiner(pod, world, |joiner, ctx| joiner.on_exchange_done(Err(text), ctx)),
             Some(name) => {
                 let name = world.names[name.0 as usize].to_string();
@@ -340,7 +343,7 @@ impl Process {
         }
     }
 
-    fn close_exchange(&mut self, id: u32) -> Option<Exchange> {
+    fn close_exchange(&mut self, id: u32) -> Option<PendingExchange> {
         let index = self.exchanges.open.iter().position(|exchange| exchange.id == id)?;
         Some(self.exchanges.open.swap_remove(index))
     }
@@ -372,15 +375,15 @@ impl Process {
                 JoinOutput::FastJoined(result) => self.on_fast_join_done(result, pod, world),
                 JoinOutput::Joined { ok } => self.on_join_done(ok, world),
                 JoinOutput::Rejoined => {
-                    let next = world.now + world.options.memberlist.rejoin_interval.0;
-                    world.schedule(next, self.pod, self.epoch, EventKind::Rejoin);
+                    let next_rejoin_at = world.now + world.options.memberlist.rejoin_interval.0;
+                    world.schedule(next_rejoin_at, self.pod, self.epoch, EventKind::Rejoin);
                 }
             }
         }
     }
 
     /// Stops the memberlist client, which sends its queued local broadcasts and then leaves.
-    pub(crate) fn leave(&mut self, world: &mut World) {
+    pub(crate) fn leave_memberlist(&mut self, world: &mut World) {
         if let Some(line) = self.joiner.stop(world.now) {
             self.log(world, line);
         }
@@ -389,7 +392,7 @@ impl Process {
         self.log(world, LogLine::new(Level::Info, "memberlist_client.go:995", "leaving memberlist cluster"));
         let timeout = world.options.memberlist.broadcast_timeout_for_local_updates_on_shutdown.0;
         let deadline = if timeout > Duration::ZERO { world.now + timeout } else { Instant::NEVER };
-        self.leaving = Some(LeavePhase::Draining { deadline });
+        self.leave_phase = Some(LeavePhase::Draining { deadline });
         world.schedule(world.now, self.pod, self.epoch, EventKind::LeavePoll);
     }
 
@@ -397,21 +400,21 @@ impl Process {
     pub(crate) fn on_leave_poll(&mut self, pod: &mut Pod, world: &mut World) {
         const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-        let Some(LeavePhase::Draining { deadline }) = self.leaving else { return };
-        let count = self.kv.queued_local();
-        let nodes = self.swim.as_ref().map_or(0, Memberlist::num_members);
-        if count > 0 && nodes > 1 && world.now < deadline {
+        let Some(LeavePhase::Draining { deadline }) = self.leave_phase else { return };
+        let queued_count = self.kv.queued_local_count();
+        let member_count = self.swim.as_ref().map_or(0, Memberlist::num_members);
+        if queued_count > 0 && member_count > 1 && world.now < deadline {
             let text = "waiting for locally-generated broadcast messages to be sent out";
             let line = LogLine::new(Level::Info, "memberlist_client.go:1006", text);
-            self.log(world, line.with("count", count.to_string()).with("nodes", nodes.to_string()));
+            self.log(world, line.with_field("count", queued_count.to_string()).with_field("nodes", member_count.to_string()));
             return world.schedule(world.now + POLL_INTERVAL, self.pod, self.epoch, EventKind::LeavePoll);
         }
-        if count > 0 {
+        if queued_count > 0 {
             let text = "locally-generated broadcast messages left the queue";
             let line = LogLine::new(Level::Warn, "memberlist_client.go:1014", text);
-            self.log(world, line.with("count", count.to_string()).with("nodes", nodes.to_string()));
+            self.log(world, line.with_field("count", queued_count.to_string()).with_field("nodes", member_count.to_string()));
         }
-        self.leaving = Some(LeavePhase::Leaving);
+        self.leave_phase = Some(LeavePhase::Leaving);
         let now = world.now;
         let timeout = world.options.memberlist.leave_timeout.0;
         if self.with_memberlist(world, |memberlist, _, out| memberlist.leave(now, out)) {
@@ -423,20 +426,20 @@ impl Process {
 
     /// Handles the timeout for sending the leave message.
     pub(crate) fn on_leave_timeout(&mut self, pod: &mut Pod, world: &mut World) {
-        if self.leaving == Some(LeavePhase::Leaving) {
+        if self.leave_phase == Some(LeavePhase::Leaving) {
             let line = LogLine::new(
                 Level::Error,
                 "memberlist_client.go:1019",
                 "error when leaving memberlist cluster",
             );
-            self.log(world, line.with("err", "timeout waiting for leave broadcast"));
+            self.log(world, line.with_field("err", "timeout waiting for leave broadcast"));
             self.on_left(pod, world);
         }
     }
 
     /// Finishes the shutdown of gossip after the node has left memberlist.
     fn on_left(&mut self, pod: &mut Pod, world: &mut World) {
-        if self.leaving.take() == Some(LeavePhase::Leaving) {
+        if self.leave_phase.take() == Some(LeavePhase::Leaving) {
             self.on_gossip_stopped(pod, world);
         }
     }
@@ -488,7 +491,7 @@ impl Process {
                 let zone = world.zones[zone.0 as usize].to_string();
                 let text = "memberlist zone-aware routing is skipped because a zone has no alive bridge";
                 let line =
-                    LogLine::new(Level::Warn, "node_zone_aware_routing.go:176", text).with("zone", zone);
+                    LogLine::new(Level::Warn, "node_zone_aware_routing.go:176", text).with_field("zone", zone);
                 return self.log(world, line);
             }
         };

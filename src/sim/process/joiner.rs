@@ -33,18 +33,19 @@ pub struct Joiner {
 struct JoinTask {
     kind: JoinKind,
     started_at: Instant,
-    /// How often the current member list has been looked up.
+    /// How many times `join_members` has been looked up in the current discovery.
     discovery_attempts: u32,
     discovery_backoff: Backoff,
     attempt: usize,
     attempt_backoff: Backoff,
     /// The error of the previous attempt.
     previous_attempt_error: Option<String>,
-    nodes: VecDeque<String>,
-    attempted: LiteMap<Arc<str>, ()>,
-    /// Whether addresses remain after the current batch.
-    has_more: bool,
-    current: Option<NodeJoin>,
+    /// The nodes of the current batch that are still to be joined.
+    pending_nodes: VecDeque<String>,
+    attempted_nodes: LiteMap<Arc<str>, ()>,
+    /// Whether untried nodes remain after the current batch.
+    has_more_nodes: bool,
+    current_node_join: Option<NodeJoin>,
     joined_count: usize,
     last_error: Option<String>,
     stage: JoinStage,
@@ -52,7 +53,8 @@ struct JoinTask {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum JoinKind {
-    FastJoin { to_join: i64 },
+    /// The fast-join, with the number of nodes that it still has to reach.
+    FastJoin { remaining_joins: i64 },
     Startup,
     Rejoin,
 }
@@ -60,9 +62,12 @@ enum JoinKind {
 /// What the task is currently waiting for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum JoinStage {
+    /// The DNS lookups of the `dns+` entries in `join_members`.
     Discovery,
     DiscoveryBackoff,
+    /// The DNS lookup of one node's host name.
     Resolution,
+    /// The full state exchange with one address.
     Exchange,
     AttemptBackoff,
 }
@@ -111,7 +116,8 @@ pub struct JoinContext<'a> {
     pub out: &'a mut Vec<JoinOutput>,
 }
 
-const BATCH_SIZE: usize = 100;
+/// How many nodes a join tries before it looks up `join_members` again.
+const JOIN_BATCH_SIZE: usize = 100;
 const MAX_DISCOVERY_ATTEMPTS: u32 = 10;
 /// Lookups that need no DNS server, such as that of an IP address, take no time.
 const NO_DELAY: Duration = Duration::ZERO;
@@ -125,7 +131,7 @@ impl Joiner {
     pub(crate) fn with_resolved_members(ctx: &mut JoinContext<'_>) -> Self {
         let mut joiner = Self::new();
         for member in &ctx.options.join_members {
-            let resolved = member.split_once('+').and_then(|(_, name)| look_up(name, ctx).ok());
+            let resolved = member.split_once('+').and_then(|(_, name)| resolve_dns_member(name, ctx).ok());
             joiner.last_resolved.extend(resolved.map(|addresses| (member.clone(), addresses)));
         }
         // Discard the log lines, because these lookups happened before the run began.
@@ -134,7 +140,7 @@ impl Joiner {
     }
 
     /// Whether a join is running.
-    pub fn is_busy(&self) -> bool {
+    pub fn is_joining(&self) -> bool {
         self.task.is_some()
     }
 
@@ -152,24 +158,24 @@ impl Joiner {
 
     /// Joins a few nodes quickly, so that the store is not empty when the rings start.
     pub fn fast_join(&mut self, ctx: &mut JoinContext<'_>) {
-        self.begin(JoinKind::FastJoin { to_join: 0 }, ctx);
+        self.start_task(JoinKind::FastJoin { remaining_joins: 0 }, ctx);
     }
 
     /// Joins all members, with retries.
     pub fn join(&mut self, ctx: &mut JoinContext<'_>) {
-        let line = phase_line(
+        let line = log_line_with_phase(
             JoinKind::Startup,
             Level::Info,
             "memberlist_client.go:814",
             "joining memberlist cluster",
         );
-        ctx.out.push(JoinOutput::Log(line.with("join_members", ctx.options.join_members.join(","))));
-        self.begin(JoinKind::Startup, ctx);
+        ctx.out.push(JoinOutput::Log(line.with_field("join_members", ctx.options.join_members.join(","))));
+        self.start_task(JoinKind::Startup, ctx);
     }
 
     /// Joins all members again.
     pub fn rejoin(&mut self, ctx: &mut JoinContext<'_>) {
-        self.begin(JoinKind::Rejoin, ctx);
+        self.start_task(JoinKind::Rejoin, ctx);
     }
 
     /// Continues after the wait identified by `token`.
@@ -188,16 +194,16 @@ impl Joiner {
 
     /// Continues with the result of a full state exchange.
     pub fn on_exchange_done(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
-        let Some(current) = self.task.as_mut().and_then(|task| task.current.as_mut()) else { return };
-        let Some(address) = current.pending_address.take() else { return };
+        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else { return };
+        let Some(address) = node_join.pending_address.take() else { return };
         match result {
-            Ok(()) => current.reached_count += 1,
-            Err(error) => current.errors.push(format!("failed to join {address}: {error}")),
+            Ok(()) => node_join.reached_count += 1,
+            Err(error) => node_join.errors.push(format!("failed to join {address}: {error}")),
         }
-        self.next_address(ctx);
+        self.join_next_address(ctx);
     }
 
-    fn begin(&mut self, kind: JoinKind, ctx: &mut JoinContext<'_>) {
+    fn start_task(&mut self, kind: JoinKind, ctx: &mut JoinContext<'_>) {
         self.task = Some(JoinTask {
             kind,
             started_at: ctx.now,
@@ -206,10 +212,10 @@ impl Joiner {
             attempt: 0,
             attempt_backoff: Backoff::new(ctx.options.min_join_backoff.0, ctx.options.max_join_backoff.0),
             previous_attempt_error: None,
-            nodes: VecDeque::new(),
-            attempted: LiteMap::new_vec(),
-            has_more: false,
-            current: None,
+            pending_nodes: VecDeque::new(),
+            attempted_nodes: LiteMap::new_vec(),
+            has_more_nodes: false,
+            current_node_join: None,
             joined_count: 0,
             last_error: None,
             stage: JoinStage::Discovery,
@@ -220,7 +226,7 @@ impl Joiner {
     fn start_attempt(&mut self, ctx: &mut JoinContext<'_>) {
         if let Some(task) = &mut self.task {
             task.attempt += 1;
-            task.attempted.clear();
+            task.attempted_nodes.clear();
             task.joined_count = 0;
             task.last_error = None;
             task.discovery_attempts = 0;
@@ -248,17 +254,17 @@ impl Joiner {
 
     fn finish_discovery(&mut self, ctx: &mut JoinContext<'_>) {
         let mut discovered = Vec::new();
-        let mut failed = false;
+        let mut has_failed_lookup = false;
         for member in &ctx.options.join_members {
             let Some((_, name)) = member.split_once('+') else {
                 discovered.push(member.clone());
                 continue;
             };
-            let addresses = match look_up(name, ctx) {
+            let addresses = match resolve_dns_member(name, ctx) {
                 Ok(addresses) => addresses,
                 Err(line) => {
                     ctx.out.push(JoinOutput::Log(line));
-                    failed = true;
+                    has_failed_lookup = true;
                     self.last_resolved
                         .iter()
                         .find(|(cached_member, _)| cached_member == member)
@@ -271,7 +277,7 @@ impl Joiner {
         }
         let Some(task) = &mut self.task else { return };
         task.discovery_attempts += 1;
-        if failed && task.discovery_attempts < MAX_DISCOVERY_ATTEMPTS {
+        if has_failed_lookup && task.discovery_attempts < MAX_DISCOVERY_ATTEMPTS {
             task.stage = JoinStage::DiscoveryBackoff;
             let delay = task.discovery_backoff.next_delay(ctx.prng);
             return self.wait(delay, ctx);
@@ -279,36 +285,36 @@ impl Joiner {
         task.discovery_attempts = 0;
         task.discovery_backoff = new_discovery_backoff();
         match &mut task.kind {
-            JoinKind::FastJoin { to_join } => {
+            JoinKind::FastJoin { remaining_joins } => {
                 ctx.prng.shuffle(&mut discovered);
-                *to_join = formula::retransmit_limit(ctx.options.retransmit_factor, discovered.len()) as i64;
+                *remaining_joins = formula::retransmit_limit(ctx.options.retransmit_factor, discovered.len()) as i64;
                 ctx.out.push(JoinOutput::Log(
                     LogLine::new(Level::Info, "memberlist_client.go:776", "memberlist fast-join starting")
-                        .with("nodes_found", discovered.len().to_string())
-                        .with("to_join", to_join.to_string()),
+                        .with_field("nodes_found", discovered.len().to_string())
+                        .with_field("to_join", remaining_joins.to_string()),
                 ));
-                task.nodes = discovered.into();
+                task.pending_nodes = discovered.into();
             }
             JoinKind::Startup | JoinKind::Rejoin => {
                 let mut untried =
-                    discovered.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
-                task.nodes = untried.by_ref().take(BATCH_SIZE).collect();
-                task.has_more = untried.next().is_some();
-                task.nodes.iter().for_each(|node| _ = task.attempted.insert(node.as_str().into(), ()));
+                    discovered.into_iter().filter(|node| !task.attempted_nodes.contains_key(node.as_str()));
+                task.pending_nodes = untried.by_ref().take(JOIN_BATCH_SIZE).collect();
+                task.has_more_nodes = untried.next().is_some();
+                task.pending_nodes.iter().for_each(|node| _ = task.attempted_nodes.insert(node.as_str().into(), ()));
             }
         }
-        self.next_node(ctx);
+        self.join_next_node(ctx);
     }
 
-    fn next_node(&mut self, ctx: &mut JoinContext<'_>) {
+    fn join_next_node(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
-        let needs_more = !matches!(task.kind, JoinKind::FastJoin { to_join } if to_join <= 0);
-        match task.nodes.pop_front().filter(|_| needs_more) {
-            None if task.has_more => self.discover(ctx),
+        let needs_more_nodes = !matches!(task.kind, JoinKind::FastJoin { remaining_joins: to_join } if to_join <= 0);
+        match task.pending_nodes.pop_front().filter(|_| needs_more_nodes) {
+            None if task.has_more_nodes => self.discover(ctx),
             None => self.finish_attempt(ctx),
             Some(node) => {
                 let is_host_name = HostPort::parse(&node).ip().is_none();
-                task.current = Some(NodeJoin {
+                task.current_node_join = Some(NodeJoin {
                     node,
                     addresses: VecDeque::new(),
                     reached_count: 0,
@@ -323,97 +329,97 @@ impl Joiner {
     }
 
     fn finish_resolution(&mut self, ctx: &mut JoinContext<'_>) {
-        let Some(current) = self.task.as_mut().and_then(|task| task.current.as_mut()) else { return };
-        let target = HostPort::parse(&current.node);
+        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else { return };
+        let target = HostPort::parse(&node_join.node);
         if let Some(ip) = target.ip() {
-            current.addresses.push_back(address_with_port(ip, target.port));
+            node_join.addresses.push_back(address_with_port(ip, target.port));
         } else {
-            match resolve(target.host, ctx) {
+            match resolve_node_host(target.host, ctx) {
                 Ok(ips) => {
-                    current.addresses.extend(ips.into_iter().map(|ip| address_with_port(ip, target.port)))
+                    node_join.addresses.extend(ips.into_iter().map(|ip| address_with_port(ip, target.port)))
                 }
                 Err(error) => {
-                    let error = format!("failed to resolve {}: {error}", current.node);
+                    let error = format!("failed to resolve {}: {error}", node_join.node);
                     ctx.out.push(JoinOutput::Log(LogLine::new(
                         Level::Warn,
                         "memberlist_logger.go:74",
                         error.clone(),
                     )));
-                    current.errors.push(error);
+                    node_join.errors.push(error);
                 }
             }
         }
-        self.next_address(ctx);
+        self.join_next_address(ctx);
     }
 
-    fn next_address(&mut self, ctx: &mut JoinContext<'_>) {
+    fn join_next_address(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
-        let Some(current) = &mut task.current else { return };
-        if let Some(address) = current.addresses.pop_front() {
-            current.pending_address = Some(address);
+        let Some(node_join) = &mut task.current_node_join else { return };
+        if let Some(address) = node_join.addresses.pop_front() {
+            node_join.pending_address = Some(address);
             task.stage = JoinStage::Exchange;
             ctx.out.push(JoinOutput::Exchange(address));
             return;
         }
-        let Some(current) = task.current.take() else { return };
-        task.joined_count += current.reached_count;
-        let error = (current.reached_count == 0 && !current.errors.is_empty())
-            .then(|| format_multierror(&current.errors));
-        if let JoinKind::FastJoin { to_join } = &mut task.kind {
-            *to_join -= current.reached_count as i64;
+        let Some(node_join) = task.current_node_join.take() else { return };
+        task.joined_count += node_join.reached_count;
+        let error = (node_join.reached_count == 0 && !node_join.errors.is_empty())
+            .then(|| format_multierror(&node_join.errors));
+        if let JoinKind::FastJoin { remaining_joins } = &mut task.kind {
+            *remaining_joins -= node_join.reached_count as i64;
             if let Some(error) = &error {
                 ctx.out.push(JoinOutput::Log(
                     LogLine::new(Level::Info, "memberlist_client.go:782", "fast-joining node failed")
-                        .with("node", current.node)
-                        .with("err", error.clone()),
+                        .with_field("node", node_join.node)
+                        .with_field("err", error.clone()),
                 ));
             }
         }
         if error.is_some() {
             task.last_error = error;
         }
-        self.next_node(ctx);
+        self.join_next_node(ctx);
     }
 
     fn finish_attempt(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
         let elapsed = duration::format(ctx.now.since(task.started_at));
-        let (joined, attempt, kind) = (task.joined_count, task.attempt, task.kind);
+        let (joined_count, attempt, kind) = (task.joined_count, task.attempt, task.kind);
         let error = task.last_error.take().unwrap_or_else(|| "found no nodes to join".into());
         match kind {
             JoinKind::FastJoin { .. } => {
                 self.task = None;
-                let required = ctx.options.abort_if_cluster_fast_join_fails_min_nodes;
-                finish_fast_join(joined, required, elapsed, ctx);
+                let required_count = ctx.options.abort_if_cluster_fast_join_fails_min_nodes;
+                finish_fast_join(joined_count, required_count, elapsed, ctx);
             }
-            JoinKind::Startup if joined > 0 => {
+            JoinKind::Startup if joined_count > 0 => {
                 self.task = None;
-                let line = phase_line(
+                let line = log_line_with_phase(
                     kind,
                     Level::Info,
                     "memberlist_client.go:821",
                     "joining memberlist cluster succeeded",
                 );
                 ctx.out.push(JoinOutput::Log(
-                    line.with("reached_nodes", joined.to_string()).with("elapsed_time", elapsed),
+                    line.with_field("reached_nodes", joined_count.to_string()).with_field("elapsed_time", elapsed),
                 ));
                 ctx.out.push(JoinOutput::Joined { ok: true });
             }
-            JoinKind::Rejoin if joined > 0 => {
+            JoinKind::Rejoin if joined_count > 0 => {
                 self.task = None;
                 let line =
-                    phase_line(kind, Level::Info, "memberlist_client.go:704", "re-joined memberlist cluster");
-                ctx.out.push(JoinOutput::Log(line.with("reached_nodes", joined.to_string())));
+                    log_line_with_phase(kind, Level::Info, "memberlist_client.go:704", "re-joined memberlist cluster");
+                ctx.out.push(JoinOutput::Log(line.with_field("reached_nodes", joined_count.to_string())));
                 ctx.out.push(JoinOutput::Rejoined);
             }
             JoinKind::Startup | JoinKind::Rejoin => {
                 let max_attempts = if kind == JoinKind::Rejoin { 1 } else { ctx.options.max_join_retries };
                 let line =
-                    phase_line(kind, Level::Warn, "memberlist_client.go:848", "joining memberlist cluster");
+                    log_line_with_phase(kind, Level::Warn, "memberlist_client.go:848", "joining memberlist cluster");
                 ctx.out.push(JoinOutput::Log(
-                    line.with("attempts", attempt.to_string())
-                        .with("max_attempts", max_attempts.to_string())
-                        .with("err", error.clone()),
+                    line.with_field("attempts", attempt.to_string())
+                        .with_field("max_attempts", max_attempts.to_string())
+                        .with_field("err", error.clone()),
                 ));
                 if attempt < max_attempts {
                     task.stage = JoinStage::AttemptBackoff;
@@ -423,14 +429,14 @@ impl Joiner {
                 }
                 self.task = None;
                 if kind == JoinKind::Rejoin {
-                    let line = phase_line(
+                    let line = log_line_with_phase(
                         kind,
                         Level::Warn,
                         "memberlist_client.go:707",
                         "re-joining memberlist cluster failed",
                     );
                     ctx.out.push(JoinOutput::Log(
-                        line.with("err", error).with("next_try_in", ctx.options.rejoin_interval.to_string()),
+                        line.with_field("err", error).with_field("next_try_in", ctx.options.rejoin_interval.to_string()),
                     ));
                     ctx.out.push(JoinOutput::Rejoined);
                 } else {
@@ -448,17 +454,17 @@ fn new_discovery_backoff() -> Backoff {
 
 fn join_failed_line(error: String, elapsed: String) -> LogLine {
     let text = "joining memberlist cluster failed";
-    phase_line(JoinKind::Startup, Level::Error, "memberlist_client.go:818", text)
-        .with("err", error)
-        .with("elapsed_time", elapsed)
+    log_line_with_phase(JoinKind::Startup, Level::Error, "memberlist_client.go:818", text)
+        .with_field("err", error)
+        .with_field("elapsed_time", elapsed)
 }
 
-fn finish_fast_join(joined: usize, required: usize, elapsed: String, ctx: &mut JoinContext<'_>) {
-    if joined >= required {
+fn finish_fast_join(joined_count: usize, required_count: usize, elapsed: String, ctx: &mut JoinContext<'_>) {
+    if joined_count >= required_count {
         ctx.out.push(JoinOutput::Log(
             LogLine::new(Level::Info, "memberlist_client.go:796", "memberlist fast-join finished")
-                .with("joined_nodes", joined.to_string())
-                .with("elapsed_time", elapsed),
+                .with_field("joined_nodes", joined_count.to_string())
+                .with_field("elapsed_time", elapsed),
         ));
         ctx.out.push(JoinOutput::FastJoined(Ok(())));
         return;
@@ -469,12 +475,12 @@ fn finish_fast_join(joined: usize, required: usize, elapsed: String, ctx: &mut J
             "memberlist_client.go:792",
             "memberlist fast-join failed to reach minimum required seed nodes",
         )
-        .with("joined_nodes", joined.to_string())
-        .with("required_nodes", required.to_string())
-        .with("elapsed_time", elapsed),
+        .with_field("joined_nodes", joined_count.to_string())
+        .with_field("required_nodes", required_count.to_string())
+        .with_field("elapsed_time", elapsed),
     ));
     let error = format!(
-        "fast-join failed to reach minimum required seed nodes: joined {joined}, required {required}"
+        "fast-join failed to reach minimum required seed nodes: joined {joined_count}, required {required_count}"
     );
     ctx.out.push(JoinOutput::Log(
         LogLine::new(
@@ -482,24 +488,25 @@ fn finish_fast_join(joined: usize, required: usize, elapsed: String, ctx: &mut J
             "memberlist_client.go:646",
             "failed to fast-join the memberlist cluster at startup",
         )
-        .with("err", error.clone()),
+        .with_field("err", error.clone()),
     ));
     ctx.out.push(JoinOutput::FastJoined(Err(error)));
 }
 
-fn phase_line(kind: JoinKind, level: Level, caller: &'static str, message: &'static str) -> LogLine {
+/// A log line with dskit's `phase` field, which tells the join at startup from a periodic rejoin.
+fn log_line_with_phase(kind: JoinKind, level: Level, caller: &'static str, message: &'static str) -> LogLine {
     let phase = if kind == JoinKind::Rejoin { "periodic_rejoin" } else { "startup" };
     LogLine::new(level, caller, message).with_context("phase", phase)
 }
 
-/// dskit's own lookup of a `dns+` member, which returns addresses with ports. dskit logs "no such host" as an
-/// error, but treats it as an empty result.
-fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine> {
+/// Resolves a `dns+` entry of `join_members` as dskit does, and returns addresses with ports. dskit logs "no
+/// such host" as an error, but treats it as an empty result.
+fn resolve_dns_member(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine> {
     let target = HostPort::parse(name);
     let Some(port) = target.port else {
         return Err(LogLine::new(Level::Warn, "memberlist_client.go:953", "failed to resolve members")
-            .with("addrs", format!("dns+{name}"))
-            .with("err", format!("missing port in address given for dns lookup: {name}")));
+            .with_field("addrs", format!("dns+{name}"))
+            .with_field("err", format!("missing port in address given for dns lookup: {name}")));
     };
     if target.ip().is_some() {
         return Ok(vec![name.into()]);
@@ -512,8 +519,8 @@ fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine
             let error = no_such_host_error(target.host, ctx.dns);
             ctx.out.push(JoinOutput::Log(
                 LogLine::new(Level::Error, "resolver.go:87", "failed to lookup IP addresses")
-                    .with("host", target.host.to_owned())
-                    .with("err", error),
+                    .with_field("host", target.host.to_owned())
+                    .with_field("err", error),
             ));
             ctx.out.push(JoinOutput::Log(
                 LogLine::new(
@@ -521,20 +528,21 @@ fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine
                     "resolver.go:134",
                     "IP address lookup yielded no results. No host found or no addresses found",
                 )
-                .with("host", target.host.to_owned()),
+                .with_field("host", target.host.to_owned()),
             ));
             Ok(Vec::new())
         }
         DnsAnswer::Timeout => {
             let error = timeout_error(target.host, ctx.dns);
             Err(LogLine::new(Level::Warn, "memberlist_client.go:953", "failed to resolve members")
-                .with("addrs", format!("dns+{name}"))
-                .with("err", format!("lookup IP addresses {:?}: {error}", target.host)))
+                .with_field("addrs", format!("dns+{name}"))
+                .with_field("err", format!("lookup IP addresses {:?}: {error}", target.host)))
         }
     }
 }
 
-fn resolve(host: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<u32>, String> {
+/// Resolves a node's host name as memberlist does.
+fn resolve_node_host(host: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<u32>, String> {
     match ctx.dns.resolve(ctx.now, host) {
         DnsAnswer::Addresses(ips) => Ok(ips),
         DnsAnswer::NoSuchHost => Err(no_such_host_error(host, ctx.dns)),
@@ -543,18 +551,18 @@ fn resolve(host: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<u32>, String> {
 }
 
 fn no_such_host_error(host: &str, dns: &Dns) -> String {
-    format!("lookup {host} on {}: no such host", dns.server())
+    format!("lookup {host} on {}: no such host", dns.server_address())
 }
 
 fn timeout_error(host: &str, dns: &Dns) -> String {
-    format!("lookup {host} on {}: read udp {}: i/o timeout", dns.server(), dns.server())
+    format!("lookup {host} on {}: read udp {}: i/o timeout", dns.server_address(), dns.server_address())
 }
 
 /// Formats errors as hashicorp/go-multierror does.
 fn format_multierror(errors: &[String]) -> String {
-    let plural = if errors.len() == 1 { "error" } else { "errors" };
+    let noun = if errors.len() == 1 { "error" } else { "errors" };
     let list = errors.iter().map(|error| format!("\t* {error}\n")).collect::<String>();
-    format!("{} {plural} occurred:\n{list}\n", errors.len())
+    format!("{} {noun} occurred:\n{list}\n", errors.len())
 }
 
 #[cfg(test)]
@@ -605,6 +613,6 @@ mod tests {
              err=fast-join failed to reach minimum required seed nodes: joined 0, required 1"
         );
         assert!(lines[5].starts_with("FastJoined(Err("), "{lines:?}");
-        assert!(!joiner.is_busy());
+        assert!(!joiner.is_joining());
     }
 }

@@ -18,7 +18,7 @@ use modules::{ModuleInstance, ServiceState};
 use ring_slot::{PendingCas, RingSlot};
 
 use super::network::transport::OpenExchanges;
-use super::{Joiner, MemberlistOptions, Requests, World, WriterPool};
+use super::{Joiner, MemberlistOptions, RequestState, World, WriterPool};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
@@ -30,12 +30,14 @@ use crate::dskit::ring::HeartbeatHealth;
 /// A process that runs in a pod.
 #[derive(Debug, Clone)]
 pub struct Process {
+    /// The index of the pod in which the process runs.
     pub pod: u32,
     /// The pod's epoch when this process started.
     pub epoch: u32,
     /// When the process started.
     pub began: Instant,
-    /// How long the process had been running before `began`, if it predates the run.
+    /// How long the process had been running before `began`. This is only nonzero for processes that were
+    /// already running when the simulation started.
     pub(super) prior_uptime: Duration,
     /// How far the process's clock is ahead, in nanoseconds.
     pub clock_offset: i64,
@@ -45,12 +47,12 @@ pub struct Process {
     pub swim: Option<Memberlist>,
     /// The local key-value store, with its broadcast queues.
     pub kv: MemberlistKv,
-    /// The state of the memberlist client.
+    /// The service state of the memberlist client.
     pub kv_state: ServiceState,
     /// The writers of the TCP transport.
     pub writers: WriterPool,
     /// Requests to the ingesters, sent and received.
-    pub requests: Requests,
+    pub requests: RequestState,
     /// Whether the process has been told to stop.
     pub stop_received: bool,
     /// Whether this is the active compactor.
@@ -68,12 +70,13 @@ pub struct Process {
     pub(super) pending_cas: Vec<PendingCas>,
     pub(super) next_cas_id: u32,
     pub(super) prng: Prng,
-    pub(super) leaving: Option<LeavePhase>,
+    pub(super) leave_phase: Option<LeavePhase>,
     /// The error that made the memberlist client leave on its own.
     pub(super) leave_error: Option<String>,
     /// The memberlist client's error, until a module notices it.
     pub(super) kv_error: Option<String>,
-    pub(super) started: bool,
+    /// Whether all modules have reached the running state.
+    pub(super) has_started: bool,
     /// Whether all modules have been built.
     pub(super) is_built: bool,
     /// The first error that ends the process.
@@ -97,11 +100,11 @@ impl Process {
 
     /// The time on the process's clock.
     pub fn wall_time(&self, world: &World) -> WallTime {
-        world.clock(self.clock_offset).at(world.now)
+        world.clock(self.clock_offset).wall_time_at(world.now)
     }
 
-    /// The heartbeat health check, with the process's own clock and heartbeat timeout.
-    pub fn health(&self, world: &World) -> HeartbeatHealth {
+    /// The criteria by which this process evaluates heartbeats: its own clock and its heartbeat timeout.
+    pub fn heartbeat_health(&self, world: &World) -> HeartbeatHealth {
         HeartbeatHealth::at(self.wall_time(world), self.heartbeat_timeout)
     }
 
@@ -117,19 +120,18 @@ impl Process {
         }
     }
 
-    /// Sets the offset of the process's clock, in nanoseconds.
-    pub(super) fn set_clock(&mut self, offset: i64, world: &World) {
-        self.clock_offset = offset;
-        self.kv.set_clock(world.clock(offset));
+    pub(super) fn set_clock_offset(&mut self, offset_nanos: i64, world: &World) {
+        self.clock_offset = offset_nanos;
+        self.kv.set_clock(world.clock(offset_nanos));
     }
 
     /// The process's state for the ring of this kind, if it uses that ring.
-    pub fn slot(&self, kind: RingKind) -> Option<&RingSlot> {
+    pub fn ring_slot(&self, kind: RingKind) -> Option<&RingSlot> {
         self.rings.iter().find(|slot| slot.kind == kind)
     }
 
     /// The address that memberlist advertises.
-    pub fn address(&self) -> Option<Address> {
+    pub fn memberlist_address(&self) -> Option<Address> {
         self.swim.as_ref().map(Memberlist::address)
     }
 }

@@ -20,8 +20,8 @@ pub struct Module {
     pub needs: &'static [&'static str],
     /// Optional dependencies, which are waited for only if the process includes them.
     pub after: &'static [&'static str],
-    /// Whether the module takes part in the anonymous usage report, which waits for the ingester ring in a
-    /// process with an ingester (loki pkg/loki/loki.go:960-965).
+    /// Whether the module depends on Loki's anonymous usage reporting. In a process with an ingester, that
+    /// makes the module wait for the ingester ring (loki pkg/loki/loki.go:960-965).
     pub reports: bool,
     /// The module's role in the rings.
     pub work: RingRole,
@@ -37,7 +37,7 @@ pub enum RingRole {
     Memberlist,
     /// Watches a ring without joining it.
     Client(RingKind),
-    /// Joins a ring, and watches it if the flag is set.
+    /// Joins a ring. If the flag is true, the module also watches that ring.
     Member(RingKind, bool),
     /// Replays its write-ahead log, then joins the ingester ring.
     Ingester,
@@ -76,12 +76,13 @@ impl ServiceState {
     }
 }
 
-const fn module(name: &'static str, needs: &'static [&'static str], role: RingRole) -> Module {
-    Module { name, needs, after: &[], reports: false, work: role, stopping: Duration::ZERO }
+const fn module(name: &'static str, dependencies: &'static [&'static str], role: RingRole) -> Module {
+    Module { name, needs: dependencies, after: &[], reports: false, work: role, stopping: Duration::ZERO }
 }
 
-const fn reporting_module(name: &'static str, needs: &'static [&'static str], role: RingRole) -> Module {
-    Module { reports: true, ..module(name, needs, role) }
+/// A module that depends on the anonymous usage reporting.
+const fn reporting_module(name: &'static str, dependencies: &'static [&'static str], role: RingRole) -> Module {
+    Module { reports: true, ..module(name, dependencies, role) }
 }
 
 /// All modules, each listed after its dependencies.
@@ -142,22 +143,23 @@ const MODULES: [Module; 21] = [
 #[derive(Debug, Clone, Copy)]
 pub struct ModuleInstance {
     pub module: &'static Module,
-    /// The module's role in this process, where its ring may be disabled or only watched.
+    /// The module's ring role in this process. It differs from the module's default role if the ring is
+    /// disabled, or if this process only watches it.
     pub work: RingRole,
     pub state: ServiceState,
     /// A bit set of the indices of all direct and indirect dependencies.
-    dependencies: u32,
+    dependency_mask: u32,
 }
 
 /// The modules of `target`, given the enabled `rings`.
 pub(crate) fn modules_for(target: Target, rings: &[RingKind]) -> Vec<ModuleInstance> {
     let mut included = vec![false; MODULES.len()];
     for name in root_modules(target) {
-        include(name, &mut included);
+        include_with_dependencies(name, &mut included);
     }
     let has_pattern_ring = rings.contains(&RingKind::PatternIngester);
     if has_pattern_ring && matches!(target, Target::All | Target::Write) {
-        include("pattern-ingester", &mut included);
+        include_with_dependencies("pattern-ingester", &mut included);
     }
     let mut modules: Vec<ModuleInstance> = Vec::new();
     let has_ingester =
@@ -166,21 +168,22 @@ pub(crate) fn modules_for(target: Target, rings: &[RingKind]) -> Vec<ModuleInsta
         if module.name.starts_with("pattern-") && !has_pattern_ring {
             continue;
         }
-        let report_deps: &[&str] = if module.reports && has_ingester { &["ring"] } else { &[] };
+        let usage_report_deps: &[&str] = if module.reports && has_ingester { &["ring"] } else { &[] };
         let is_direct_dependency = |other: &ModuleInstance| {
-            [module.needs, module.after, report_deps].iter().any(|names| names.contains(&other.module.name))
+            [module.needs, module.after, usage_report_deps].iter().any(|names| names.contains(&other.module.name))
         };
-        let dependencies = modules
+        let dependency_mask = modules
             .iter()
             .enumerate()
             .filter(|(_, other)| is_direct_dependency(other))
-            .fold(0, |mask, (index, other)| mask | 1 << index | other.dependencies);
+            .fold(0, |mask, (index, other)| mask | 1 << index | other.dependency_mask);
         let role = ring_role(module, target, rings);
-        modules.push(ModuleInstance { module, work: role, state: ServiceState::Waiting, dependencies });
+        modules.push(ModuleInstance { module, work: role, state: ServiceState::Waiting, dependency_mask });
     }
     modules
 }
 
+/// The modules that a target asks for directly, without their dependencies.
 fn root_modules(target: Target) -> &'static [&'static str] {
     match target {
         Target::All => &[
@@ -207,15 +210,15 @@ fn root_modules(target: Target) -> &'static [&'static str] {
     }
 }
 
-fn include(name: &str, included: &mut [bool]) {
+fn include_with_dependencies(name: &str, included: &mut [bool]) {
     let Some(index) = MODULES.iter().position(|module| module.name == name) else { return };
     if !std::mem::replace(&mut included[index], true) {
-        MODULES[index].needs.iter().for_each(|dependency| include(dependency, included));
+        MODULES[index].needs.iter().for_each(|dependency| include_with_dependencies(dependency, included));
     }
 }
 
 fn ring_role(module: &Module, target: Target, rings: &[RingKind]) -> RingRole {
-    let joins = |kind| match kind {
+    let target_joins_ring = |kind| match kind {
         RingKind::Scheduler => matches!(target, Target::All | Target::QueryScheduler | Target::Backend),
         RingKind::IndexGateway => matches!(target, Target::IndexGateway | Target::Backend),
         _ => true,
@@ -226,7 +229,7 @@ fn ring_role(module: &Module, target: Target, rings: &[RingKind]) -> RingRole {
         {
             RingRole::None
         }
-        RingRole::Member(kind, true) if !joins(kind) => RingRole::Client(kind),
+        RingRole::Member(kind, true) if !target_joins_ring(kind) => RingRole::Client(kind),
         role => role,
     }
 }
@@ -247,9 +250,9 @@ impl ModuleInstance {
             && modules.iter().filter(is_dependent).all(|other| other.state.is_terminal())
     }
 
-    /// The dependency that blocks this module's start. dskit checks dependencies in the random order of a Go
-    /// map, and waits for the first one that is not running.
-    pub(crate) fn blocked_by(&self, modules: &[Self], prng: &mut Prng) -> Option<usize> {
+    /// The index of the dependency that blocks this module's start. dskit checks dependencies in the random
+    /// order of a Go map, and waits for the first one that is not running.
+    pub(crate) fn blocking_dependency(&self, modules: &[Self], prng: &mut Prng) -> Option<usize> {
         let pending: Vec<_> = self
             .dependency_indices(modules)
             .filter(|index| modules[*index].state != ServiceState::Running)
@@ -258,7 +261,7 @@ impl ModuleInstance {
     }
 
     fn dependency_indices(&self, modules: &[Self]) -> impl Iterator<Item = usize> {
-        let mask = self.dependencies;
+        let mask = self.dependency_mask;
         (0..modules.len()).filter(move |index| mask & 1 << index != 0)
     }
 }
@@ -323,8 +326,8 @@ mod tests {
         };
         assert_eq!(dependency_names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
         assert_eq!(dependency_names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);
-        let frontend = dependency_names(Target::All, "query-frontend");
-        assert!(frontend.contains(&"query-scheduler") && frontend.contains(&"ring"), "{frontend:?}");
+        let frontend_dependencies = dependency_names(Target::All, "query-frontend");
+        assert!(frontend_dependencies.contains(&"query-scheduler") && frontend_dependencies.contains(&"ring"), "{frontend_dependencies:?}");
         assert!(!dependency_names(Target::QueryFrontend, "query-frontend").contains(&"query-scheduler"));
     }
 }

@@ -19,7 +19,7 @@ pub struct RingSlot {
     pub watched: Option<Arc<Desc>>,
     /// When the central store last sent a value.
     pub(crate) watched_at: Instant,
-    /// The client's lookup structure, with the store version that it was built from.
+    /// The `Ring` that the ring client uses for lookups, with the store version that it was built from.
     pub(crate) cached_ring: Option<(u64, Ring)>,
 }
 
@@ -34,7 +34,7 @@ pub(crate) struct PendingCas {
     pub(crate) edit: RingEdit,
     /// The version of the stored value that `edit` is based on.
     pub(crate) read_version: u64,
-    pub(crate) error: Option<String>,
+    pub(crate) last_error: Option<String>,
 }
 
 /// The reason for a compare-and-swap.

@@ -23,7 +23,8 @@ use crate::sim::kubernetes::pod::Pod;
 use crate::sim::{StoreKind, World};
 
 const MAX_CAS_ATTEMPTS: u32 = 10;
-const NO_CHANGE_SLEEP: Duration = Duration::from_secs(1);
+/// How long a compare-and-swap waits before it retries a write that changed nothing.
+const NO_CHANGE_RETRY_DELAY: Duration = Duration::from_secs(1);
 const NO_CHANGE_ERROR: &str = "no change detected";
 
 impl Process {
@@ -39,15 +40,15 @@ impl Process {
             .as_ref()
             .is_none_or(|(cached_version, _)| *cached_version != version || slot.watched.is_some())
         {
-            let visible = DescView::new(desc).to_desc();
+            let live_desc = DescView::new(desc).to_desc();
             match &mut slot.cached_ring {
                 Some((cached_version, ring)) => {
-                    ring.update(&visible);
+                    ring.update(&live_desc);
                     *cached_version = version;
                 }
                 None => {
                     let config = ring_config(kind, &world.options, timeout, is_zone_aware);
-                    slot.cached_ring = Some((version, Ring::new(&visible, config)));
+                    slot.cached_ring = Some((version, Ring::new(&live_desc, config)));
                 }
             }
         }
@@ -55,19 +56,19 @@ impl Process {
     }
 
     /// A ring from the process's store, including tombstones.
-    pub fn desc(&self, kind: RingKind) -> Option<&Desc> {
-        let slot = self.slot(kind)?;
+    pub fn ring_desc(&self, kind: RingKind) -> Option<&Desc> {
+        let slot = self.ring_slot(kind)?;
         current_value(&slot.watched, &self.kv.store, slot.key).map(|(_, desc)| desc)
     }
 
     /// A ring from the process's store, without tombstones.
-    pub fn view(&self, kind: RingKind) -> Option<DescView<'_>> {
-        let slot = self.slot(kind)?;
+    pub fn ring_view(&self, kind: RingKind) -> Option<DescView<'_>> {
+        let slot = self.ring_slot(kind)?;
         current_view(&slot.watched, &self.kv.store, slot.key)
     }
 
     /// Starts a ring client, which reads the key and then watches it.
-    pub(crate) fn start_client(&mut self, kind: RingKind, world: &mut World) {
+    pub(crate) fn start_ring_client(&mut self, kind: RingKind, world: &mut World) {
         let is_central = world.options.store != StoreKind::Memberlist;
         let owner = self.store_owner(world);
         if let Some(slot) = self.rings.iter_mut().find(|slot| slot.kind == kind)
@@ -77,7 +78,7 @@ impl Process {
             slot.watched = world.central.get(owner, slot.key).1;
             slot.watched_at = world.now;
         }
-        if self.desc(kind).is_none() {
+        if self.ring_desc(kind).is_none() {
             let line = LogLine::new(Level::Info, "ring.go:390", "ring doesn't exist in KV store yet");
             let line = if kind == RingKind::PatternIngester {
                 line.with_context("component", "pattern-ring-client")
@@ -113,15 +114,15 @@ impl Process {
         world: &World,
         action: impl FnOnce(&mut Lifecycler, Option<DescView<'_>>, &mut LifecyclerContext<'_>) -> R,
     ) -> Option<R> {
-        let wall = self.wall_time(world);
-        let empty = Desc::default();
+        let wall_time = self.wall_time(world);
+        let empty_desc = Desc::default();
         let slot = &mut self.rings[ring_index];
         let view = current_view(&slot.watched, &self.kv.store, slot.key);
         let mut ctx = LifecyclerContext {
             now: world.now,
-            wall,
+            wall: wall_time,
             prng: &mut self.prng,
-            watched: view.unwrap_or(DescView::new(&empty)),
+            watched: view.unwrap_or(DescView::new(&empty_desc)),
             known: view.is_some(),
         };
         slot.lifecycler.as_mut().map(|lifecycler| action(lifecycler, view, &mut ctx))
@@ -185,8 +186,9 @@ impl Process {
         }
     }
 
-    /// Removes an instance from a ring, like the Forget button on `/ring`.
-    pub(crate) fn forget(&mut self, kind: RingKind, id: &str, pod: &mut Pod, world: &mut World) -> bool {
+    /// Removes an instance from a ring, like the Forget button on `/ring`. Returns `false` if the process
+    /// doesn't use that ring.
+    pub(crate) fn forget_instance(&mut self, kind: RingKind, id: &str, pod: &mut Pod, world: &mut World) -> bool {
         let Some(ring_index) = self.rings.iter().position(|slot| slot.kind == kind) else { return false };
         let effects = self.start_cas(ring_index, CasPurpose::Forget(id.into()), world);
         self.apply_effects(ring_index, effects, pod, world);
@@ -203,30 +205,31 @@ impl Process {
             attempt: 0,
             edit: RingEdit::default(),
             read_version: 0,
-            error: None,
+            last_error: None,
         };
         if world.options.store == StoreKind::Memberlist {
-            self.try_cas(pending, world)
+            self.try_memberlist_cas(pending, world)
         } else {
-            self.read_central(pending, world);
+            self.read_central_store(pending, world);
             Vec::new()
         }
     }
 
-    /// Makes the next attempt after the retry delay.
-    pub(crate) fn retry_cas(&mut self, id: u32, pod: &mut Pod, world: &mut World) {
-        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
+    /// Makes the next attempt of the compare-and-swap `cas_id`, once its retry delay has passed.
+    pub(crate) fn retry_cas(&mut self, cas_id: u32, pod: &mut Pod, world: &mut World) {
+        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == cas_id) else { return };
         let pending = self.pending_cas.remove(index);
         let ring_index = pending.ring_index;
         if world.options.store == StoreKind::Memberlist {
-            let effects = self.try_cas(pending, world);
+            let effects = self.try_memberlist_cas(pending, world);
             self.apply_effects(ring_index, effects, pod, world);
         } else {
-            self.read_central(pending, world);
+            self.read_central_store(pending, world);
         }
     }
 
-    /// Computes what a compare-and-swap writes, given the current ring.
+    /// Computes what a compare-and-swap writes, given the current ring in `desc`. If `desc` is `None`, a
+    /// lifecycler uses the process's own view of the ring.
     fn decide_cas(
         &mut self,
         pending: &PendingCas,
@@ -244,11 +247,11 @@ impl Process {
                 let cas = *cas;
                 let decision = if use_own_view {
                     self.with_lifecycler_context(pending.ring_index, world, |lifecycler, view, ctx| {
-                        lifecycler.attempt(cas, view, ctx, effects)
+                        lifecycler.attempt_cas(cas, view, ctx, effects)
                     })
                 } else {
                     self.with_lifecycler_context(pending.ring_index, world, |lifecycler, _, ctx| {
-                        lifecycler.attempt(cas, desc.map(DescView::new), ctx, effects)
+                        lifecycler.attempt_cas(cas, desc.map(DescView::new), ctx, effects)
                     })
                 };
                 decision.unwrap_or(CasDecision::Unchanged)
@@ -257,7 +260,7 @@ impl Process {
     }
 
     /// Makes one attempt against memberlist's store, which is local and so responds at once.
-    fn try_cas(&mut self, mut pending: PendingCas, world: &mut World) -> Vec<Effect> {
+    fn try_memberlist_cas(&mut self, mut pending: PendingCas, world: &mut World) -> Vec<Effect> {
         let mut effects = Vec::new();
         if !matches!(self.kv_state, ServiceState::Running | ServiceState::Stopping) {
             let error = format!("unexpected state: {}", self.kv_state.name());
@@ -282,7 +285,7 @@ impl Process {
                     world.key_name(self.rings[pending.ring_index].key)
                 ))
             }
-            CasDecision::Edit(edit) => match self.write(key, edit, world) {
+            CasDecision::Edit(edit) => match self.write_to_memberlist_store(key, edit, world) {
                 CasAttempt::Written => {
                     self.kv.counters.cas_successes += 1;
                     world.add_to_fingerprint(u64::from(self.pod) << 8 | u64::from(key.0));
@@ -293,7 +296,7 @@ impl Process {
                     pending.attempt += 1;
                     if pending.attempt < MAX_CAS_ATTEMPTS {
                         world.schedule(
-                            world.now + NO_CHANGE_SLEEP,
+                            world.now + NO_CHANGE_RETRY_DELAY,
                             self.pod,
                             self.epoch,
                             EventKind::Cas { run: pending.id },
@@ -313,14 +316,14 @@ impl Process {
         effects
     }
 
-    fn write(&mut self, key: Key, edit: RingEdit, world: &mut World) -> CasAttempt {
+    fn write_to_memberlist_store(&mut self, key: Key, edit: RingEdit, world: &mut World) -> CasAttempt {
         if let Some((id, entry)) = &edit.put {
             let existing = self.kv.store.get(key).and_then(|value| value.entry_ignoring_heartbeat(id));
             if existing.is_none_or(|existing| existing.tokens != entry.tokens) {
                 world.claim_tokens(key, id, &entry.tokens);
             }
         }
-        self.kv.store.set_contested(&world.contested);
+        self.kv.store.set_contested_tokens(&world.contested);
         std::mem::swap(&mut self.kv.registry, &mut world.updates);
         let attempt = self.kv.cas(key, edit, world.now);
         std::mem::swap(&mut self.kv.registry, &mut world.updates);
@@ -337,7 +340,7 @@ impl Process {
         match pending.purpose {
             CasPurpose::Lifecycler(cas) => {
                 self.with_lifecycler_context(pending.ring_index, world, |lifecycler, _, ctx| {
-                    lifecycler.cas_done(cas, result, ctx, &mut effects)
+                    lifecycler.on_cas_done(cas, result, ctx, &mut effects)
                 });
             }
             CasPurpose::Forget(id) => {
@@ -357,7 +360,8 @@ impl Process {
         if world.options.store == StoreKind::Inmemory { self.pod + 1 } else { 0 }
     }
 
-    fn central_delay(&mut self, world: &World) -> Duration {
+    /// A random one-way latency to the central store.
+    fn central_store_latency(&mut self, world: &World) -> Duration {
         if world.options.store == StoreKind::Inmemory {
             return Duration::ZERO;
         }
@@ -365,8 +369,8 @@ impl Process {
         self.prng.between(central.latency_min.0, central.latency_max.0)
     }
 
-    fn read_central(&mut self, pending: PendingCas, world: &mut World) {
-        let round_trip = self.central_delay(world) + self.central_delay(world);
+    fn read_central_store(&mut self, pending: PendingCas, world: &mut World) {
+        let round_trip = self.central_store_latency(world) + self.central_store_latency(world);
         let owner = self.store_owner(world);
         let key = self.rings[pending.ring_index].key;
         let response = (!world.central.is_down()).then(|| Box::new(world.central.get(owner, key)));
@@ -381,41 +385,41 @@ impl Process {
 
     pub(crate) fn on_central_read(
         &mut self,
-        id: u32,
+        cas_id: u32,
         response: Option<Box<(u64, Option<Arc<Desc>>)>>,
         pod: &mut Pod,
         world: &mut World,
     ) {
-        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
+        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == cas_id) else { return };
         let mut pending = self.pending_cas.remove(index);
         let ring_index = pending.ring_index;
         let Some((version, desc)) = response.map(|response| *response) else {
             return self.on_central_error(pending, "error getting key", pod, world);
         };
         let mut effects = Vec::new();
-        let empty = Desc::default();
+        let empty_desc = Desc::default();
         let decision = match (&pending.purpose, &desc) {
             (CasPurpose::Lifecycler(cas), None) => {
                 let cas = *cas;
                 self.with_lifecycler_context(ring_index, world, |lifecycler, _, ctx| {
-                    lifecycler.attempt(cas, None, ctx, &mut effects)
+                    lifecycler.attempt_cas(cas, None, ctx, &mut effects)
                 })
                 .unwrap_or(CasDecision::Unchanged)
             }
-            _ => self.decide_cas(&pending, Some(desc.as_deref().unwrap_or(&empty)), world, &mut effects),
+            _ => self.decide_cas(&pending, Some(desc.as_deref().unwrap_or(&empty_desc)), world, &mut effects),
         };
         match decision {
             CasDecision::Unchanged => effects.extend(self.finish_cas(pending, Ok(()), world)),
             CasDecision::Fail(error) => effects.extend(self.finish_cas(pending, Err(error), world)),
             CasDecision::Edit(edit) => {
-                let request_delay = self.central_delay(world);
-                let response_delay = self.central_delay(world);
+                let request_delay = self.central_store_latency(world);
+                let response_delay = self.central_store_latency(world);
                 let owner = self.store_owner(world);
                 pending.read_version = version;
                 pending.edit = edit;
-                let written = (!world.central.is_down())
+                let write_result = (!world.central.is_down())
                     .then(|| world.central.cas(owner, self.rings[ring_index].key, version, &pending.edit));
-                if written == Some(true) {
+                if write_result == Some(true) {
                     world.add_to_fingerprint(
                         u64::from(self.pod) << 8 | u64::from(self.rings[ring_index].key.0),
                     );
@@ -425,7 +429,7 @@ impl Process {
                     world.now + request_delay + response_delay,
                     self.pod,
                     self.epoch,
-                    EventKind::CentralWritten { run: pending.id, written },
+                    EventKind::CentralWritten { run: pending.id, written: write_result },
                 );
                 self.pending_cas.push(pending);
             }
@@ -444,11 +448,11 @@ impl Process {
             return;
         }
         let central = &world.options.central;
-        let (low, high, delay) = (central.latency_min.0, central.latency_max.0, central.watch_delay.0);
+        let (min_latency, max_latency, watch_delay) = (central.latency_min.0, central.latency_max.0, central.watch_delay.0);
         for pod in 0..world.hosts.len() as u32 {
             let mut prng =
                 Prng::stream(world.seed ^ world.now.nanos(), "watch", u64::from(pod) << 8 | u64::from(key.0));
-            let at = world.now + request_delay + delay + prng.between(low, high);
+            let at = world.now + request_delay + watch_delay + prng.between(min_latency, max_latency);
             let epoch = world.hosts[pod as usize].epoch;
             if epoch > 0 {
                 world.schedule(
@@ -473,21 +477,21 @@ impl Process {
 
     pub(crate) fn on_central_written(
         &mut self,
-        id: u32,
-        written: Option<bool>,
+        cas_id: u32,
+        write_result: Option<bool>,
         pod: &mut Pod,
         world: &mut World,
     ) {
-        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == id) else { return };
+        let Some(index) = self.pending_cas.iter().position(|pending| pending.id == cas_id) else { return };
         let mut pending = self.pending_cas.remove(index);
         let ring_index = pending.ring_index;
-        match written {
+        match write_result {
             Some(true) => {
                 let effects = self.finish_cas(pending, Ok(()), world);
                 self.apply_effects(ring_index, effects, pod, world);
             }
             Some(false) => {
-                pending.error = None;
+                pending.last_error = None;
                 self.next_central_attempt(pending, Duration::ZERO, pod, world);
             }
             None => self.on_central_error(pending, "error CASing", pod, world),
@@ -504,8 +508,8 @@ impl Process {
         let error = world.options.store.unreachable_error();
         let key = world.key_name(self.rings[pending.ring_index].key);
         let caller = if world.options.store == StoreKind::Etcd { "etcd.go:142" } else { "client.go:151" };
-        self.log(world, LogLine::new(Level::Error, caller, message).with("key", key).with("err", error));
-        pending.error = Some(error.into());
+        self.log(world, LogLine::new(Level::Error, caller, message).with_field("key", key).with_field("err", error));
+        pending.last_error = Some(error.into());
         self.next_central_attempt(pending, Duration::from_millis(500), pod, world);
     }
 
@@ -523,10 +527,10 @@ impl Process {
             self.pending_cas.push(pending);
             return;
         }
-        let exhausted = world.options.store.cas_exhausted_error(world.key_name(self.rings[ring_index].key));
-        let error = match (&pending.error, world.options.store) {
+        let exhausted_error = world.options.store.cas_exhausted_error(world.key_name(self.rings[ring_index].key));
+        let error = match (&pending.last_error, world.options.store) {
             (Some(error), StoreKind::Etcd) => error.clone(),
-            _ => exhausted,
+            _ => exhausted_error,
         };
         let effects = self.finish_cas(pending, Err(error), world);
         self.apply_effects(ring_index, effects, pod, world);
@@ -542,7 +546,8 @@ impl Process {
     }
 }
 
-/// A process's value of a key, with its version: from a central store, or from memberlist's store.
+/// The version and the value of a key as the process has it. That is the value last received from a central
+/// store (with version 0) if there is one, and otherwise the value in memberlist's store.
 fn current_value<'a>(
     watched: &'a Option<Arc<Desc>>,
     store: &'a KvStore,
@@ -558,7 +563,7 @@ fn current_value<'a>(
 fn current_view<'a>(watched: &'a Option<Arc<Desc>>, store: &'a KvStore, key: Key) -> Option<DescView<'a>> {
     match watched {
         Some(desc) => Some(DescView::new(desc)),
-        None => store.get(key).map(DescView::from_value),
+        None => store.get(key).map(DescView::from_stored_ring),
     }
 }
 

@@ -24,7 +24,8 @@ impl Process {
         if !self.is_built || self.is_stopping() {
             return;
         }
-        // Ring clients wait for the store themselves.
+        // Modules that use a ring also wait until the KV store is ready, because their ring clients block on
+        // it.
         let is_store_ready = matches!(self.kv_state, ServiceState::Running | ServiceState::Stopping);
         let next_startable = |process: &Self| {
             let can_start = |index: &usize| {
@@ -34,21 +35,21 @@ impl Process {
             };
             // A module that is about to fail starts last, because in Loki failing takes slightly longer than
             // starting.
-            let fails = |index: &usize| {
+            let will_fail = |index: &usize| {
                 process.modules[*index].work == RingRole::Memberlist && process.kv_error.is_some()
             };
-            (0..process.modules.len()).filter(can_start).min_by_key(fails)
+            (0..process.modules.len()).filter(can_start).min_by_key(will_fail)
         };
         while let Some(index) = next_startable(self) {
             self.modules[index].state = ServiceState::Starting;
             self.start_module(index, pod, world);
         }
-        if !self.started && self.modules.iter().all(|instance| instance.state == ServiceState::Running) {
-            self.started = true;
+        if !self.has_started && self.modules.iter().all(|instance| instance.state == ServiceState::Running) {
+            self.has_started = true;
             let elapsed = duration::format(world.now.since(self.began));
             self.log(
                 world,
-                LogLine::new(Level::Info, "loki.go:624", "Loki started").with("startup_time", elapsed),
+                LogLine::new(Level::Info, "loki.go:624", "Loki started").with_field("startup_time", elapsed),
             );
         }
     }
@@ -61,12 +62,12 @@ impl Process {
                 None => self.modules[index].state = ServiceState::Running,
             },
             RingRole::Client(kind) => {
-                self.start_client(kind, world);
+                self.start_ring_client(kind, world);
                 self.modules[index].state = ServiceState::Running;
             }
-            RingRole::Member(kind, watches) => {
-                if watches {
-                    self.start_client(kind, world);
+            RingRole::Member(kind, watches_ring) => {
+                if watches_ring {
+                    self.start_ring_client(kind, world);
                 }
                 self.with_lifecycler(kind, pod, world, Lifecycler::start);
             }
@@ -90,7 +91,7 @@ impl Process {
     /// Finishes the replay of the write-ahead log: its records are in memory again, and the ingester can
     /// join. The replay can't be interrupted.
     pub(crate) fn on_wal_replayed(&mut self, pod: &mut Pod, world: &mut World) {
-        self.requests.replay(std::mem::take(&mut pod.wal));
+        self.requests.replay_wal(std::mem::take(&mut pod.wal));
         if self.is_stopping() {
             self.on_lifecycler_ended(RingKind::Ingester, None, pod, world);
         } else {
@@ -145,7 +146,7 @@ impl Process {
 
     fn member_module_index(&self, kind: RingKind) -> Option<usize> {
         self.modules.iter().position(|instance| match instance.work {
-            RingRole::Member(member, _) => member == kind,
+            RingRole::Member(joined_ring, _) => joined_ring == kind,
             RingRole::Ingester => kind == RingKind::Ingester,
             _ => false,
         })
@@ -155,19 +156,19 @@ impl Process {
     pub(crate) fn on_module_failed(&mut self, index: usize, error: String, pod: &mut Pod, world: &mut World) {
         let was_starting = self.modules[index].state == ServiceState::Starting;
         let name = self.modules[index].module.name;
-        let text = if was_starting {
+        let message = if was_starting {
             format!("starting module {name}: {}", failed_service_error(&error))
         } else {
             error
         };
-        self.mark_failed(index, text.clone(), world);
-        self.stop_all(Some((index, &text)), pod, world);
+        self.mark_failed(index, message.clone(), world);
+        self.request_stop_of_all_modules(Some((index, &message)), pod, world);
     }
 
     fn mark_failed(&mut self, index: usize, error: String, world: &mut World) {
         self.modules[index].state = ServiceState::Failed;
         let line = LogLine::new(Level::Error, "loki.go:640", "module failed");
-        let line = line.with("module", self.modules[index].module.name).with("error", error.clone());
+        let line = line.with_field("module", self.modules[index].module.name).with_field("error", error.clone());
         self.log(world, line);
         self.failure.get_or_insert(error);
     }
@@ -184,7 +185,7 @@ impl Process {
         }
         let text = "=== received SIGINT/SIGTERM ===\n*** exiting";
         self.log(world, LogLine::new(Level::Info, "signals.go:62", text));
-        self.stop_all(None, pod, world);
+        self.request_stop_of_all_modules(None, pod, world);
     }
 
     fn is_stopping(&self) -> bool {
@@ -193,12 +194,12 @@ impl Process {
 
     /// Asks every module to stop. Modules that are still waiting for a dependency fail. If that dependency is
     /// the module in `failed_module`, their error includes that module's error.
-    fn stop_all(&mut self, failed_module: Option<(usize, &str)>, pod: &mut Pod, world: &mut World) {
+    fn request_stop_of_all_modules(&mut self, failed_module: Option<(usize, &str)>, pod: &mut Pod, world: &mut World) {
         for index in 0..self.modules.len() {
             match self.modules[index].state {
                 ServiceState::Waiting => {
                     let name = self.modules[index].module.name;
-                    let blocker = self.modules[index].blocked_by(&self.modules, &mut self.prng);
+                    let blocker = self.modules[index].blocking_dependency(&self.modules, &mut self.prng);
                     let text = blocker.map_or(format!("starting module {name}: context canceled"), |blocker_index| {
                         let error = match failed_module {
                             Some((failed_index, error)) if failed_index == blocker_index => failed_service_error(error),
@@ -237,7 +238,7 @@ impl Process {
             let elapsed = duration::format(self.uptime(world.now));
             self.log(
                 world,
-                LogLine::new(Level::Info, "loki.go:624", "Loki stopped").with("running_time", elapsed),
+                LogLine::new(Level::Info, "loki.go:624", "Loki stopped").with_field("running_time", elapsed),
             );
             self.exit = Some(if self.stop_received { ExitReason::Stopped } else { ExitReason::Failed });
         }
@@ -255,8 +256,8 @@ impl Process {
             RingRole::Ingester if self.is_lifecycler_running(RingKind::Ingester) => {
                 self.with_lifecycler(RingKind::Ingester, pod, world, Lifecycler::stop);
             }
-            RingRole::Memberlist if self.leaving.is_some() => {}
-            RingRole::Memberlist if self.swim.is_some() => self.leave(world),
+            RingRole::Memberlist if self.leave_phase.is_some() => {}
+            RingRole::Memberlist if self.swim.is_some() => self.leave_memberlist(world),
             _ if instance.module.stopping > Duration::ZERO => {
                 let event = EventKind::ModuleStopped { module: index as u8 };
                 world.schedule(world.now + instance.module.stopping, self.pod, self.epoch, event);
@@ -266,7 +267,7 @@ impl Process {
     }
 
     fn is_lifecycler_running(&self, kind: RingKind) -> bool {
-        self.slot(kind).and_then(|slot| slot.lifecycler.as_ref()).is_some_and(Lifecycler::is_running)
+        self.ring_slot(kind).and_then(|slot| slot.lifecycler.as_ref()).is_some_and(Lifecycler::is_running)
     }
 
     pub(crate) fn on_module_stopped(&mut self, index: usize, pod: &mut Pod, world: &mut World) {
@@ -300,21 +301,21 @@ impl Process {
 
     /// The status and body of `/ready`. As in Loki, the request has a side effect: it is what marks an
     /// ingester as ready.
-    pub fn ready(&mut self, world: &mut World) -> (u16, String) {
+    pub fn handle_ready_request(&mut self, world: &mut World) -> (u16, String) {
         self.not_running_response().unwrap_or_else(|| ready_response(|kind| self.check_ready(kind, world)))
     }
 
     /// What `/ready` would return, without the side effects of a request.
     pub fn peek_ready(&self, world: &World) -> (u16, String) {
-        let check = |kind| {
-            let slot = self.slot(kind);
+        let check_ring = |kind| {
+            let slot = self.ring_slot(kind);
             let Some(Lifecycler::Ingester(lifecycler)) = slot.and_then(|slot| slot.lifecycler.as_ref())
             else {
                 return Ok(());
             };
-            self.check_lifecycler(kind, &mut lifecycler.clone(), &mut Vec::new(), world)
+            self.check_lifecycler_ready(kind, &mut lifecycler.clone(), &mut Vec::new(), world)
         };
-        self.not_running_response().unwrap_or_else(|| ready_response(check))
+        self.not_running_response().unwrap_or_else(|| ready_response(check_ring))
     }
 
     /// The response of `/ready` if the process is stopping or any module is not running.
@@ -323,11 +324,11 @@ impl Process {
             return Some((503, "Application is stopping\n".into()));
         }
         if self.modules.iter().any(|instance| instance.state != ServiceState::Running) {
-            let count = |name| self.modules.iter().filter(|instance| instance.state.name() == name).count();
+            let count_in_state = |state_name| self.modules.iter().filter(|instance| instance.state.name() == state_name).count();
             let mut body = String::from("Some services are not Running:\n");
-            for name in ["Starting", "Running", "Stopping", "Terminated", "Failed"] {
-                if count(name) > 0 {
-                    body.push_str(&format!("{name}: {}\n", count(name)));
+            for state_name in ["Starting", "Running", "Stopping", "Terminated", "Failed"] {
+                if count_in_state(state_name) > 0 {
+                    body.push_str(&format!("{state_name}: {}\n", count_in_state(state_name)));
                 }
             }
             // `http.Error` appends another newline.
@@ -343,7 +344,7 @@ impl Process {
         let mut effects = Vec::new();
         let result = match &mut lifecycler {
             Some(Lifecycler::Ingester(lifecycler)) => {
-                self.check_lifecycler(kind, lifecycler, &mut effects, world)
+                self.check_lifecycler_ready(kind, lifecycler, &mut effects, world)
             }
             _ => Ok(()),
         };
@@ -356,31 +357,31 @@ impl Process {
         result
     }
 
-    fn check_lifecycler(
+    fn check_lifecycler_ready(
         &self,
         kind: RingKind,
         lifecycler: &mut IngesterLifecycler,
         effects: &mut Vec<Effect>,
         world: &World,
     ) -> Result<(), String> {
-        let (empty, view) = (Desc::default(), self.view(kind));
+        let (empty_desc, view) = (Desc::default(), self.ring_view(kind));
         let ctx = LifecyclerContext {
             now: world.now,
             wall: self.wall_time(world),
-            // Requests must not draw random numbers.
+            // The PRNG is cloned, because a readiness request must not change the run's random numbers.
             prng: &mut self.prng.clone(),
-            watched: view.unwrap_or(crate::dskit::kv::DescView::new(&empty)),
+            watched: view.unwrap_or(crate::dskit::kv::DescView::new(&empty_desc)),
             known: view.is_some(),
         };
         lifecycler.check_ready(&ctx, effects)
     }
 }
 
-/// The response of `/ready` when all modules are running, which checks both the ingester and the pattern
-/// ingester.
-fn ready_response(mut check: impl FnMut(RingKind) -> Result<(), String>) -> (u16, String) {
+/// The response of `/ready` when all modules are running. Both the ingester and the pattern ingester have to
+/// pass `check_ring`.
+fn ready_response(mut check_ring: impl FnMut(RingKind) -> Result<(), String>) -> (u16, String) {
     for (kind, label) in [(RingKind::Ingester, "Ingester"), (RingKind::PatternIngester, "Pattern Ingester")] {
-        if let Err(error) = check(kind) {
+        if let Err(error) = check_ring(kind) {
             return (503, format!("{label} not ready: {error}\n"));
         }
     }

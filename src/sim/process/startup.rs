@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Process;
-use super::config::{enabled_rings, heartbeat_timeout, memberlist_config, memberlist_options, ring_slots};
+use super::config::{enabled_rings, heartbeat_timeout, memberlist_config, memberlist_options, build_ring_slots};
 use super::modules::{self, RingRole, ServiceState};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
@@ -14,7 +14,7 @@ use crate::dskit::memberlist::{Address, Config, Memberlist, NodeName};
 use crate::sim::events::event::EventKind;
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::network::transport::OpenExchanges;
-use crate::sim::{Joiner, Requests, StoreKind, World, WriterPool};
+use crate::sim::{Joiner, RequestState, StoreKind, World, WriterPool};
 
 /// The arguments for creating a memberlist node.
 pub(crate) struct MemberlistArgs {
@@ -31,9 +31,9 @@ impl Process {
         let prng = Prng::stream(world.seed, "process", u64::from(pod.index) << 32 | u64::from(pod.epoch));
         let clock = world.clock(pod.clock_offset);
         let memberlist = &options.memberlist;
-        let enabled = enabled_rings(&options);
-        let modules = modules::modules_for(pod.target, &enabled);
-        let rings = ring_slots(&modules, &options, pod, world);
+        let enabled_ring_kinds = enabled_rings(&options);
+        let modules = modules::modules_for(pod.target, &enabled_ring_kinds);
+        let rings = build_ring_slots(&modules, &options, pod, world);
         Self {
             pod: pod.index,
             epoch: pod.epoch,
@@ -51,7 +51,7 @@ impl Process {
             ),
             kv_state: ServiceState::Waiting,
             writers: WriterPool::new(memberlist.max_concurrent_writes, memberlist.acquire_writer_timeout.0),
-            requests: Requests::default(),
+            requests: RequestState::default(),
             stop_received: false,
             exit: None,
             joiner: Joiner::new(),
@@ -64,25 +64,25 @@ impl Process {
             pending_cas: Vec::new(),
             next_cas_id: 0,
             prng,
-            leaving: None,
+            leave_phase: None,
             leave_error: None,
             kv_error: None,
             compacts: false,
-            started: false,
+            has_started: false,
             is_built: false,
             failure: None,
         }
     }
 
     /// Creates a process of `pod` that had already been running for `uptime` when the run began.
-    pub(crate) fn settled(pod: &Pod, uptime: Duration, world: &mut World) -> Self {
+    pub(crate) fn warm_start(pod: &Pod, uptime: Duration, world: &mut World) -> Self {
         let mut process = Self::new(pod, world);
         process.modules.iter_mut().for_each(|instance| instance.state = ServiceState::Running);
         Self {
             prior_uptime: uptime,
             kv_state: ServiceState::Running,
             is_built: true,
-            started: true,
+            has_started: true,
             ..process
         }
     }
@@ -93,11 +93,11 @@ impl Process {
             && !self.rings.is_empty()
     }
 
-    /// Continues after the process has read its configuration: builds the modules, and starts memberlist, as
-    /// the first ring client does in Loki.
+    /// Continues the startup after the process has read its configuration. It begins to build the modules,
+    /// and starts memberlist, which in Loki happens when the first ring client is created.
     pub(crate) fn on_config_loaded(&mut self, pod: &mut Pod, world: &mut World) {
         world.hosts[pod.index as usize].serves = true;
-        let build_time = pod.next_init.modules_delay.take().unwrap_or(world.options.deployment.init);
+        let build_time = pod.init_override.modules_delay.take().unwrap_or(world.options.deployment.init);
         world.schedule(world.now + build_time.0, self.pod, self.epoch, EventKind::Modules);
         if !self.has_memberlist(world) {
             self.kv_state = ServiceState::Running;
@@ -107,7 +107,7 @@ impl Process {
         if let Some(error) = pod.bind_error(world.hosts[pod.index as usize].ip) {
             return self.fail_memberlist(format!("failed to create transport: {error}"), pod, world);
         }
-        let name = self.node_name(pod, world);
+        let name = self.generate_node_name(pod, world);
         let label = Arc::clone(&world.hosts[pod.index as usize].label);
         self.log(
             world,
@@ -116,10 +116,10 @@ impl Process {
                 "memberlist_client.go:563",
                 "Using memberlist cluster label and node name",
             )
-            .with("cluster_label", label.to_string())
-            .with("node", name.clone()),
+            .with_field("cluster_label", label.to_string())
+            .with_field("node", name.clone()),
         );
-        let MemberlistArgs { config, name, address, prng } = self.memberlist_args(&name, pod, world);
+        let MemberlistArgs { config, name, address, prng } = self.prepare_memberlist_args(&name, pod, world);
         let mut memberlist = Memberlist::new(config, name, address, prng);
         let mut out = Vec::new();
         memberlist.start(world.now, &mut out);
@@ -139,16 +139,16 @@ impl Process {
     }
 
     /// Collects the arguments for the memberlist node, and registers `name` as this process's node name.
-    pub(crate) fn memberlist_args(&self, name: &str, pod: &Pod, world: &mut World) -> MemberlistArgs {
+    pub(crate) fn prepare_memberlist_args(&self, name: &str, pod: &Pod, world: &mut World) -> MemberlistArgs {
         MemberlistArgs {
-            config: world.shared_config(memberlist_config(&world.options, pod)),
-            name: world.register_name(name, self.pod, self.epoch),
+            config: world.intern_memberlist_config(memberlist_config(&world.options, pod)),
+            name: world.register_node_name(name, self.pod, self.epoch),
             address: pod.advertised_address(world),
             prng: Prng::stream(world.seed, "memberlist", u64::from(pod.index) << 32 | u64::from(pod.epoch)),
         }
     }
 
-    pub(crate) fn node_name(&mut self, pod: &Pod, world: &World) -> String {
+    pub(crate) fn generate_node_name(&mut self, pod: &Pod, world: &World) -> String {
         if world.options.memberlist.randomize_node_name {
             format!("{}-{:08x}", pod.name, self.prng.next_u64() as u32)
         } else {
@@ -177,11 +177,11 @@ impl Process {
     }
 
     /// Handles the result of the join at startup.
-    pub(crate) fn on_join_done(&mut self, ok: bool, world: &mut World) {
-        if !ok && world.options.memberlist.abort_if_cluster_join_fails {
+    pub(crate) fn on_join_done(&mut self, has_joined: bool, world: &mut World) {
+        if !has_joined && world.options.memberlist.abort_if_cluster_join_fails {
             // The service leaves memberlist before it fails.
             self.leave_error = Some("failed to join memberlist cluster on startup".into());
-            return self.leave(world);
+            return self.leave_memberlist(world);
         }
         self.schedule_rejoin(world);
     }
@@ -195,7 +195,7 @@ impl Process {
         }
     }
 
-    /// Sets up periodic rejoins for a process that predates the run.
+    /// Sets up periodic rejoins for a process that was already running when the simulation started.
     pub(crate) fn resume_rejoining(&mut self, pod: &mut Pod, world: &mut World) {
         if world.options.memberlist.rejoin_interval.0 > Duration::ZERO
             && !self.memberlist_options.join_members.is_empty()

@@ -21,20 +21,20 @@ impl TokenClaims {
     /// Records an instance's tokens, and returns those that another instance claimed first.
     pub(crate) fn claim(&mut self, key: Key, id: &Arc<str>, tokens: &[u32]) -> Vec<u32> {
         self.shards.resize_with(1 << SHARD_BITS, LiteMap::new_vec);
-        let owner = self.owners.len();
-        let (mut contested, mut is_owner) = (Vec::new(), false);
+        let owner_index = self.owners.len();
+        let (mut contested, mut has_claimed_any) = (Vec::new(), false);
         for &token in tokens {
-            // Tokens loaded from files may be consecutive, so they are hashed.
+            // Tokens loaded from files may be consecutive, so they are hashed to spread them over the shards.
             let shard = &mut self.shards[(token.wrapping_mul(0x9e37_79b9) >> (32 - SHARD_BITS)) as usize];
             let ring_and_token = u64::from(key.0) << 32 | u64::from(token);
             match shard.get(&ring_and_token) {
                 Some(&first_owner) => contested.extend(
                     self.owners.get(first_owner as usize).filter(|owner_id| *owner_id != id).map(|_| token),
                 ),
-                None => is_owner = shard.insert(ring_and_token, owner as u32).is_none(),
+                None => has_claimed_any = shard.insert(ring_and_token, owner_index as u32).is_none(),
             }
         }
-        if is_owner {
+        if has_claimed_any {
             self.owners.push(Arc::clone(id));
         }
         contested

@@ -12,13 +12,15 @@ use crate::sim::{
     Command, GoDuration, Options, OptionsError, Pod, Scenario, Simulation, Target, TimedCommand,
 };
 
-/// An animation frame cannot end in the middle of an event, so each event must be short.
+/// The work limit for one event. The web UI can't end an animation frame in the middle of an event, so each
+/// event must be short.
 const MAX_WORK_PER_EVENT: u128 = 25_000;
 /// The work limit for one simulated second.
 const MAX_WORK_PER_SECOND: u128 = 5_000_000;
-/// The memory limit of a run. A browser allows a tab six times as much, and checkpoints use part of that.
+/// The memory limit of a run. A browser tab may use six times as much, but checkpoints need part of the
+/// difference.
 pub const MAX_MEGABYTES: u64 = 600;
-/// The token limit of a ring. Every process that looks up streams has to sort them.
+/// The token limit of a ring. Every process that looks up streams has to sort all the tokens.
 const MAX_TOKENS: u128 = 600_000;
 
 /// An upper bound on the memory of one pod, without its member and ring tables.
@@ -26,9 +28,9 @@ const POD_BYTES: u128 = 18 << 10;
 /// The memory that a process uses per member.
 const MEMBER_BYTES: u128 = 36;
 /// The memory that a process uses per ring entry for the heartbeat.
-const HEARTBEAT_BYTES: u128 = 2;
+const ENTRY_HEARTBEAT_BYTES: u128 = 2;
 /// The memory that a process uses per ring entry for a reference to the entry's other data.
-const ENTRY_BYTES: u128 = 8;
+const ENTRY_REFERENCE_BYTES: u128 = 8;
 /// While pods join, their member and ring tables use this many times as much memory, because of the updates
 /// that the pods exchange.
 const JOIN_MEMORY_FACTOR: u128 = 2;
@@ -40,12 +42,13 @@ const RECORD_BYTES: u128 = 12;
 const REPLICA_BYTES: u128 = 24;
 /// The memory of a message in flight.
 const MESSAGE_BYTES: u128 = 256;
-/// The packet bytes that are processed per microsecond. The rate is high because the receiver already knows
-/// most of a packet's content.
+/// How many bytes of a packet are processed per microsecond. The rate is high because the receiver already
+/// knows most of a packet's content.
 const PACKET_BYTES_PER_MICRO: u64 = 64 << 10;
 
-/// One contribution to work or memory: the setting that affects it most, a description, and the amount.
+/// One contribution to the work or the memory of a run.
 struct CostItem {
+    /// The setting that affects this cost most.
     field: &'static str,
     description: String,
     amount: u128,
@@ -54,7 +57,7 @@ struct CostItem {
 impl Options {
     /// Rejects combinations of settings that are too expensive to run, even if each value is valid.
     pub(crate) fn check_cost(&self, until: GoDuration) -> Result<(), OptionsError> {
-        let (pods, ingesters, tokens) = (self.pod_count(), self.ingester_count(), self.token_count());
+        let (pod_count, ingester_count, token_count) = (self.pod_count(), self.ingester_count(), self.token_count());
         let reject = |item: &CostItem, allowed: String| {
             Err(OptionsError {
                 field: format!("options.{}", item.field),
@@ -62,18 +65,18 @@ impl Options {
                 allowed,
             })
         };
-        if tokens > MAX_TOKENS {
+        if token_count > MAX_TOKENS {
             let description = format!(
-                "a ring of {tokens} tokens ({ingesters} ingesters with {} each)",
+                "a ring of {token_count} tokens ({ingester_count} ingesters with {} each)",
                 self.lifecycler.num_tokens
             );
-            let item = CostItem { field: "lifecycler.num_tokens", description, amount: tokens };
+            let item = CostItem { field: "lifecycler.num_tokens", description, amount: token_count };
             return reject(
                 &item,
                 format!("{MAX_TOKENS} tokens in total; use fewer ingesters or fewer tokens"),
             );
         }
-        let push = CostItem {
+        let push_cost = CostItem {
             field: "workload.streams_per_push",
             description: format!(
                 "a push of {} shards ({} streams, each split into {})",
@@ -83,25 +86,25 @@ impl Options {
             ),
             amount: self.push_work(),
         };
-        if self.workload.pushes_per_second > 0 && push.amount > MAX_WORK_PER_EVENT {
-            let max_shards = self.shards_per_push() * MAX_WORK_PER_EVENT / push.amount;
+        if self.workload.pushes_per_second > 0 && push_cost.amount > MAX_WORK_PER_EVENT {
+            let max_shards = self.shards_per_push() * MAX_WORK_PER_EVENT / push_cost.amount;
             return reject(
-                &push,
+                &push_cost,
                 format!("about {max_shards} shards per push; use fewer streams, lines or shards"),
             );
         }
-        let work_items = self.work_per_second(pods, ingesters);
+        let work_items = self.work_per_second(pod_count, ingester_count);
         let total_work = work_items.iter().map(|item| item.amount).sum::<u128>();
         if total_work > MAX_WORK_PER_SECOND
             && let Some(largest) = work_items.iter().max_by_key(|item| item.amount)
         {
-            let factor = total_work.div_ceil(MAX_WORK_PER_SECOND);
+            let excess_factor = total_work.div_ceil(MAX_WORK_PER_SECOND);
             return reject(
                 largest,
-                format!("about 1/{factor} of that; use fewer pods, lower rates or longer intervals"),
+                format!("about 1/{excess_factor} of that; use fewer pods, lower rates or longer intervals"),
             );
         }
-        let memory_items = self.memory_costs(pods, tokens, until);
+        let memory_items = self.memory_costs(pod_count, token_count, until);
         let megabytes = memory_items.iter().map(|item| item.amount).sum::<u128>() >> 20;
         if megabytes > MAX_MEGABYTES.into()
             && let Some(largest) = memory_items.iter().max_by_key(|item| item.amount)
@@ -127,7 +130,7 @@ impl Options {
     }
 
     /// The number of pods that look up streams or ingesters. Each keeps its own copy of the ring.
-    fn reader_count(&self) -> u128 {
+    fn ring_reader_count(&self) -> u128 {
         self.count_pods(|target| {
             matches!(
                 target,
@@ -163,84 +166,84 @@ impl Options {
         self.shards_per_push() * (4 + self.replication_factor as u128)
     }
 
-    fn work_per_second(&self, pods: u128, ingesters: u128) -> Vec<CostItem> {
+    fn work_per_second(&self, pod_count: u128, ingester_count: u128) -> Vec<CostItem> {
         let (memberlist, workload) = (&self.memberlist, &self.workload);
-        let rings = 1 + self.other_ring_count();
-        let packets =
-            per_second(pods * pods.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
-        let heartbeats = per_second(pods * rings, self.lifecycler.heartbeat_period);
-        let exchanges =
-            per_second(pods, memberlist.pull_push_interval) + per_second(pods, memberlist.rejoin_interval);
-        let probes = per_second(pods, self.deployment.readiness_period);
-        let pushes = u128::from(workload.pushes_per_second);
-        let queries = u128::from(workload.queries_per_second);
+        let ring_count = 1 + self.other_ring_count();
+        let packet_rate =
+            per_second(pod_count * pod_count.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
+        let heartbeat_rate = per_second(pod_count * ring_count, self.lifecycler.heartbeat_period);
+        let exchange_rate =
+            per_second(pod_count, memberlist.pull_push_interval) + per_second(pod_count, memberlist.rejoin_interval);
+        let probe_rate = per_second(pod_count, self.deployment.readiness_period);
+        let push_rate = u128::from(workload.pushes_per_second);
+        let query_rate = u128::from(workload.queries_per_second);
         let item = |field, description: String, amount| CostItem { field, description, amount };
         vec![
             item(
                 "memberlist.gossip_interval",
-                format!("{packets} packets a second between {pods} pods"),
-                packets * 2,
+                format!("{packet_rate} packets a second between {pod_count} pods"),
+                packet_rate * 2,
             ),
             item(
                 "lifecycler.heartbeat_period",
-                format!("{heartbeats} heartbeats a second, each to {pods} pods,"),
-                heartbeats * pods / 4,
+                format!("{heartbeat_rate} heartbeats a second, each to {pod_count} pods,"),
+                heartbeat_rate * pod_count / 4,
             ),
             item(
                 "memberlist.pull_push_interval",
-                format!("{exchanges} full state exchanges a second, each of {pods} pods,"),
-                exchanges * pods * (1 + rings) / 4,
+                format!("{exchange_rate} full state exchanges a second, each of {pod_count} pods,"),
+                exchange_rate * pod_count * (1 + ring_count) / 4,
             ),
-            item("deployment.readiness_period", format!("{probes} probes a second"), probes * 2),
+            item("deployment.readiness_period", format!("{probe_rate} probes a second"), probe_rate * 2),
             item(
                 "workload.pushes_per_second",
-                format!("{} stream shards pushed a second", pushes * self.shards_per_push()),
-                pushes * (self.push_work() + 10),
+                format!("{} stream shards pushed a second", push_rate * self.shards_per_push()),
+                push_rate * (self.push_work() + 10),
             ),
             item(
                 "workload.queries_per_second",
-                format!("{queries} queries a second, each to {ingesters} ingesters,"),
-                queries * ingesters * 2,
+                format!("{query_rate} queries a second, each to {ingester_count} ingesters,"),
+                query_rate * ingester_count * 2,
             ),
         ]
     }
 
-    fn memory_costs(&self, pods: u128, tokens: u128, until: GoDuration) -> Vec<CostItem> {
+    fn memory_costs(&self, pod_count: u128, token_count: u128, until: GoDuration) -> Vec<CostItem> {
         let workload = &self.workload;
         let has_clients = workload.pushes_per_second > 0 || workload.queries_per_second > 0;
-        let readers = if has_clients { self.reader_count() } else { 0 };
-        let shards =
+        let reader_count = if has_clients { self.ring_reader_count() } else { 0 };
+        let total_shards =
             u128::from(workload.pushes_per_second) * self.shards_per_push() * (until.0.as_secs() as u128 + 1);
-        let packets = per_second(
-            pods * pods.min(self.memberlist.gossip_nodes as u128),
+        let packet_rate = per_second(
+            pod_count * pod_count.min(self.memberlist.gossip_nodes as u128),
             self.memberlist.gossip_interval,
         );
         let max_latency = (self.network.latency_max.0 + self.network.latency_between_zones.0).min(until.0);
-        let in_flight = packets * max_latency.as_millis() / 1_000;
-        let entries = self.ingester_count()
+        let packets_in_flight = packet_rate * max_latency.as_millis() / 1_000;
+        let entry_count = self.ingester_count()
             + self.count_pods(|target| target != Target::Ingester) * self.other_ring_count();
-        let tables = pods * (pods * MEMBER_BYTES + entries * (HEARTBEAT_BYTES + ENTRY_BYTES));
+        let table_bytes = pod_count * (pod_count * MEMBER_BYTES + entry_count * (ENTRY_HEARTBEAT_BYTES + ENTRY_REFERENCE_BYTES));
         let item = |field, description: String, amount| CostItem { field, description, amount };
         vec![
             item(
                 "groups",
-                format!("{pods} pods that know each other"),
-                pods * POD_BYTES + tables * if self.settled { 1 } else { JOIN_MEMORY_FACTOR },
+                format!("{pod_count} pods that know each other"),
+                pod_count * POD_BYTES + table_bytes * if self.settled { 1 } else { JOIN_MEMORY_FACTOR },
             ),
             item(
                 "lifecycler.num_tokens",
-                format!("{tokens} tokens in the ring of each of {readers} pods"),
-                tokens * TOKEN_BYTES * readers.max(1),
+                format!("{token_count} tokens in the ring of each of {reader_count} pods"),
+                token_count * TOKEN_BYTES * reader_count.max(1),
             ),
             item(
                 "workload.pushes_per_second",
-                format!("{shards} stream shards pushed in {until}"),
-                shards * (RECORD_BYTES + self.replication_factor as u128 * REPLICA_BYTES),
+                format!("{total_shards} stream shards pushed in {until}"),
+                total_shards * (RECORD_BYTES + self.replication_factor as u128 * REPLICA_BYTES),
             ),
             item(
                 "network.latency_max",
-                format!("{in_flight} packets in flight at a time"),
-                in_flight * MESSAGE_BYTES,
+                format!("{packets_in_flight} packets in flight at a time"),
+                packets_in_flight * MESSAGE_BYTES,
             ),
         ]
     }
@@ -254,14 +257,14 @@ impl Options {
             }
             Command::Workload(change) => {
                 let workload = &mut self.workload;
-                for (value, new) in [
+                for (value, new_value) in [
                     (&mut workload.pushes_per_second, change.pushes_per_second),
                     (&mut workload.queries_per_second, change.queries_per_second),
                     (&mut workload.streams_per_push, change.streams_per_push),
                     (&mut workload.lines_per_stream, change.lines_per_stream),
                     (&mut workload.shards, change.shards),
                 ] {
-                    *value = new.unwrap_or(0).max(*value);
+                    *value = new_value.unwrap_or(0).max(*value);
                 }
             }
             Command::Network { latency_max, latency_between_zones, .. } => {
@@ -280,22 +283,22 @@ impl Scenario {
     /// expensive.
     pub fn check(&self) -> Result<(), OptionsError> {
         self.options.check()?;
-        self.check_with(&[])
+        self.check_cost_with(&[])
     }
 
-    /// Checks that the run stays within the cost limits with `extra` commands added.
-    pub(crate) fn check_with(&self, extra: &[TimedCommand]) -> Result<(), OptionsError> {
-        let mut peak = self.options.clone();
-        self.steps.iter().chain(extra).for_each(|timed| peak.raise_to_peak(&timed.command));
-        peak.check_cost(self.until)
+    /// Checks that the run stays within the cost limits with `extra_commands` added.
+    pub(crate) fn check_cost_with(&self, extra_commands: &[TimedCommand]) -> Result<(), OptionsError> {
+        let mut peak_options = self.options.clone();
+        self.steps.iter().chain(extra_commands).for_each(|step| peak_options.raise_to_peak(&step.command));
+        peak_options.check_cost(self.until)
     }
 }
 
 /// Converts `count` occurrences per `period` into a rate per second. Returns 0 if the period is zero.
 fn per_second(count: u128, period: GoDuration) -> u128 {
-    const SECOND: u128 = Duration::from_secs(1).as_nanos();
+    const NANOS_PER_SECOND: u128 = Duration::from_secs(1).as_nanos();
 
-    (count * SECOND).checked_div(period.0.as_nanos()).unwrap_or(0)
+    (count * NANOS_PER_SECOND).checked_div(period.0.as_nanos()).unwrap_or(0)
 }
 
 impl Simulation {
@@ -310,12 +313,12 @@ impl Simulation {
         const PROCESS_BYTES: u128 = 5 << 10;
 
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_deref());
-        let entries = processes.map(|process| process.kv.store.entry_count()).sum::<usize>() as u128;
-        let replicas = self.pods.iter().map(Pod::record_count).sum::<usize>() as u128;
+        let entry_count = processes.map(|process| process.kv.store.entry_count()).sum::<usize>() as u128;
+        let replica_count = self.pods.iter().map(Pod::record_count).sum::<usize>() as u128;
         let bytes = self.pods.len() as u128 * PROCESS_BYTES
-            + entries * HEARTBEAT_BYTES
-            + self.world.ledger.len() as u128 * RECORD_BYTES
-            + replicas * REPLICA_BYTES
+            + entry_count * ENTRY_HEARTBEAT_BYTES
+            + self.world.ledger.record_count() as u128 * RECORD_BYTES
+            + replica_count * REPLICA_BYTES
             + self.world.scheduler.pending_count() as u128 * MESSAGE_BYTES;
         u64::try_from(bytes).unwrap_or(u64::MAX)
     }
@@ -330,9 +333,9 @@ impl Simulation {
                     .and_then(|process| process.swim.as_ref())
                     .is_some_and(|previous| memberlist.shares_members(previous))
             };
-            let members = current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_nodes);
-            let entries = current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
-            Some(members as u64 * MEMBER_BYTES as u64 + entries as u64 * ENTRY_BYTES as u64)
+            let member_count = current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_node_count);
+            let entry_count = current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
+            Some(member_count as u64 * MEMBER_BYTES as u64 + entry_count as u64 * ENTRY_REFERENCE_BYTES as u64)
         });
         bytes_per_pod.sum()
     }
@@ -341,12 +344,12 @@ impl Simulation {
     pub(crate) fn estimate_work(&self, event: &Event) -> u64 {
         let options = &self.world.options;
         let pods = self.pods.len() as u64;
-        let tables = 1 + self.world.rings.len() as u64;
+        let table_count = 1 + self.world.rings.len() as u64;
         match &event.what {
             EventKind::Packet(arrival) => 1 + u64::from(arrival.packet.bytes) / PACKET_BYTES_PER_MICRO,
-            EventKind::StreamIn(request) => 1 + request.state.nodes.len() as u64 * tables / 4,
-            EventKind::StreamBack(reply) => 1 + reply.state.nodes.len() as u64 * tables / 4,
-            // A ring that has changed has to be sorted again.
+            EventKind::StreamIn(request) => 1 + request.state.nodes.len() as u64 * table_count / 4,
+            EventKind::StreamBack(reply) => 1 + reply.state.nodes.len() as u64 * table_count / 4,
+            // The cost includes sorting the ring's tokens again, which is needed if the ring has changed.
             EventKind::Push => options.push_work() as u64 + options.token_count() as u64 / 100 + pods,
             EventKind::Query => options.token_count() as u64 / 100 + pods,
             EventKind::PushIn(push) => 1 + push.records.len() as u64 / 8,
@@ -384,12 +387,12 @@ mod tests {
             "groups": [{"count": 3000, "target": "ingester"}]}}"#;
         Scenario::parse(json).unwrap();
         catalog::all().for_each(|scenario| scenario.check().unwrap());
-        (0..500).for_each(|seed| swarm::scenario(seed).check().unwrap());
+        (0..500).for_each(|seed| swarm::generate_scenario(seed).check().unwrap());
     }
 
     #[test]
     fn expensive_combinations_are_rejected_with_advice() {
-        for (json, field, advice) in [
+        for (json, expected_prefix, expected_advice) in [
             (
                 r#""options": {"workload": {"streams_per_push": 1000, "lines_per_stream": 10000, "shards": 1000, "pushes_per_second": 10000}}"#,
                 "options.workload.streams_per_push: a push of 1000000 shards (1000 streams, each split into 1000)",
@@ -428,7 +431,7 @@ mod tests {
             ),
         ] {
             let text = parse_error(json);
-            assert!(text.starts_with(field) && text.ends_with(advice), "{text}");
+            assert!(text.starts_with(expected_prefix) && text.ends_with(expected_advice), "{text}");
         }
     }
 
@@ -440,10 +443,10 @@ mod tests {
         simulation.run_until(Instant::START + Duration::from_secs(30));
         let budget = 2_000;
         for _ in 0..200 {
-            let (steps, work) = (simulation.event_count(), simulation.work());
+            let (events_before, work_before) = (simulation.event_count(), simulation.total_work());
             simulation.advance(Instant::NEVER, budget);
-            let (steps, work) = (simulation.event_count() - steps, simulation.work() - work);
-            assert!(u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT, "{work} for {steps} events");
+            let (event_count, work) = (simulation.event_count() - events_before, simulation.total_work() - work_before);
+            assert!(u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT, "{work} for {event_count} events");
         }
     }
 }

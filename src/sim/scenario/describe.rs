@@ -28,9 +28,9 @@ impl Command {
     }
 
     /// A short description for the journal. Its length is part of a run's fingerprint, so a new wording must
-    /// have the same length, or older links would not match.
+    /// have the same length, or existing permalinks would not match their fingerprints.
     pub fn describe(&self) -> String {
-        let step_size = |step: &i64| GoDuration(Duration::from_millis(step.unsigned_abs()));
+        let step_size = |step_ms: &i64| GoDuration(Duration::from_millis(step_ms.unsigned_abs()));
         match self {
             Self::Kill { pod, dark: false } => format!("kill -9 {pod}"),
             Self::Kill { pod, dark: true } => format!("the machine of {pod} is gone"),

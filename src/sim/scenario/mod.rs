@@ -62,8 +62,8 @@ pub struct TimedCommand {
 pub enum Command {
     /// Sends SIGKILL to a pod's process. The host stays up and refuses connections, unless `dark` is set.
     Kill {
-        /// A pod name, `zone:NAME` or `group:NAME`. Other commands accept these too, wherever several pods
-        /// make sense.
+        /// A pod name, `zone:NAME` or `group:NAME`. Other commands also accept these selectors, wherever
+        /// several pods make sense.
         pod: String,
         /// Whether the host silently drops all packets from then on, as when a machine is gone.
         #[serde(default)]
@@ -80,11 +80,12 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         address: Option<String>,
     },
-    /// Pauses a process: SIGSTOP, a long garbage collection, or no CPU time. Its kernel keeps running.
+    /// Pauses a process, as SIGSTOP, a long garbage collection or CPU starvation would. Its kernel keeps
+    /// running.
     Pause { pod: String },
     /// Resumes a paused process.
     Resume { pod: String },
-    /// Steps a pod's clock.
+    /// Moves a pod's clock forwards or backwards in one step.
     Clock {
         pod: String,
         /// The step in milliseconds. A negative step sets the clock back.
@@ -130,6 +131,7 @@ pub enum Command {
     Delay {
         /// The message's ID. All messages are numbered from 0.
         message: u64,
+        /// The extra delay.
         by: GoDuration,
     },
     /// Changes network settings, as in `options.network`. Omitted fields stay unchanged, except that one
@@ -144,7 +146,7 @@ pub enum Command {
         /// The extra one-way latency between zones.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         latency_between_zones: Option<GoDuration>,
-        /// Packets that arrive twice, in millionths.
+        /// The share of packets that arrive twice, in millionths.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         duplication: Option<u32>,
     },
@@ -156,7 +158,8 @@ pub enum Command {
     Store { down: bool },
     /// Fills a pod's disk, or frees it.
     Disk { pod: String, full: bool },
-    /// Sets how long the replay of the write-ahead log takes at the pod's next start.
+    /// Sets how long the replay of the write-ahead log takes at the pod's next start. `takes` is that
+    /// duration.
     WalReplay { pod: String, takes: GoDuration },
     /// Sets how long a pod's next process takes to start. Later processes use `deployment.init` again.
     Init {
@@ -166,7 +169,7 @@ pub enum Command {
         /// The time from the start of memberlist to the first module.
         modules: GoDuration,
     },
-    /// Sets a pod's `final_sleep`, effective from its next start.
+    /// Sets a pod's `final_sleep` to the duration `takes`, effective from its next start.
     FinalSleep { pod: String, takes: GoDuration },
     /// Sets the addresses that a pod's memberlist binds to and advertises at its next start.
     Bind {
@@ -210,7 +213,8 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         max_unavailable: Option<usize>,
     },
-    /// Starts or stops pods until a group has this many. The last ones stop first.
+    /// Starts or stops pods until a group has `count` of them. The pods with the highest ordinals are the
+    /// ones that stop.
     Scale { group: String, count: usize },
 }
 
@@ -252,10 +256,11 @@ pub struct Expectation {
     pub condition: Condition,
 }
 
+/// A statement about the cluster that a scenario can expect to be true.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
-    /// A pod's `/ring` shows an instance in this state.
+    /// The `/ring` endpoint of the pod `via` shows the instance `id` in the given state.
     RingState {
         via: String,
         #[serde(default = "ingester")]
@@ -264,9 +269,9 @@ pub enum Condition {
         /// `ACTIVE`, `UNHEALTHY` and so on, or `absent`.
         state: String,
     },
-    /// A pod's `/memberlist` shows this many members.
+    /// The `/memberlist` endpoint of the pod `via` shows `count` members.
     Members { via: String, count: usize },
-    /// A pod's `/ready` would report this readiness.
+    /// A pod's `/ready` would succeed if `ready` is true, and fail otherwise.
     Ready { pod: String, ready: bool },
     /// A pod has logged a line that contains `text`.
     Logged {
@@ -283,20 +288,21 @@ pub enum Condition {
         /// A substring of the line, without its timestamp.
         text: String,
     },
-    /// How many pushes failed since the beginning.
+    /// The number of failed pushes since the start of the run is between `min` and `max`, inclusive.
     PushesFailed { min: u64, max: u64 },
-    /// How many queries failed since the beginning.
+    /// The number of failed queries since the start of the run is between `min` and `max`, inclusive.
     QueriesFailed { min: u64, max: u64 },
-    /// How often clients got an error since the beginning.
+    /// The number of matching errors that clients got since the start of the run is between `min` and `max`,
+    /// inclusive.
     Errors {
         /// A substring of the error message.
         text: String,
         min: u64,
         max: u64,
     },
-    /// How many accepted lines have no replica left.
+    /// The number of accepted lines that have no replica left is between `min` and `max`, inclusive.
     LinesLost { min: u64, max: u64 },
-    /// All live processes have the same ring.
+    /// All live processes have the same ingester ring.
     Agreement {},
 }
 
@@ -361,11 +367,11 @@ impl Scenario {
         let mut value = self.to_value();
         for (path, text) in settings {
             let no_such_setting = || ScenarioError::NoSuchSetting { path: path.clone() };
-            let pointer = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
-            let direct = pointer("");
-            let target = if value.pointer(&direct).is_some() { direct } else { pointer("/options") };
-            let slot = value.pointer_mut(&target).ok_or_else(no_such_setting)?;
-            *slot = match slot {
+            let pointer_under = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
+            let top_level_pointer = pointer_under("");
+            let setting_pointer = if value.pointer(&top_level_pointer).is_some() { top_level_pointer } else { pointer_under("/options") };
+            let setting = value.pointer_mut(&setting_pointer).ok_or_else(no_such_setting)?;
+            *setting = match setting {
                 Value::String(_) => Value::String(text.clone()),
                 _ => serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.clone())),
             };
@@ -389,12 +395,12 @@ impl Scenario {
     }
 }
 
-/// A serde default of 1.
+/// The default value 1, for `#[serde(default = "one")]`.
 const fn one() -> u64 {
     1
 }
 
-/// A serde default of `true`.
+/// The default value `true`, for `#[serde(default = "yes")]`.
 const fn yes() -> bool {
     true
 }
@@ -404,7 +410,7 @@ const fn is_true(value: &bool) -> bool {
     *value
 }
 
-/// The serde default for the name of a ring.
+/// The default ring name, for `#[serde(default = "ingester")]`.
 fn ingester() -> String {
     "ingester".into()
 }
@@ -413,44 +419,44 @@ fn ingester() -> String {
 mod tests {
     use super::*;
 
-    const SMALL: &str =
+    const SMALL_SCENARIO_JSON: &str =
         r#"{"name": "small", "until": "2m", "steps": [{"at": "30s", "do": {"kill": {"pod": "loki-1"}}}]}"#;
 
     #[test]
     fn scenarios_round_trip_through_json() {
-        let scenario = Scenario::parse(SMALL).unwrap();
+        let scenario = Scenario::parse(SMALL_SCENARIO_JSON).unwrap();
         assert_eq!(scenario.steps[0].command, Command::Kill { pod: "loki-1".into(), dark: false });
         assert_eq!(Scenario::parse(&scenario.to_json()).unwrap(), scenario);
     }
 
     #[test]
     fn errors_name_the_field_and_the_allowed_values() {
-        let error = |json: &str| Scenario::parse(json).unwrap_err().to_string();
-        let text = error(r#"{"name": "x", "until": "2m", "options": {"replication_factr": 3}}"#);
+        let parse_error = |json: &str| Scenario::parse(json).unwrap_err().to_string();
+        let text = parse_error(r#"{"name": "x", "until": "2m", "options": {"replication_factr": 3}}"#);
         assert!(text.starts_with("options.replication_factr: unknown field"), "{text}");
-        let text = error(r#"{"name": "x", "until": "2m", "options": {"replication_factor": 0}}"#);
+        let text = parse_error(r#"{"name": "x", "until": "2m", "options": {"replication_factor": 0}}"#);
         assert_eq!(text, "options.replication_factor: 0 is not allowed; expected 1 to 100");
-        let text = error(r#"{"name": "x", "until": "two"}"#);
+        let text = parse_error(r#"{"name": "x", "until": "two"}"#);
         assert!(text.starts_with("until: "), "{text}");
-        assert!(error("{").starts_with("scenario: "));
+        assert!(parse_error("{").starts_with("scenario: "));
     }
 
     #[test]
     fn with_settings_changes_only_the_given_path() {
-        let scenario = Scenario::parse(SMALL).unwrap();
-        let set = |path: &str, value: &str| scenario.with_settings(&[(path.into(), value.into())]);
-        assert_eq!(set("replication_factor", "1").unwrap().options.replication_factor, 1);
+        let scenario = Scenario::parse(SMALL_SCENARIO_JSON).unwrap();
+        let with_setting = |path: &str, value: &str| scenario.with_settings(&[(path.into(), value.into())]);
+        assert_eq!(with_setting("replication_factor", "1").unwrap().options.replication_factor, 1);
         assert_eq!(
-            set("options.memberlist.gossip_interval", "1s").unwrap().options.memberlist.gossip_interval,
+            with_setting("options.memberlist.gossip_interval", "1s").unwrap().options.memberlist.gossip_interval,
             GoDuration::secs(1)
         );
-        assert_eq!(set("groups.0.count", "7").unwrap().options.groups[0].count, 7);
-        let settled = set("settled", "true").unwrap();
+        assert_eq!(with_setting("groups.0.count", "7").unwrap().options.groups[0].count, 7);
+        let settled = with_setting("settled", "true").unwrap();
         assert!(settled.options.settled && settled.to_json().contains("\"settled\": true"));
         assert!(!scenario.to_json().contains("settled"), "files without it stay as they were");
-        assert!(matches!(set("memberlist.gosip", "1s"), Err(ScenarioError::NoSuchSetting { .. })));
+        assert!(matches!(with_setting("memberlist.gosip", "1s"), Err(ScenarioError::NoSuchSetting { .. })));
         assert!(
-            set("replication_factor", "many")
+            with_setting("replication_factor", "many")
                 .unwrap_err()
                 .to_string()
                 .starts_with("options.replication_factor: ")

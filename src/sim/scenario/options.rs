@@ -36,8 +36,8 @@ pub struct Options {
     pub dns: DnsOptions,
     /// How pods are started and restarted.
     pub deployment: DeploymentOptions,
-    /// Whether the initial pods have already been running for a while when the run begins, so that they know
-    /// each other and are ACTIVE and ready.
+    /// Whether the run has a warm start: the initial pods have already been running for a while when it
+    /// begins, so they know each other and are ACTIVE and ready.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub settled: bool,
     /// The clients that push and query.
@@ -47,7 +47,7 @@ pub struct Options {
     pub tokens_files: BTreeMap<String, Vec<u32>>,
     /// The wall clock at the start, in Unix seconds.
     pub epoch: i64,
-    /// How many journal entries to keep.
+    /// The maximum number of journal entries to keep.
     pub journal: usize,
     /// Whether the journal also records every packet.
     pub journal_packets: bool,
@@ -59,11 +59,11 @@ pub struct Options {
 pub struct PodGroup {
     /// The pods are called `name-0`, `name-1` and so on.
     pub name: String,
-    /// Names that override those of the first pods.
+    /// Custom names for the group's first pods, in order. They replace the generated names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
     pub count: usize,
-    /// The ordinal in the first pod's name.
+    /// The number in the first pod's name. With 1, the pods are called `name-1`, `name-2` and so on.
     pub first: usize,
     /// Loki's `-target` flag, which selects the components that the pods run.
     pub target: Target,
@@ -85,7 +85,7 @@ pub struct PodGroup {
     pub zone_awareness_enabled: Option<bool>,
     /// When the pods start, counted from the start of the run.
     pub start_at: GoDuration,
-    /// How many pods start with the group, by default all. The rest wait for a command.
+    /// How many pods start with the group, by default all. The rest stay down until a command starts them.
     pub started: Option<usize>,
 }
 
@@ -284,14 +284,15 @@ pub struct NetworkOptions {
     /// The share of lost segments, in millionths. TCP retransmits them, so loss causes delays, and timeouts
     /// when it is high.
     pub loss: u32,
-    /// Packets that arrive twice, in millionths. TCP never does this, but the protocol must tolerate it.
+    /// The share of packets that arrive twice, in millionths. TCP never duplicates packets, but the gossip
+    /// protocol must tolerate duplicates.
     pub duplication: u32,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct DnsOptions {
-    /// The headless service in front of all pods.
+    /// The name of the headless Service that lists all pods.
     pub service: String,
     /// `publishNotReadyAddresses`.
     pub publish_not_ready_addresses: bool,
@@ -299,7 +300,7 @@ pub struct DnsOptions {
     pub latency: GoDuration,
     /// The delay until lookups include a pod that became ready, or exclude one that died.
     pub update_delay: GoDuration,
-    /// How long a resolver caches an answer.
+    /// The cache TTL: how long a resolver caches an answer.
     pub cache: GoDuration,
     /// The server address that appears in error messages.
     pub server: String,
@@ -311,7 +312,7 @@ pub struct DnsOptions {
 pub struct DeploymentOptions {
     /// `podManagementPolicy`.
     pub pod_management: PodManagement,
-    /// Pods of a parallel group start within this time.
+    /// With `Parallel`, a group's pods start at random times within this duration.
     pub start_spread: GoDuration,
     /// `readinessProbe.initialDelaySeconds`.
     pub readiness_initial_delay: GoDuration,
@@ -365,8 +366,8 @@ pub struct WorkloadOptions {
 }
 
 /// Whether the duration is zero, in which case serde omits the field.
-fn is_nothing(span: &GoDuration) -> bool {
-    *span == GoDuration::ZERO
+fn is_nothing(duration: &GoDuration) -> bool {
+    *duration == GoDuration::ZERO
 }
 
 /// Loki's default for a duration setting.
@@ -428,7 +429,7 @@ impl Options {
 
 impl PodGroup {
     /// How many pods start with the group.
-    pub(crate) fn initial_count(&self) -> usize {
+    pub(crate) fn initial_pod_count(&self) -> usize {
         self.started.unwrap_or(self.count).min(self.count)
     }
 
@@ -440,8 +441,8 @@ impl PodGroup {
 
     /// The name of the pod with this zero-based ordinal.
     pub(crate) fn pod_name(&self, ordinal: usize) -> String {
-        let custom = self.names.get(ordinal).cloned();
-        custom.unwrap_or_else(|| format!("{}-{}", self.name, self.first + ordinal))
+        let custom_name = self.names.get(ordinal).cloned();
+        custom_name.unwrap_or_else(|| format!("{}-{}", self.name, self.first + ordinal))
     }
 }
 
@@ -581,7 +582,8 @@ impl Default for WorkloadOptions {
 }
 
 impl LifecyclerOptions {
-    /// With this period, `common.ring` counts as unset, and each ring uses its own default.
+    /// Loki's default heartbeat period for ingesters. While `heartbeat_period` has this value, `common.ring`
+    /// counts as unset, and each ring uses its own default.
     pub const DEFAULT_HEARTBEAT_PERIOD: GoDuration =
         default_go_duration("ingester.lifecycler.heartbeat_period");
 }

@@ -10,7 +10,7 @@ use crate::sim::{GoDuration, Options, OptionsError, StoreKind};
 
 pub const MAX_PODS: usize = 10_000;
 
-fn invalid(field: &str, value: String, allowed: &str) -> Result<(), OptionsError> {
+fn reject_option(field: &str, value: String, allowed: &str) -> Result<(), OptionsError> {
     Err(OptionsError { field: format!("options.{field}"), value, allowed: allowed.into() })
 }
 
@@ -25,22 +25,22 @@ impl Options {
     }
 
     fn check_groups(&self) -> Result<(), OptionsError> {
-        let pods: usize = self.groups.iter().map(|group| group.count).fold(0, usize::saturating_add);
-        if pods == 0 || pods > MAX_PODS {
-            return invalid("groups", format!("{pods} pods"), "1 to 10000 pods in total");
+        let pod_count: usize = self.groups.iter().map(|group| group.count).fold(0, usize::saturating_add);
+        if pod_count == 0 || pod_count > MAX_PODS {
+            return reject_option("groups", format!("{pod_count} pods"), "1 to 10000 pods in total");
         }
         for (index, group) in self.groups.iter().enumerate() {
             if group.name.is_empty() || group.name.len() > 200 {
-                return invalid(&format!("groups[{index}].name"), group.name.clone(), "1 to 200 bytes");
+                return reject_option(&format!("groups[{index}].name"), group.name.clone(), "1 to 200 bytes");
             }
             if self.groups[..index].iter().any(|other| other.name == group.name) {
-                return invalid(&format!("groups[{index}].name"), group.name.clone(), "a unique name");
+                return reject_option(&format!("groups[{index}].name"), group.name.clone(), "a unique name");
             }
             if let Some(name) = group.names.iter().find(|name| name.is_empty() || name.len() > 200) {
-                return invalid(&format!("groups[{index}].names"), name.clone(), "1 to 200 bytes each");
+                return reject_option(&format!("groups[{index}].names"), name.clone(), "1 to 200 bytes each");
             }
             if !group.address.is_empty() && group.address.parse::<std::net::Ipv4Addr>().is_err() {
-                return invalid(
+                return reject_option(
                     &format!("groups[{index}].address"),
                     group.address.clone(),
                     "an IPv4 address or nothing",
@@ -48,14 +48,14 @@ impl Options {
             }
             if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < GoDuration::millis(1))
             {
-                return invalid(
+                return reject_option(
                     &format!("groups[{index}].heartbeat_timeout"),
                     timeout.to_string(),
                     "at least 1ms",
                 );
             }
             if group.zones.iter().any(|zone| zone.len() > 16) && self.memberlist.zone_aware_routing {
-                return invalid(
+                return reject_option(
                     &format!("groups[{index}].zones"),
                     group.zones.join(","),
                     "at most 16 bytes each",
@@ -78,9 +78,9 @@ impl Options {
             ("workload.lines_per_stream", self.workload.lines_per_stream as usize, 1, 10_000),
             ("workload.shards", self.workload.shards as usize, 1, 1000),
         ];
-        for (field, value, low, high) in integer_ranges {
-            if !(low..=high).contains(&value) {
-                return invalid(field, value.to_string(), &format!("{low} to {high}"));
+        for (field, value, min, max) in integer_ranges {
+            if !(min..=max).contains(&value) {
+                return reject_option(field, value.to_string(), &format!("{min} to {max}"));
             }
         }
         let upper_bounds = [
@@ -90,9 +90,9 @@ impl Options {
             ("network.loss", self.network.loss, 1_000_000),
             ("network.duplication", self.network.duplication, 1_000_000),
         ];
-        for (field, value, high) in upper_bounds {
-            if value > high {
-                return invalid(field, value.to_string(), &format!("0 to {high}"));
+        for (field, value, max) in upper_bounds {
+            if value > max {
+                return reject_option(field, value.to_string(), &format!("0 to {max}"));
             }
         }
         Ok(())
@@ -109,10 +109,10 @@ impl Options {
         ];
         for (field, value) in durations {
             if value < GoDuration::millis(1) {
-                return invalid(field, value.to_string(), "at least 1ms");
+                return reject_option(field, value.to_string(), "at least 1ms");
             }
         }
-        for (field, low, high) in [
+        for (field, min, max) in [
             ("network.latency_max", self.network.latency_min, self.network.latency_max),
             ("central.latency_max", self.central.latency_min, self.central.latency_max),
             (
@@ -121,72 +121,72 @@ impl Options {
                 self.memberlist.max_join_backoff,
             ),
         ] {
-            if high < low {
-                return invalid(field, high.to_string(), &format!("at least the minimum, {low}"));
+            if max < min {
+                return reject_option(field, max.to_string(), &format!("at least the minimum, {min}"));
             }
         }
         Ok(())
     }
 
-    /// Rejects `settled` for clusters whose pods would never converge into a single cluster.
+    /// Rejects a warm start (`settled`) for clusters whose pods would never converge into a single cluster.
     fn check_settled(&self) -> Result<(), OptionsError> {
-        let invalid = |field: String, value: String, allowed: &str| {
+        let reject_settled = |field: String, value: String, allowed: &str| {
             let (field, allowed) =
                 (format!("options.{field}"), format!("{allowed} if the run begins settled"));
             Err(OptionsError { field, value, allowed })
         };
-        let settled = self.groups.iter().enumerate().filter(|(_, group)| self.starts_settled(group));
-        let mut names = LiteMap::new_vec();
+        let settled_groups = self.groups.iter().enumerate().filter(|(_, group)| self.starts_settled(group));
+        let mut pod_names = LiteMap::new_vec();
         let mut addresses = BTreeSet::new();
-        for (index, group) in settled {
+        for (index, group) in settled_groups {
             if group.foreign {
-                return invalid(
+                return reject_settled(
                     format!("groups[{index}].foreign"),
                     "true".into(),
                     "false, or a later start_at",
                 );
             }
-            let label = group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
-            if let Some(label) = label {
+            let differing_label = group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
+            if let Some(label) = differing_label {
                 let field = format!("groups[{index}].cluster_label");
-                return invalid(field, format!("{label:?}"), "the same cluster_label everywhere");
+                return reject_settled(field, format!("{label:?}"), "the same cluster_label everywhere");
             }
             let members = group.join_members.as_ref();
             if let Some(members) = members.filter(|members| **members != self.memberlist.join_members) {
                 let field = format!("groups[{index}].join_members");
-                return invalid(field, members.join(", "), "the same join_members everywhere");
+                return reject_settled(field, members.join(", "), "the same join_members everywhere");
             }
-            for ordinal in 0..group.initial_count() {
+            for ordinal in 0..group.initial_pod_count() {
                 let name = Arc::<str>::from(group.pod_name(ordinal));
-                if names.contains_key(&name) {
-                    return invalid(
+                if pod_names.contains_key(&name) {
+                    return reject_settled(
                         format!("groups[{index}]"),
                         format!("a second {name}"),
                         "a name for each pod",
                     );
                 }
-                names.insert(name, ());
+                pod_names.insert(name, ());
                 addresses.insert(group.first_ip(index).wrapping_add(ordinal as u32));
             }
         }
         let resolves_to_pod = |member: &String| {
             let dns_name = member.split_once('+').map(|(_, name)| name);
             let target = HostPort::parse(dns_name.unwrap_or(member));
-            let is_listed =
+            let are_pods_in_dns =
                 self.dns.publish_not_ready_addresses || self.deployment.readiness_period > GoDuration::ZERO;
             match target.ip() {
                 Some(ip) => addresses.contains(&ip),
                 None => {
-                    is_listed
+                    are_pods_in_dns
                         && self.dns.is_service_name(target.host)
                         && (dns_name.is_none() || target.port.is_some())
                 }
             }
         };
-        let needs_others = self.store == StoreKind::Memberlist && names.len() > 1;
-        if needs_others && !self.memberlist.join_members.iter().any(resolves_to_pod) {
+        let needs_to_join = self.store == StoreKind::Memberlist && pod_names.len() > 1;
+        if needs_to_join && !self.memberlist.join_members.iter().any(resolves_to_pod) {
             let members = self.memberlist.join_members.join(", ");
-            return invalid(
+            return reject_settled(
                 "memberlist.join_members".into(),
                 format!("{members:?}"),
                 "a member that leads to a pod",

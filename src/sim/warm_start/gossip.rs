@@ -22,12 +22,11 @@ use crate::sim::process::startup::MemberlistArgs;
 
 /// A heartbeat from shortly before the run, which may still be spreading.
 struct RecentHeartbeat {
-    /// The index of the ring.
-    ring: usize,
+    ring_index: usize,
     /// The index of the instance within the ring.
-    instance: usize,
-    /// The node that wrote the heartbeat.
-    node: usize,
+    instance_index: usize,
+    /// The index of the node that wrote the heartbeat.
+    node_index: usize,
     age: Duration,
 }
 
@@ -42,19 +41,19 @@ pub(super) fn resume_gossip(
     pods: &mut [Pod],
     world: &mut World,
 ) {
-    let indices: Vec<_> =
+    let gossiper_indices: Vec<_> =
         (0..processes.len()).filter(|index| processes[*index].process.has_memberlist(world)).collect();
-    if indices.is_empty() {
+    if gossiper_indices.is_empty() {
         return;
     }
-    let outputs = start_memberlists(processes, &indices, pods, world);
-    let (recent, warm_up) = run_warm_up(processes, &indices, &outputs, rings, world);
+    let outputs = start_memberlists(processes, &gossiper_indices, pods, world);
+    let (recent_heartbeats, warm_up) = run_warm_up(processes, &gossiper_indices, &outputs, rings, world);
 
-    let values: Vec<_> =
+    let stored_rings: Vec<_> =
         rings.iter().map(|ring| StoredRing::with_version(ring.desc.clone(), ring.write_count())).collect();
-    let mut messages = vec![None; recent.len()];
-    let mut message = |heartbeat_id: usize, world: &mut World| {
-        let RecentHeartbeat { ring, instance, age, .. } = recent[heartbeat_id];
+    let mut messages = vec![None; recent_heartbeats.len()];
+    let mut message_for_heartbeat = |heartbeat_id: usize, world: &mut World| {
+        let RecentHeartbeat { ring_index: ring, instance_index: instance, age, .. } = recent_heartbeats[heartbeat_id];
         let settled_ring = &rings[ring];
         let build_message = || {
             let (id, entry) = &settled_ring.desc.ingesters.as_slice()[instance];
@@ -65,32 +64,32 @@ pub(super) fn resume_gossip(
         *messages[heartbeat_id].get_or_insert_with(build_message)
     };
     let options = Arc::clone(&world.options);
-    let estimator = CounterEstimator::new(rings, indices.len(), &options.memberlist);
-    for (node, (index, out)) in indices.iter().zip(outputs).enumerate() {
+    let estimator = CounterEstimator::new(rings, gossiper_indices.len(), &options.memberlist);
+    for (node, (index, out)) in gossiper_indices.iter().zip(outputs).enumerate() {
         let mut stale_heartbeats = vec![Vec::new(); rings.len()];
-        for RecentHeartbeat { ring, instance, age, .. } in
-            warm_up.missing_updates(node).map(|heartbeat_id| &recent[heartbeat_id])
+        for RecentHeartbeat { ring_index: ring, instance_index: instance, age, .. } in
+            warm_up.missing_updates(node).map(|heartbeat_id| &recent_heartbeats[heartbeat_id])
         {
             let previous_age = *age + rings[*ring].writers[*instance].heartbeat_period;
             stale_heartbeats[*ring].push((*instance, unix_secs_ago(previous_age, world)));
         }
-        let (own, others): (Vec<_>, Vec<_>) =
-            warm_up.queued(node).partition(|(heartbeat_id, _)| recent[*heartbeat_id].node == node);
-        let [own, others] = [own, others].map(|queued| {
+        let (own_updates, relayed_updates): (Vec<_>, Vec<_>) =
+            warm_up.queued_updates(node).partition(|(heartbeat_id, _)| recent_heartbeats[*heartbeat_id].node_index == node);
+        let [own_updates, relayed_updates] = [own_updates, relayed_updates].map(|queued| {
             queued
                 .into_iter()
-                .map(|(heartbeat_id, sent)| (message(heartbeat_id, world), sent))
+                .map(|(heartbeat_id, transmit_count)| (message_for_heartbeat(heartbeat_id, world), transmit_count))
                 .collect::<Vec<_>>()
         });
-        let rings = rings.iter().zip(&values).zip(stale_heartbeats);
-        let rings = rings.map(|((ring, value), stale_heartbeats)| {
-            (ring.key, value.with_older_heartbeats(stale_heartbeats.into_iter()))
+        let rings = rings.iter().zip(&stored_rings).zip(stale_heartbeats);
+        let rings = rings.map(|((ring, stored_ring), stale_heartbeats)| {
+            (ring.key, stored_ring.with_older_heartbeats(stale_heartbeats.into_iter()))
         });
-        let WarmProcess { process, gossip_time, .. } = &mut processes[*index];
+        let WarmProcess { process, time_gossiping: gossip_time, .. } = &mut processes[*index];
         std::mem::swap(&mut process.kv.registry, &mut world.updates);
-        process.kv.resume(rings, [&own, &others]);
+        process.kv.resume(rings, [&own_updates, &relayed_updates]);
         std::mem::swap(&mut process.kv.registry, &mut world.updates);
-        (process.kv.counters, process.writers.counters) = estimator.counters(*index, *gossip_time);
+        (process.kv.counters, process.writers.counters) = estimator.estimate(*index, *gossip_time);
         process.process_outputs(out, world);
         process.resume_rejoining(&mut pods[process.pod as usize], world);
     }
@@ -108,12 +107,12 @@ fn start_memberlists(
         .map(|index| {
             let process = &mut processes[*index].process;
             let pod = &pods[process.pod as usize];
-            let name = process.node_name(pod, world);
+            let name = process.generate_node_name(pod, world);
             world.listen(pod.index, pod.specific_bind_ip());
-            process.memberlist_args(&name, pod, world)
+            process.prepare_memberlist_args(&name, pod, world)
         })
         .collect();
-    let node_state = |args: &MemberlistArgs| NodeState {
+    let to_node_state = |args: &MemberlistArgs| NodeState {
         name: args.name,
         address: args.address,
         meta: args.config.meta(),
@@ -121,10 +120,10 @@ fn start_memberlists(
         state: MemberState::Alive,
         state_change: Instant::START,
     };
-    let nodes: Vec<_> = node_args.iter().map(node_state).collect();
+    let nodes: Vec<_> = node_args.iter().map(to_node_state).collect();
     let outputs =
         indices.iter().zip(node_args).map(|(index, MemberlistArgs { config, name, address, prng })| {
-            let WarmProcess { process, gossip_time, .. } = &mut processes[*index];
+            let WarmProcess { process, time_gossiping: gossip_time, .. } = &mut processes[*index];
             let mut out = Vec::new();
             process.swim =
                 Some(Memberlist::warm_start(config, name, address, prng, &nodes, *gossip_time, &mut out));
@@ -143,46 +142,46 @@ fn run_warm_up(
     world: &World,
 ) -> (Vec<RecentHeartbeat>, GossipWarmUp) {
     let options = &world.options.memberlist;
-    let nodes = indices.len();
-    let limit = retransmit_limit(options.retransmit_factor, nodes);
+    let node_count = indices.len();
+    let max_transmits = retransmit_limit(options.retransmit_factor, node_count);
     // A packet takes three one-way trips, because it needs a connection first.
     let flight_time = mean_one_way_latency(&world.options) * 3;
-    let interval = options.gossip_interval.0;
-    let round_count = rounds_to_converge(nodes, limit, options.gossip_nodes as u32, flight_time, interval);
-    let window = interval * round_count;
+    let gossip_interval = options.gossip_interval.0;
+    let round_count = rounds_to_converge(node_count, max_transmits, options.gossip_nodes as u32, flight_time, gossip_interval);
+    let warm_up_duration = gossip_interval * round_count;
 
     let writer_count = rings.iter().map(|ring| ring.writers.len()).sum::<usize>();
     // A single node has no peer to send to, so its last update stays queued.
-    let max_per_writer = if nodes == 1 { 1 } else { (MAX_RECENT_HEARTBEATS / writer_count.max(1)).max(1) };
-    let mut recent = Vec::new();
+    let max_per_writer = if node_count == 1 { 1 } else { (MAX_RECENT_HEARTBEATS / writer_count.max(1)).max(1) };
+    let mut recent_heartbeats = Vec::new();
     for (ring, settled_ring) in rings.iter().enumerate() {
         for (instance, writer) in settled_ring.writers.iter().enumerate() {
-            let Ok(node) = indices.binary_search(&writer.process) else { continue };
-            let heartbeats = (0..max_per_writer as u32)
+            let Ok(node) = indices.binary_search(&writer.process_index) else { continue };
+            let heartbeat_ages = (0..max_per_writer as u32)
                 .map(|periods_back| writer.heartbeat_age() + writer.heartbeat_period * periods_back);
-            let is_recent = |age: &Duration| *age < window.min(writer.time_in_ring) || nodes == 1;
-            recent.extend(heartbeats.take_while(is_recent).map(|age| RecentHeartbeat {
-                ring,
-                instance,
-                node,
+            let is_recent = |age: &Duration| *age < warm_up_duration.min(writer.time_in_ring) || node_count == 1;
+            recent_heartbeats.extend(heartbeat_ages.take_while(is_recent).map(|age| RecentHeartbeat {
+                ring_index: ring,
+                instance_index: instance,
+                node_index: node,
                 age,
             }));
         }
     }
-    sort::by_key(&mut recent, |heartbeat| Reverse(heartbeat.age));
-    let mut latest = LiteMap::new_vec();
-    let replaces = recent
+    sort::by_key(&mut recent_heartbeats, |heartbeat| Reverse(heartbeat.age));
+    let mut latest_heartbeat_ids = LiteMap::new_vec();
+    let superseded_ids = recent_heartbeats
         .iter()
         .enumerate()
-        .map(|(heartbeat_id, heartbeat)| latest.insert((heartbeat.ring, heartbeat.instance), heartbeat_id));
-    let replaces: Vec<_> = replaces.into_iter().collect();
+        .map(|(heartbeat_id, heartbeat)| latest_heartbeat_ids.insert((heartbeat.ring_index, heartbeat.instance_index), heartbeat_id));
+    let superseded_ids: Vec<_> = superseded_ids.into_iter().collect();
 
-    let nanos = |time: Duration| time.as_nanos() as u64;
-    let mut events: Vec<_> = recent
+    let to_nanos = |time: Duration| time.as_nanos() as u64;
+    let mut events: Vec<_> = recent_heartbeats
         .iter()
         .enumerate()
         .map(|(heartbeat_id, heartbeat)| {
-            (nanos(window.saturating_sub(heartbeat.age)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
+            (to_nanos(warm_up_duration.saturating_sub(heartbeat.age)), heartbeat.node_index, WarmUpEvent::Update(heartbeat_id))
         })
         .collect();
     for (node, outputs) in outputs.iter().enumerate() {
@@ -193,39 +192,39 @@ fn run_warm_up(
             .map(|memberlist| memberlist.config().probe_interval);
         for output in outputs {
             let NodeOutput::Timer { at, timer } = output else { continue };
-            let (event, interval) = match timer {
-                MemberlistTimer::Gossip => (WarmUpEvent::Gossip, interval),
-                MemberlistTimer::Probe => (WarmUpEvent::Probe, probe_interval.unwrap_or(window)),
+            let (event, timer_interval) = match timer {
+                MemberlistTimer::Gossip => (WarmUpEvent::Gossip, gossip_interval),
+                MemberlistTimer::Probe => (WarmUpEvent::Probe, probe_interval.unwrap_or(warm_up_duration)),
                 _ => continue,
             };
-            let mut at = window + at.since(Instant::START);
-            while at >= interval {
-                at -= interval;
-                events.push((nanos(at), node, event));
+            let mut at = warm_up_duration + at.since(Instant::START);
+            while at >= timer_interval {
+                at -= timer_interval;
+                events.push((to_nanos(at), node, event));
             }
         }
     }
-    let mut warm_up = GossipWarmUp::new(nodes, replaces, limit as usize, nanos(flight_time));
+    let mut warm_up = GossipWarmUp::new(node_count, superseded_ids, max_transmits as usize, to_nanos(flight_time));
     warm_up.run(events, |node| {
         let memberlist = processes[indices[node]].process.swim.as_mut();
-        let chosen =
-            memberlist.map(|memberlist| memberlist.gossip_target_names::<MemberlistKv>(Instant::START));
+        let gossip_targets =
+            memberlist.map(|memberlist| memberlist.choose_gossip_target_names::<MemberlistKv>(Instant::START));
         // Each node's name is its index.
-        chosen.into_iter().flatten().map(|name| name.0 as usize).collect()
+        gossip_targets.into_iter().flatten().map(|name| name.0 as usize).collect()
     });
-    (recent, warm_up)
+    (recent_heartbeats, warm_up)
 }
 
 /// How many gossip rounds it takes until an update has reached all nodes and retransmissions have ended.
 fn rounds_to_converge(
-    nodes: usize,
-    limit: u32,
+    node_count: usize,
+    max_transmits: u32,
     fanout: u32,
     flight_time: Duration,
-    interval: Duration,
+    gossip_interval: Duration,
 ) -> u32 {
-    let doublings = usize::BITS - nodes.leading_zeros();
-    let rounds_per_flight = (flight_time.as_nanos() / interval.as_nanos()) as u32;
-    let fanout = fanout.min(nodes as u32).max(1);
-    limit.div_ceil(fanout) + 4 * doublings / (1 + fanout) + doublings * rounds_per_flight + 2
+    let doublings = usize::BITS - node_count.leading_zeros();
+    let rounds_per_flight = (flight_time.as_nanos() / gossip_interval.as_nanos()) as u32;
+    let fanout = fanout.min(node_count as u32).max(1);
+    max_transmits.div_ceil(fanout) + 4 * doublings / (1 + fanout) + doublings * rounds_per_flight + 2
 }

@@ -22,29 +22,31 @@ use crate::dskit::kv::DescView;
 use crate::dskit::lifecycle::LifecyclerContext;
 use crate::dskit::memberlist::formula::retransmit_limit;
 
+/// How long every instance has at least been in its rings when the run begins.
 const MIN_TIME_IN_RINGS: Duration = Duration::from_secs(600);
 /// The minimum window over which the instances joined. It is a multiple of the usual intervals, so that
 /// timers can have any phase.
 const MIN_JOIN_SPREAD: Duration = Duration::from_secs(60);
 
-/// A process that predates the run, with how long it has been gossiping and in its rings.
+/// A process that is already running when the run begins, with how long it has been gossiping and how long it
+/// has been in its rings.
 struct WarmProcess {
     process: Box<Process>,
-    gossip_time: Duration,
+    time_gossiping: Duration,
     time_in_rings: Duration,
 }
 
 impl Simulation {
-    /// Creates the processes of all pods that start settled.
+    /// Creates the processes of all pods that are already running when the run begins.
     pub(super) fn start_settled_pods(&mut self) {
         let Self { pods, groups, world, .. } = self;
         let options = Arc::clone(&world.options);
-        let settled = groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
-        let pod_indices = settled.flat_map(|(members, _)| members.pods.iter().take(members.desired));
+        let settled_groups = groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
+        let pod_indices = settled_groups.flat_map(|(group_state, _)| group_state.pods.iter().take(group_state.desired_count));
         let pod_indices: Vec<_> = pod_indices.copied().collect();
-        let join_time = estimate_join_time(&options, pod_indices.len());
-        let create = |index: &u32| WarmProcess::new(&mut pods[*index as usize], join_time, world);
-        let mut processes: Vec<_> = pod_indices.iter().map(create).collect();
+        let join_duration = estimate_join_duration(&options, pod_indices.len());
+        let create_process = |index: &u32| WarmProcess::new(&mut pods[*index as usize], join_duration, world);
+        let mut processes: Vec<_> = pod_indices.iter().map(create_process).collect();
         // With an in-memory store, each process has rings of its own.
         let chunk_size = if options.store == StoreKind::Inmemory { 1 } else { processes.len().max(1) };
         for chunk in processes.chunks_mut(chunk_size) {
@@ -59,13 +61,13 @@ impl Simulation {
 
 /// Estimates the time from the start of a process's memberlist until it is in its rings. The process has to
 /// reach a few other nodes, and its modules have to be built.
-fn estimate_join_time(options: &Options, nodes: usize) -> Duration {
+fn estimate_join_duration(options: &Options, node_count: usize) -> Duration {
     /// One trip to connect, and three for the full state exchange.
     const TRIPS_PER_JOIN: u32 = 4;
 
-    let nodes_to_join = retransmit_limit(options.memberlist.retransmit_factor, nodes);
-    let fast_join = options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * nodes_to_join;
-    fast_join.max(options.deployment.init.0)
+    let nodes_to_join = retransmit_limit(options.memberlist.retransmit_factor, node_count);
+    let fast_join_duration = options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * nodes_to_join;
+    fast_join_duration.max(options.deployment.init.0)
 }
 
 fn mean_one_way_latency(options: &Options) -> Duration {
@@ -87,52 +89,52 @@ fn resume_processes(processes: &mut [WarmProcess], pods: &mut [Pod], world: &mut
         for ring in &rings {
             let desc = Arc::new(ring.desc.clone());
             world.central.preload(owner, ring.key, ring.write_count(), Arc::clone(&desc));
-            for warm in &mut *processes {
-                let slots = warm.process.rings.iter_mut().filter(|slot| slot.key == ring.key);
+            for warm_process in &mut *processes {
+                let slots = warm_process.process.rings.iter_mut().filter(|slot| slot.key == ring.key);
                 slots.for_each(|slot| slot.watched = Some(Arc::clone(&desc)));
             }
         }
     }
-    let leader = processes.iter_mut().find(|warm| warm.process.compactor().is_some());
-    let leader = leader.and_then(|warm| warm.process.leader(world).ok());
-    for warm in processes {
-        let pod = &mut pods[warm.process.pod as usize];
-        warm.resume_lifecyclers(&rings, pod, world);
-        if warm.process.compactor().is_some() {
-            warm.process.resume_leader_polls(leader.as_ref(), world);
+    let any_compactor = processes.iter_mut().find(|warm_process| warm_process.process.compactor_module().is_some());
+    let leader_address = any_compactor.and_then(|warm_process| warm_process.process.find_compactor_leader(world).ok());
+    for warm_process in processes {
+        let pod = &mut pods[warm_process.process.pod as usize];
+        warm_process.resume_lifecyclers(&rings, pod, world);
+        if warm_process.process.compactor_module().is_some() {
+            warm_process.process.resume_leader_polls(leader_address.as_ref(), world);
         }
     }
 }
 
 impl WarmProcess {
     /// Creates a pod's first process as if it had started long ago.
-    fn new(pod: &mut Pod, join_time: Duration, world: &mut World) -> Self {
+    fn new(pod: &mut Pod, join_duration: Duration, world: &mut World) -> Self {
         let options = Arc::clone(&world.options);
         let mut prng = Prng::stream(world.seed, "settled", pod.index.into());
         let spread = MIN_JOIN_SPREAD.max(options.lifecycler.heartbeat_period.0);
         let time_in_rings = MIN_TIME_IN_RINGS + prng.between(Duration::ZERO, spread);
-        let gossip_time = time_in_rings + join_time;
+        let gossip_time = time_in_rings + join_duration;
         let uptime = gossip_time + options.deployment.init.0;
         pod.epoch = 1;
-        let process = Box::new(Process::settled(pod, uptime, world));
+        let process = Box::new(Process::warm_start(pod, uptime, world));
         let host = &mut world.hosts[pod.index as usize];
         (host.epoch, host.serves) = (pod.epoch, true);
         let ip = host.ip;
-        let (delay, period) =
+        let (initial_probe_delay, probe_period) =
             (options.deployment.readiness_initial_delay.0, options.deployment.readiness_period.0);
-        pod.ready = period > Duration::ZERO;
+        pod.ready = probe_period > Duration::ZERO;
         if pod.ready {
-            let next = if uptime < delay { delay - uptime } else { until_next_tick(uptime - delay, period) };
-            world.schedule(world.now + next, pod.index, pod.epoch, EventKind::Probe);
+            let next_probe_delay = if uptime < initial_probe_delay { initial_probe_delay - uptime } else { until_next_tick(uptime - initial_probe_delay, probe_period) };
+            world.schedule(world.now + next_probe_delay, pod.index, pod.epoch, EventKind::Probe);
         }
-        if pod.ready || world.dns.publishes_not_ready() {
+        if pod.ready || world.dns.publishes_not_ready_pods() {
             world.dns.publish_initial(ip);
         }
-        Self { process, gossip_time, time_in_rings }
+        Self { process, time_gossiping: gossip_time, time_in_rings }
     }
 
     fn resume_lifecyclers(&mut self, rings: &[SettledRing], pod: &mut Pod, world: &mut World) {
-        let wall = self.process.wall_time(world);
+        let wall_time = self.process.wall_time(world);
         for index in 0..self.process.rings.len() {
             let Process { rings: slots, prng, .. } = &mut *self.process;
             let slot = &mut slots[index];
@@ -142,7 +144,7 @@ impl WarmProcess {
             let mut effects = Vec::new();
             let ctx = LifecyclerContext {
                 now: world.now,
-                wall,
+                wall: wall_time,
                 prng,
                 watched: DescView::new(&ring.desc),
                 known: true,

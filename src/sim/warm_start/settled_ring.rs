@@ -24,8 +24,8 @@ pub(super) struct SettledRing {
 /// The process that writes a ring entry, and its heartbeat schedule.
 #[derive(Clone, Copy)]
 pub(super) struct EntryWriter {
-    /// The index of the writing process.
-    pub(super) process: usize,
+    /// The index of the writing process among the processes that share the ring.
+    pub(super) process_index: usize,
     /// How long the instance has been in the ring.
     pub(super) time_in_ring: Duration,
     pub(super) heartbeat_period: Duration,
@@ -40,27 +40,27 @@ impl SettledRing {
         let mut generator = RandomTokenGenerator::new(seed as i64);
         let mut taken_tokens = BTreeSet::new();
         let mut instances = Vec::new();
-        for (process, warm) in processes.iter().enumerate() {
-            let slot = warm.process.rings.iter().find(|slot| slot.key.0 == key);
+        for (process_index, warm_process) in processes.iter().enumerate() {
+            let slot = warm_process.process.rings.iter().find(|slot| slot.key.0 == key);
             let Some((slot, lifecycler)) = slot.and_then(|slot| Some((slot, slot.lifecycler.as_ref()?)))
             else {
                 continue;
             };
-            let persists = world.options.lifecycler.persist_tokens;
-            let saved = pods[warm.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists);
-            let saved = saved.cloned().unwrap_or_default();
-            taken_tokens.extend(saved.iter().copied());
-            let generated =
-                generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken_tokens);
-            taken_tokens.extend(generated.iter().copied());
-            let tokens: Tokens = saved.iter().chain(generated.iter()).copied().collect();
+            let persists_tokens = world.options.lifecycler.persist_tokens;
+            let saved_tokens = pods[warm_process.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists_tokens);
+            let saved_tokens = saved_tokens.cloned().unwrap_or_default();
+            taken_tokens.extend(saved_tokens.iter().copied());
+            let generated_tokens =
+                generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved_tokens.len()), &taken_tokens);
+            taken_tokens.extend(generated_tokens.iter().copied());
+            let tokens: Tokens = saved_tokens.iter().chain(generated_tokens.iter()).copied().collect();
             let identity = lifecycler.identity();
             if world.options.store == StoreKind::Memberlist {
                 world.claim_tokens(slot.key, &identity.id, &tokens);
             }
             let writer = EntryWriter {
-                process,
-                time_in_ring: warm.time_in_rings,
+                process_index,
+                time_in_ring: warm_process.time_in_rings,
                 heartbeat_period: lifecycler.heartbeat_period(),
             };
             let entry = InstanceDesc {
@@ -80,7 +80,7 @@ impl SettledRing {
         if world.contested.contains_key(&Key(key)) {
             // Some tokens files claim the same tokens, and a merge decides who owns them.
             let mut merged = Desc::default();
-            merged.merge(desc, false, world.clock(0).at(world.now));
+            merged.merge(desc, false, world.clock(0).wall_time_at(world.now));
             desc = merged;
         }
         (!desc.ingesters.is_empty()).then_some(Self { key: Key(key), desc, writers })
@@ -119,7 +119,7 @@ impl EntryWriter {
     }
 }
 
-/// The wall-clock time `ago` before the run, in Unix seconds.
-pub(super) fn unix_secs_ago(ago: Duration, world: &World) -> i64 {
-    world.clock(0).at(world.now).add_nanos(-(ago.as_nanos() as i64)).unix_secs()
+/// The wall-clock time at `age` before the start of the run, in Unix seconds.
+pub(super) fn unix_secs_ago(age: Duration, world: &World) -> i64 {
+    world.clock(0).wall_time_at(world.now).add_nanos(-(age.as_nanos() as i64)).unix_secs()
 }

@@ -10,10 +10,10 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
     let network = &simulation.world.network;
     let mut partitions: Vec<Vec<&Pod>> = Vec::new();
     for pod in &simulation.pods {
-        let is_moved = pods.contains(&pod.index);
+        let is_cut_off = pods.contains(&pod.index);
         let belongs_to = |partition: &&mut Vec<&Pod>| {
             partition.first().is_some_and(|first| {
-                pods.contains(&first.index) == is_moved && network.in_same_partition(first.index, pod.index)
+                pods.contains(&first.index) == is_cut_off && network.in_same_partition(first.index, pod.index)
             })
         };
         match partitions.iter_mut().find(belongs_to) {
@@ -21,13 +21,13 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
             None => partitions.push(vec![pod]),
         }
     }
-    let names =
+    let pod_names =
         |partition: Vec<&Pod>| partition.into_iter().map(|pod| pod.name.to_string()).collect::<Vec<_>>();
-    let mut partitions: Vec<_> = partitions.into_iter().map(names).collect();
+    let mut partitions: Vec<_> = partitions.into_iter().map(pod_names).collect();
     if simulation.pods.len() > MAX_PODS_FULLY_LISTED {
         // Pods that aren't listed end up in the first partition, so the largest one needs no names.
-        let largest = (0..partitions.len()).rev().max_by_key(|index| partitions[*index].len()).unwrap_or(0);
-        partitions.swap(0, largest);
+        let largest_index = (0..partitions.len()).rev().max_by_key(|index| partitions[*index].len()).unwrap_or(0);
+        partitions.swap(0, largest_index);
         partitions[0].clear();
     }
     Command::Partition { parts: partitions }

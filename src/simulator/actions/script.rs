@@ -28,12 +28,11 @@ pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
     steps.iter().filter(|step| Instant::START + step.at.0 <= now).count()
 }
 
-/// Parses a command from its input fields. `time_text` is an instant or a duration since the start; `command`
-/// is JSON.
-pub fn parse(time_text: &str, command: &str, note: &str) -> Result<TimedCommand, ScriptError> {
+/// Parses a command from its input fields. `time_text` is an instant or a duration since the start.
+pub fn parse(time_text: &str, command_json: &str, note: &str) -> Result<TimedCommand, ScriptError> {
     let since_start = Instant::parse(time_text).map(|at| at.since(Instant::START));
     let at = GoDuration(since_start.map_or_else(|| duration::parse(time_text), Ok)?);
-    Ok(TimedCommand { at, command: Command::parse(command)?, note: note.trim().to_owned() })
+    Ok(TimedCommand { at, command: Command::parse(command_json)?, note: note.trim().to_owned() })
 }
 
 pub fn to_json(command: &Command) -> String {
@@ -73,10 +72,10 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
     let pod_name = |index: usize| {
         simulation.pods.get(index).map_or_else(|| "loki-0".to_owned(), |pod| pod.name.to_string())
     };
-    let (first, last) = (pod_name(0), pod_name(simulation.pods.len().saturating_sub(1)));
+    let (first_pod, last_pod) = (pod_name(0), pod_name(simulation.pods.len().saturating_sub(1)));
     let group = simulation.world.options.groups.first().map(|group| group.name.clone()).unwrap_or_default();
     let count = simulation.world.options.groups.first().map_or(3, |group| group.count + 1);
-    let (pod, from, to, via) = (last.clone(), first.clone(), last.clone(), first);
+    let (pod, from, to, via) = (last_pod.clone(), first_pod.clone(), last_pod.clone(), first_pod);
     let one_second = GoDuration::secs(1);
     vec![
         ("Kill (SIGKILL)", Command::Kill { pod: pod.clone(), dark: false }),

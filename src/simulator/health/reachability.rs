@@ -51,8 +51,8 @@ impl CutOffFinder {
         if cuts.is_empty() {
             return Vec::new();
         }
-        let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id).map(|pod| pod.index));
-        let pods: Vec<_> = pods.into_iter().collect();
+        let pod_by_instance = ring.instances().iter().map(|(id, _)| simulation.pod(id).map(|pod| pod.index));
+        let pod_by_instance: Vec<_> = pod_by_instance.into_iter().collect();
         let runs_module = |pod: &Pod, module: &str| {
             let process = pod.process.as_ref().filter(|_| !pod.paused);
             process.is_some_and(|process| process.has_module(module))
@@ -63,13 +63,13 @@ impl CutOffFinder {
             let is_cut = |other: &u32| {
                 [(pod.index, *other), (*other, pod.index)].iter().any(|link| cuts.binary_search(link).is_ok())
             };
-            let unreachable: Vec<_> = pods.iter().flatten().copied().filter(is_cut).collect();
+            let unreachable: Vec<_> = pod_by_instance.iter().flatten().copied().filter(is_cut).collect();
             if unreachable.is_empty() {
                 continue;
             }
             let reaches = |instance: u32| {
                 responds(instance)
-                    && pods[instance as usize].is_none_or(|other| !unreachable.contains(&other))
+                    && pod_by_instance[instance as usize].is_none_or(|other| !unreachable.contains(&other))
             };
             let pushes = if runs_module(pod, "distributor") {
                 self.0.entry(pod.index).or_default().failing_streams(ring, now, reaches)
@@ -88,7 +88,7 @@ impl CutOffFinder {
 
 impl CutOffProcess {
     /// Whether requests fail in this process, as `[pushes, queries]`.
-    pub fn fails(&self) -> [bool; 2] {
+    pub fn failing_requests(&self) -> [bool; 2] {
         [self.pushes != AffectedStreams::None, self.queries_fail]
     }
 

@@ -1,4 +1,4 @@
-//! The three verdicts that are always visible: whether pushes work, whether queries work, and whether a
+//! The three verdicts that the web UI always shows: whether pushes work, whether queries work, and whether a
 //! starting ingester would become ready.
 //!
 //! The first two follow [`loki::service`](crate::loki::service), which counts the processes that actually
@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::base::go::duration;
-use crate::base::text::{self, capitalize_ascii, plain_plural};
+use crate::base::text::{self, capitalize_ascii, plural_without_separators};
 use crate::base::time::{WallTime, format_age};
 use crate::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
 use crate::loki::Labels;
@@ -20,11 +20,12 @@ use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trac
 pub struct Verdicts {
     /// Whether a push of the traced stream succeeds.
     pub write: RequestVerdict,
-    /// Whether queries succeed. A query asks the whole ring, whatever the stream.
+    /// Whether queries succeed. Unlike a push, a query goes to the whole ring, so this doesn't depend on the
+    /// stream.
     pub read: RequestVerdict,
     /// Whether a starting ingester would become ready.
     pub ready: RequestVerdict,
-    /// Where the traced stream goes; `None` without a ring.
+    /// The traced stream's hash and the ingesters that it maps to; `None` without a ring.
     pub trace: Option<StreamTrace>,
 }
 
@@ -90,7 +91,7 @@ pub struct PushOutcomeCache {
     stats: Option<WriteStats>,
 }
 
-/// How many of the streams are affected.
+/// The share of streams whose pushes fail.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum AffectedStreams {
     #[default]
@@ -129,7 +130,7 @@ impl PushOutcomeCache {
     }
 }
 
-/// A sentence that says what will end a failure.
+/// A sentence that tells the user what has to happen for the failure to end.
 fn recovery_hint(ring: &Ring, now: WallTime) -> &'static str {
     let health = ring.health_at(now);
     if ring.instances().iter().any(|(_, instance)| !health.is_recent(instance.timestamp)) {
@@ -139,7 +140,7 @@ fn recovery_hint(ring: &Ring, now: WallTime) -> &'static str {
     }
 }
 
-/// Instances beyond this number are counted instead of listed.
+/// The maximum number of instances that are listed by name. The rest are summarized as a count.
 const MAX_LISTED_INSTANCES: usize = 8;
 
 /// A short label for the outcome of one stream's pushes.
@@ -161,9 +162,9 @@ pub fn query_label(query: &RequestPrediction) -> &'static str {
     }
 }
 
-/// The verdicts for a ring at `now`, by the observer's clock. A `ring` of `None` means that its key doesn't
-/// exist. Labels are hashed as given. `responds` says whether an instance's process accepts requests,
-/// regardless of its ring entry. Reuse `cache` between calls.
+/// The verdicts for a ring at `now`, by the observer's clock. A `ring` of `None` means that the ring's key
+/// doesn't exist in the KV store. Labels are hashed as given. `responds` says whether an instance's process
+/// accepts requests, regardless of its ring entry. Reuse `cache` between calls.
 pub fn compute_verdicts(
     ring: Option<&Ring>,
     now: WallTime,
@@ -206,8 +207,9 @@ fn verdicts_without_ring() -> Verdicts {
     }
 }
 
-/// Completes `intro`, a sentence about requests to these instances, by naming those that aren't responding.
-fn with_unresponsive(
+/// Completes `intro`, a sentence about requests to `instances`, by naming the instances that aren't
+/// responding.
+fn append_unresponsive(
     ring: &Ring,
     intro: String,
     instances: &[u32],
@@ -234,14 +236,14 @@ fn write_verdict(
 ) -> RequestVerdict {
     let candidates = &trace.write.candidates;
     let is_unhealthy = |candidate: &&Candidate| candidate.health.is_err();
-    let culprits: Vec<_> =
+    let unhealthy: Vec<_> =
         candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance).collect();
     let candidate_count = candidates.len();
     let mut details =
         vec![format!("{} hashes to {}.", trace.canonical, trace.key), trace.write.arithmetic.clone()];
     details.extend(candidates.iter().map(|candidate| {
         let status = match &candidate.health {
-            // The reason says how old the heartbeat is.
+            // `reason` already includes the heartbeat's age, so `describe_instance` would repeat it.
             Err(reason @ UnhealthyReason::Heartbeat { .. }) => {
                 return format!("{}: {reason}.", describe_state(ring, candidate.instance, now));
             }
@@ -258,9 +260,9 @@ fn write_verdict(
             let intro = format!(
                 "A push goes to {}, and tolerates {}",
                 format_names(ring, instances),
-                format_failures(*max_errors)
+                format_failure_count(*max_errors)
             );
-            with_unresponsive(ring, intro, instances, push.service, responds)
+            append_unresponsive(ring, intro, instances, push.service, responds)
         }
         Err(error) if candidate_count == 0 => format!("Pushes fail: {error}"),
         Err(error) => format!("Pushes to this stream fail: {error}"),
@@ -270,18 +272,19 @@ fn write_verdict(
         word: push_label(push),
         sentence: summary,
         arithmetic: details,
-        culprits,
+        culprits: unhealthy,
     }
 }
 
-/// Widens one stream's verdict to all streams: pushes of one stream may work while others fail.
-fn all_streams_verdict(stats: &WriteStats, mut verdict: RequestVerdict, hint: &str) -> RequestVerdict {
+/// Extends the traced stream's push verdict to cover all streams, because other streams may fail while this
+/// one works. `recovery_advice` is added to the details of a failure.
+fn all_streams_verdict(stats: &WriteStats, mut verdict: RequestVerdict, recovery_advice: &str) -> RequestVerdict {
     let (availability, label) = match (stats.failing_keys, stats.keys_without_slack) {
         (KEY_SPACE_SIZE.., _) => (Availability::Fails, "pushes fail".to_owned()),
         (1.., _) => {
             let percent = stats.failing_percent();
-            let share = if percent < 1.0 { "under 1".to_owned() } else { format!("{percent:.0}") };
-            (Availability::Fails, format!("pushes fail for {share}\u{202f}% of streams"))
+            let percent_text = if percent < 1.0 { "under 1".to_owned() } else { format!("{percent:.0}") };
+            (Availability::Fails, format!("pushes fail for {percent_text}\u{202f}% of streams"))
         }
         (0, 1..) if verdict.service == Availability::Works => {
             (Availability::NoSpare, "pushes work, no spare".to_owned())
@@ -289,7 +292,7 @@ fn all_streams_verdict(stats: &WriteStats, mut verdict: RequestVerdict, hint: &s
         (0, _) => return verdict,
     };
     if availability == Availability::Fails {
-        verdict.arithmetic.insert(0, hint.to_owned());
+        verdict.arithmetic.insert(0, recovery_advice.to_owned());
     }
     if verdict.service > availability {
         let other_streams_summary = match availability {
@@ -312,11 +315,11 @@ fn read_verdict(
     responds: &dyn Fn(u32) -> bool,
 ) -> RequestVerdict {
     let health = ring.health_at(now);
-    let count = ring.instances().len() as u32;
+    let instance_count = ring.instances().len() as u32;
     let is_unhealthy = |index: &u32| !ring.instance(*index).is_healthy(Operation::READ, health);
-    let culprits: Vec<_> = (0..count).filter(is_unhealthy).collect();
+    let unhealthy: Vec<_> = (0..instance_count).filter(is_unhealthy).collect();
     let mut details = vec![trace.read.arithmetic.clone()];
-    append_culprits(ring, &culprits, now, &mut details);
+    append_instance_details(ring, &unhealthy, now, &mut details);
     if query.service == Availability::Fails && !ring.topology().tokens().is_empty() {
         details.insert(0, recovery_hint(ring, now).to_owned());
     }
@@ -324,13 +327,13 @@ fn read_verdict(
         Ok(Replicas { instances, max_errors, max_unavailable_zones }) => {
             let tolerance = match max_unavailable_zones {
                 Some(0) => "no failure".to_owned(),
-                Some(zones) => format!("the loss of {}", plain_plural(*zones, "zone")),
-                None => format_failures(*max_errors),
+                Some(zones) => format!("the loss of {}", plural_without_separators(*zones, "zone")),
+                None => format_failure_count(*max_errors),
             };
             let instance_count = instances.len();
             let noun = if instance_count == 1 { "ingester" } else { "ingesters" };
             let intro = format!("A query asks {instance_count} {noun}, and tolerates {tolerance}");
-            with_unresponsive(ring, intro, instances, query.service, responds)
+            append_unresponsive(ring, intro, instances, query.service, responds)
         }
         Err(error) if ring.topology().tokens().is_empty() => format!("Queries fail: {error}"),
         Err(error) => format!("All queries fail: {error}"),
@@ -340,7 +343,7 @@ fn read_verdict(
         word: query_label(query).into(),
         sentence: summary,
         arithmetic: details,
-        culprits,
+        culprits: unhealthy,
     }
 }
 
@@ -349,8 +352,8 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
     let instances = ring.instances();
     let blocks_readiness =
         |index: &u32| DisplayedState::from_instance(ring.instance(*index), health) != DisplayedState::ACTIVE;
-    let culprits: Vec<_> = (0..instances.len() as u32).filter(blocks_readiness).collect();
-    let healthy_count = instances.len() - culprits.len();
+    let blocking: Vec<_> = (0..instances.len() as u32).filter(blocks_readiness).collect();
+    let healthy_count = instances.len() - blocking.len();
     let timeout = ring.config().heartbeat_timeout;
     let desc = Desc::from_iter(instances.iter().map(|(id, instance)| (Arc::clone(id), instance.clone())));
     let outcome = desc.is_ready(now, timeout);
@@ -365,7 +368,7 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
         "This is checked only until an ingester is ready for the first time. After that it stays ready."
             .to_owned(),
     ];
-    append_culprits(ring, &culprits, now, &mut details);
+    append_instance_details(ring, &blocking, now, &mut details);
     let (availability, label, summary) = match &outcome {
         Ok(()) => (
             Availability::Works,
@@ -383,19 +386,19 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
         word: label.into(),
         sentence: summary,
         arithmetic: details,
-        culprits,
+        culprits: blocking,
     }
 }
 
-fn append_culprits(ring: &Ring, culprits: &[u32], now: WallTime, details: &mut Vec<String>) {
+fn append_instance_details(ring: &Ring, instances: &[u32], now: WallTime, details: &mut Vec<String>) {
     details.extend(
-        culprits
+        instances
             .iter()
             .take(MAX_LISTED_INSTANCES)
             .map(|index| format!("{}.", describe_instance(ring, *index, now))),
     );
-    if culprits.len() > MAX_LISTED_INSTANCES {
-        details.push(format!("And {} more.", culprits.len() - MAX_LISTED_INSTANCES));
+    if instances.len() > MAX_LISTED_INSTANCES {
+        details.push(format!("And {} more.", instances.len() - MAX_LISTED_INSTANCES));
     }
 }
 
@@ -430,8 +433,8 @@ fn format_names(ring: &Ring, instances: &[u32]) -> String {
 }
 
 /// Formats a number of tolerated failures: `no failure`, `1 failure`.
-fn format_failures(count: usize) -> String {
-    if count == 0 { "no failure".to_owned() } else { plain_plural(count, "failure") }
+fn format_failure_count(count: usize) -> String {
+    if count == 0 { "no failure".to_owned() } else { plural_without_separators(count, "failure") }
 }
 
 #[cfg(test)]
@@ -457,7 +460,7 @@ mod tests {
         Ring::new(&entries.collect(), RingConfig::default())
     }
 
-    fn verdicts_of(ring: Option<&Ring>) -> Verdicts {
+    fn verdicts_all_responding(ring: Option<&Ring>) -> Verdicts {
         let labels = Labels::parse("{app=\"one\"}").unwrap();
         compute_verdicts(
             ring,
@@ -493,7 +496,7 @@ mod tests {
         ] {
             let (ring, now, cache) =
                 (test_ring(entries), WallTime::from_unix_secs(NOW), &mut PushOutcomeCache::default());
-            let result = compute_verdicts(
+            let verdicts = compute_verdicts(
                 Some(&ring),
                 now,
                 "fake",
@@ -502,7 +505,7 @@ mod tests {
                 cache,
             );
             let mut output = format!("{} ingesters, dead: {dead:?}\n", entries.len());
-            for verdict in [result.write, result.read, result.ready] {
+            for verdict in [verdicts.write, verdicts.read, verdicts.ready] {
                 output += &format!("  {}: {}\n", verdict.word, verdict.sentence);
                 verdict.arithmetic.iter().for_each(|line| output += &format!("    {line}\n"));
             }
@@ -569,7 +572,7 @@ mod tests {
 
     #[test]
     fn all_requests_work_with_three_healthy_instances() {
-        let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)])));
+        let verdicts = verdicts_all_responding(Some(&test_ring(&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)])));
         for verdict in [&verdicts.write, &verdicts.read, &verdicts.ready] {
             assert!(verdict.service == Availability::Works && verdict.culprits.is_empty(), "{verdict:?}");
         }
@@ -578,7 +581,7 @@ mod tests {
 
     #[test]
     fn one_unhealthy_ingester_of_three_only_blocks_readiness() {
-        let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)])));
+        let verdicts = verdicts_all_responding(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)])));
         assert_eq!(
             availabilities(&verdicts),
             [Availability::NoSpare, Availability::NoSpare, Availability::Fails]
@@ -598,7 +601,7 @@ mod tests {
 
     #[test]
     fn two_unhealthy_ingesters_of_three_fail_everything_with_lokis_errors() {
-        let verdicts = verdicts_of(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (70, ACTIVE)])));
+        let verdicts = verdicts_all_responding(Some(&test_ring(&[(1, ACTIVE), (61, ACTIVE), (70, ACTIVE)])));
         assert_eq!(availabilities(&verdicts), [Availability::Fails; 3]);
         let text = &verdicts.write.sentence;
         let error = "at least 2 live replicas required, could only find 1 - unhealthy instances: ";
@@ -610,7 +613,7 @@ mod tests {
     #[test]
     fn a_leaving_ingester_gets_queries_but_no_pushes_and_blocks_readiness() {
         let verdicts =
-            verdicts_of(Some(&test_ring(&[(1, ACTIVE), (1, InstanceState::Leaving), (3, ACTIVE)])));
+            verdicts_all_responding(Some(&test_ring(&[(1, ACTIVE), (1, InstanceState::Leaving), (3, ACTIVE)])));
         assert_eq!(
             (&*verdicts.write.culprits, &*verdicts.read.culprits, &*verdicts.ready.culprits),
             (&[1][..], &[][..], &[1][..])
@@ -623,10 +626,10 @@ mod tests {
 
     #[test]
     fn a_missing_or_empty_ring_gives_lokis_error_messages() {
-        let absent = verdicts_of(None);
+        let absent = verdicts_all_responding(None);
         assert!(absent.write.sentence.ends_with("empty ring"), "{absent:?}");
         assert!(absent.ready.sentence.ends_with("no ring returned from the KV store"));
-        let empty = verdicts_of(Some(&Ring::new(&Desc::default(), RingConfig::default())));
+        let empty = verdicts_all_responding(Some(&Ring::new(&Desc::default(), RingConfig::default())));
         assert!(empty.read.sentence.ends_with("empty ring"), "{empty:?}");
         assert!(empty.ready.sentence.ends_with("no tokens in ring"));
         assert_eq!(availabilities(&empty), [Availability::Fails; 3]);
@@ -634,7 +637,7 @@ mod tests {
 
     #[test]
     fn a_hundred_unhealthy_instances_are_counted_and_not_listed() {
-        let verdicts = verdicts_of(Some(&test_ring(&[(90, ACTIVE); 100])));
+        let verdicts = verdicts_all_responding(Some(&test_ring(&[(90, ACTIVE); 100])));
         assert_eq!(verdicts.read.culprits.len(), 100);
         assert!(verdicts.read.arithmetic.contains(&"And 92 more.".to_owned()));
     }

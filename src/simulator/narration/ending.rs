@@ -226,19 +226,20 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
 ];
 
 /// The ending of the built-in scenario with this name.
-pub fn for_scenario(scenario: &str) -> Option<ScenarioEnding> {
-    let (_, conclusion, lesson) = ENDINGS.iter().find(|(name, ..)| *name == scenario)?;
+pub fn for_scenario(scenario_name: &str) -> Option<ScenarioEnding> {
+    let (_, conclusion, lesson) = ENDINGS.iter().find(|(name, ..)| *name == scenario_name)?;
     Some(ScenarioEnding { shown: conclusion, lesson: *lesson })
 }
 
-/// The ending of a run that has finished and is still the unchanged built-in scenario.
+/// The ending to show for a run; `None` unless the run has finished and its built-in scenario is unmodified.
 pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
     let scenario = branch.is_over().then(|| branch.scenario())?;
     let ending = for_scenario(&scenario.name)?;
     is_unmodified(&scenario).then_some(ending)
 }
 
-/// The scenario's description; empty for a built-in scenario whose commands or settings were changed.
+/// The scenario's description. It is empty for a built-in scenario whose commands or settings were changed,
+/// because it may be inaccurate then.
 pub fn description(branch: &Branch) -> String {
     let scenario = branch.scenario();
     let is_accurate = catalog::find(&scenario.name).is_none() || is_unmodified(&scenario);

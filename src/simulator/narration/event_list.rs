@@ -8,7 +8,7 @@ use crate::draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
 use crate::sim::{Simulation, TimedCommand};
 use crate::simulator::actions::script::{executed_count, execution_order};
 use crate::simulator::run::branch::Branch;
-use crate::simulator::story::is_event;
+use crate::simulator::story::is_main_event;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
 
 const MAX_PAST_EVENTS: usize = 8;
@@ -35,8 +35,8 @@ pub enum TimelineEventKind {
     Coming,
 }
 
-/// The latest and the next events of a run, oldest first. With `pod`, these are that pod's events, including
-/// details; otherwise they are the whole cluster's.
+/// The latest and the next events of a run, oldest first. If `pod` is given, returns that pod's events,
+/// including minor ones (`MilestoneTopic::Detail`); otherwise, those of the whole cluster.
 pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
     let (now, record) = (run.now(), run.record());
     let milestones = &record.history.milestones;
@@ -46,18 +46,18 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
         None => milestone.topic != MilestoneTopic::Detail,
     };
     // A repeated event is only listed once.
-    let mut seen = BTreeSet::new();
+    let mut seen_texts = BTreeSet::new();
     let relevant = milestones[..past_count]
         .iter()
         .rev()
         .filter(is_relevant)
-        .filter(|milestone| seen.insert(&milestone.text));
+        .filter(|milestone| seen_texts.insert(&milestone.text));
     let mut events = Vec::<TimelineEvent>::new();
     // Pods that become ready one after another are merged into one event.
     let mut ready_count = 0;
     for milestone in relevant {
-        let is_ready = pod.is_none() && milestone.topic == MilestoneTopic::Ready;
-        if is_ready && ready_count > 0 {
+        let is_ready_event = pod.is_none() && milestone.topic == MilestoneTopic::Ready;
+        if is_ready_event && ready_count > 0 {
             ready_count += 1;
             if let Some(last) = events.last_mut() {
                 (last.words, last.why) = (format!("{ready_count} pods are ready").into(), None);
@@ -67,13 +67,13 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
         if events.len() == MAX_PAST_EVENTS {
             break;
         }
-        ready_count = u32::from(is_ready);
+        ready_count = u32::from(is_ready_event);
         let kind = if milestone.topic == MilestoneTopic::Requests {
             TimelineEventKind::Turn
         } else {
             TimelineEventKind::Past
         };
-        let cause = milestone.why.clone().or_else(|| log_line_at(run, milestone));
+        let cause = milestone.why.clone().or_else(|| cause_from_log(run, milestone));
         events.push(TimelineEvent { at: milestone.at, words: Arc::clone(&milestone.text), why: cause, kind });
     }
     events.reverse();
@@ -91,7 +91,7 @@ pub fn upcoming_events(
 ) -> impl Iterator<Item = (TimelineEvent, Vec<u32>)> {
     let pending =
         execution_order(steps).into_iter().skip(executed_count(steps, after)).map(|index| &steps[index]);
-    pending.filter(|step| is_event(&step.command)).map(move |step| {
+    pending.filter(|step| is_main_event(&step.command)).map(move |step| {
         let description = describe_command(&step.command, false, store_name(simulation)).into();
         let cause = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
         let event = TimelineEvent {
@@ -104,8 +104,8 @@ pub fn upcoming_events(
     })
 }
 
-/// The line that the process logged at the exact instant of the milestone.
-fn log_line_at(run: &Branch, milestone: &Milestone) -> Option<MilestoneCause> {
+/// The line that the milestone's pod logged at the exact instant of the milestone, for use as its cause.
+fn cause_from_log(run: &Branch, milestone: &Milestone) -> Option<MilestoneCause> {
     let line = run.record().log.last_lines(milestone.node?, milestone.at, 1).pop()?;
     // The log line of a failed request doesn't explain the milestone.
     let is_related = line.at == milestone.at && !line.line.message.contains("/loki/api/");
@@ -121,7 +121,7 @@ mod tests {
     use crate::simulator::Simulator;
     use crate::simulator::tests::go_to;
 
-    fn timeline_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
+    fn event_lines_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
         go_to(simulator, Instant::START + Duration::from_secs(second));
         let events = timeline_events(simulator.current(), pod).into_iter();
         events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)).collect()
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn the_cluster_timeline_has_causes_before_effects_and_no_details() {
         let mut simulator = Simulator::new(catalog::find("second-ghost").unwrap()).unwrap();
-        let lines = timeline_at(&mut simulator, 190, None);
+        let lines = event_lines_at(&mut simulator, 190, None);
         let index_of = |text: &str| {
             let index = lines.iter().position(|line| line.contains(text));
             index.unwrap_or_else(|| panic!("{text} in {lines:#?}"))
@@ -156,7 +156,7 @@ mod tests {
     fn a_pod_timeline_includes_gossip_about_it_and_zone_wide_commands() {
         let mut simulator = Simulator::new(catalog::find("zone-outage").unwrap()).unwrap();
         let pod = simulator.simulation().find_pod("ingester-4").ok();
-        let lines = timeline_at(&mut simulator, 100, pod);
+        let lines = event_lines_at(&mut simulator, 100, pod);
         assert!(
             lines.iter().any(|line| line.ends_with("every pod in zone-b went down with its node")),
             "{lines:#?}"

@@ -15,7 +15,7 @@ use super::health::verdicts::AffectedStreams;
 use super::run::branch::Branch;
 use super::story::ingester_names::{format_ingester_count, sentence_case};
 use super::story::phrases::{command_clause, describe_command, store_name};
-use super::story::{events, ingester_names};
+use super::story::{main_events, ingester_names};
 use super::view::cluster_picture::ClusterDiagram;
 use super::view::ring_view::RequestStatus;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
@@ -34,7 +34,7 @@ const ANNOUNCE_WINDOW: Duration = Duration::from_secs(10);
 const FIX_WINDOW: Duration = Duration::from_secs(120);
 /// Processes that end within this time of each other are reported together.
 const SIMULTANEOUS_WINDOW: Duration = Duration::from_secs(2);
-/// The legend for a diagram with this many ingesters, shown while nothing is happening.
+/// The legend for a diagram with `ingester_count` ingesters, shown while nothing is happening.
 pub const fn legend(ingester_count: usize) -> &'static str {
     match ingester_count {
         0..=MAX_COLOURED => "Grey dots are their messages; a dial fills with each heartbeat.",
@@ -56,8 +56,8 @@ pub const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
     }
 }
 
-/// Describes the current instant of a run as its diagram shows it. While nothing is happening, returns a
-/// short description of the cluster followed by `hint`.
+/// Describes the current instant of a run, as shown in `diagram`. While nothing is happening, returns a short
+/// description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
     let text = describe_activity(run, diagram);
     if text.is_empty() {
@@ -102,13 +102,13 @@ fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> String {
         Narrator::describe_recent_command,
     ];
     let text = describers.into_iter().find_map(|describe| describe(&narrator));
-    match (text, narrator.announce_next()) {
+    match (text, narrator.announce_next_command()) {
         (text, None) => text.unwrap_or_default(),
         (Some(text), Some(announcement)) => join_sentences([&*text, &announcement]),
         (None, Some(announcement)) => {
             let count = view.ingesters.len();
-            let running = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
-            join_sentences([&*running, &describe_impact(run, diagram), &announcement])
+            let running_note = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
+            join_sentences([&*running_note, &describe_impact(run, diagram), &announcement])
         }
     }
 }
@@ -133,9 +133,9 @@ pub fn describe_remaining_faults(run: &Branch, diagram: &ClusterDiagram) -> Stri
 
 /// Describes a partitioned network. Requests may work on one side and fail on another.
 fn describe_partition(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let has_noticed =
+    let is_split_detected =
         diagram.view().ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
-    let (split_text, ring_note) = match (diagram.ring_count(), has_noticed) {
+    let (split_text, ring_note) = match (diagram.ring_count(), is_split_detected) {
         (0..=2, true) => ("in two".to_owned(), "Each side believes that the other is gone."),
         (0..=2, false) => ("in two".to_owned(), "Neither ring shows it yet."),
         (ring_count, true) => {
@@ -157,6 +157,7 @@ struct Narrator<'r> {
 struct LostIngester<'r> {
     ingester: &'r IngesterView,
     kind: LossKind,
+    /// When the ingester was lost, if known.
     at: Option<Instant>,
 }
 
@@ -240,13 +241,13 @@ impl<'r> Narrator<'r> {
     fn describe_recovery(&self) -> Option<String> {
         let recovery = self.run.record().course.last_recovery(self.now())?;
         let losses = self.lost_ingesters();
-        let fails_again = |status: &RequestStatus| {
+        let is_failing_again = |status: &RequestStatus| {
             recovery.pushes && status.failing != AffectedStreams::None
                 || recovery.queries && status.query.service == Availability::Fails
         };
         let is_current = self.now().since(recovery.at) <= RECENT_WINDOW
             && losses.iter().all(|loss| loss.at.is_none_or(|at| at <= recovery.at))
-            && !self.diagram.request_statuses().any(fails_again);
+            && !self.diagram.request_statuses().any(is_failing_again);
         if !is_current {
             return None;
         }
@@ -255,7 +256,7 @@ impl<'r> Narrator<'r> {
             (true, false) => "Pushes",
             (false, _) => "Queries",
         };
-        let when = match self.last_fix_before(recovery.at) {
+        let fix_clause = match self.last_fix_before(recovery.at) {
             Some((at, fix)) if recovery.at.since(at) < Duration::from_secs(1) => {
                 format!(", right after {fix}")
             }
@@ -272,17 +273,18 @@ impl<'r> Narrator<'r> {
             let still_down = describe_still_lost(&losses.iter().collect::<Vec<_>>(), self.simulation());
             format!("{}{risk_clause}.", sentence_case(&still_down))
         };
-        let impact = if self.diagram.request_statuses().any(RequestStatus::fails) {
+        let impact = if self.diagram.request_statuses().any(RequestStatus::has_failures) {
             describe_impact(self.run, self.diagram)
         } else {
             String::new()
         };
-        Some(join_sentences([&*format!("{subject} work again{when}."), &still_down_note, &impact]))
+        Some(join_sentences([&*format!("{subject} work again{fix_clause}."), &still_down_note, &impact]))
     }
 
-    /// The last fix before `end`, with its time and as a clause: `ingester-0 started`.
-    fn last_fix_before(&self, end: Instant) -> Option<(Instant, String)> {
-        let is_recent = |at: Instant| at <= end && end.since(at) <= FIX_WINDOW;
+    /// The most recent fix within `FIX_WINDOW` before `recovered_at`: its time, and a clause such as
+    /// `ingester-0 started`.
+    fn last_fix_before(&self, recovered_at: Instant) -> Option<(Instant, String)> {
+        let is_recent = |at: Instant| at <= recovered_at && recovered_at.since(at) <= FIX_WINDOW;
         let lanes = &self.run.record().history.lanes;
         let starts = self.view.ingesters.iter().filter_map(|ingester| {
             let phases = lanes.get(self.pod(ingester)?.index as usize)?.phases().windows(2).rev();
@@ -291,7 +293,7 @@ impl<'r> Narrator<'r> {
             Some((at, format!("{} started", ingester.name)))
         });
         let commands =
-            events(self.run.steps()).filter(|(at, _)| is_recent(*at)).filter_map(|(at, command)| {
+            main_events(self.run.steps()).filter(|(at, _)| is_recent(*at)).filter_map(|(at, command)| {
                 let fix = match command {
                     Command::Heal {}
                     | Command::Resume { .. }
@@ -314,20 +316,20 @@ impl<'r> Narrator<'r> {
     fn describe_losses(&self) -> Option<String> {
         let losses = self.lost_ingesters();
         let latest = losses.iter().max_by_key(|loss| loss.at)?;
-        let is_with_latest = |loss: &&LostIngester<'_>| {
+        let coincides_with_latest = |loss: &&LostIngester<'_>| {
             let gap = latest.at.zip(loss.at).map(|(latest, at)| latest.since(at));
             loss.kind == latest.kind && gap.is_none_or(|gap| gap <= SIMULTANEOUS_WINDOW)
         };
-        let (recent, earlier): (Vec<_>, Vec<_>) = losses.iter().partition(is_with_latest);
+        let (recent, earlier): (Vec<_>, Vec<_>) = losses.iter().partition(coincides_with_latest);
         let is_single = recent.len() == 1;
-        let when = latest.at.map(|at| self.format_ago(at)).unwrap_or_default();
+        let ago = latest.at.map(|at| self.format_ago(at)).unwrap_or_default();
         let verb_phrase = match (latest.kind, is_single) {
-            (LossKind::Killed, true) => format!("was killed {when}"),
-            (LossKind::Killed, false) => format!("were killed {when}"),
-            (LossKind::Stopped, _) => format!("stopped {when}"),
-            (LossKind::Crashed, _) => format!("crashed {when}"),
-            (LossKind::Paused, true) => format!("was paused {when}"),
-            (LossKind::Paused, false) => format!("were paused {when}"),
+            (LossKind::Killed, true) => format!("was killed {ago}"),
+            (LossKind::Killed, false) => format!("were killed {ago}"),
+            (LossKind::Stopped, _) => format!("stopped {ago}"),
+            (LossKind::Crashed, _) => format!("crashed {ago}"),
+            (LossKind::Paused, true) => format!("was paused {ago}"),
+            (LossKind::Paused, false) => format!("were paused {ago}"),
             (LossKind::Unresponsive, true) => "isn’t responding".into(),
             (LossKind::Unresponsive, false) => "aren’t responding".into(),
             (LossKind::Down, _) => format!("{} down", is_or_are(recent.len())),
@@ -337,7 +339,7 @@ impl<'r> Narrator<'r> {
         } else {
             format!(", and {}", describe_still_lost(&earlier, self.simulation()))
         };
-        let names = list_lost(&recent, self.simulation());
+        let names = format_lost_names(&recent, self.simulation());
         let loss_sentence = format!("{} {verb_phrase}{earlier_clause}.", sentence_case(&names));
         if losses.len() == self.view.ingesters.len() {
             return Some(format!("{loss_sentence} No ingester is left, so pushes and queries fail."));
@@ -351,7 +353,7 @@ impl<'r> Narrator<'r> {
         Some(
             self.with_impact(&join_sentences([
                 &*loss_sentence,
-                &self.describe_ring_state(&recent, &referent),
+                &self.describe_lost_entries(&recent, &referent),
             ])),
         )
     }
@@ -369,14 +371,14 @@ impl<'r> Narrator<'r> {
             1 => ("is", "it"),
             _ => ("are", "them"),
         };
-        let names = list_names(&stale, self.simulation());
+        let names = format_names(&stale, self.simulation());
         let text = format!("{} {verb} gone, but the ring still lists {pronoun}.", sentence_case(&names));
         Some(self.with_impact(&text))
     }
 
     /// Describes how the ring shows ingesters that were lost together. `referent` is the name or pronoun that
     /// the sentence uses for them.
-    fn describe_ring_state(&self, lost: &[&LostIngester<'_>], referent: &str) -> String {
+    fn describe_lost_entries(&self, lost: &[&LostIngester<'_>], referent: &str) -> String {
         let entries: Vec<_> = lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))).collect();
         let Some((loss, entry)) = entries.iter().find(|(_, entry)| !entry.is_unhealthy()) else {
             let was_listed =
@@ -391,8 +393,8 @@ impl<'r> Narrator<'r> {
                 format!("The ring marks {referent} as UNHEALTHY.")
             };
         };
-        // A heartbeat from a clock that is ahead may stay valid for a long time. A heartbeat that is newer
-        // than the loss must come from such a clock.
+        // Show no countdown if the pod's clock is ahead, because its last heartbeat may stay valid for a long
+        // time. A heartbeat that is newer than the loss must come from such a clock.
         let down_for = loss.at.map_or(Duration::ZERO, |at| self.now().since(at));
         let is_clock_ahead = entry.silent + SIMULTANEOUS_WINDOW < down_for
             || self
@@ -427,11 +429,11 @@ impl<'r> Narrator<'r> {
             return None;
         }
         let entries: Vec<_> = self.view.ingesters.iter().filter_map(|ingester| ingester.entry).collect();
-        let fresh = entries.iter().filter(|entry| !entry.is_unhealthy());
-        let consequence = match (entries.len(), fresh.clone().count()) {
+        let healthy_entries = entries.iter().filter(|entry| !entry.is_unhealthy());
+        let consequence = match (entries.len(), healthy_entries.clone().count()) {
             (0, _) => String::new(),
             (_, 0) => "The ring marks all ingesters as UNHEALTHY, although they are running.".into(),
-            _ => fresh.filter_map(|entry| self.time_until_unhealthy(entry)).max().map_or(
+            _ => healthy_entries.filter_map(|entry| self.time_until_unhealthy(entry)).max().map_or(
                 String::new(),
                 |remaining| {
                     format!(
@@ -444,7 +446,7 @@ impl<'r> Narrator<'r> {
         let outage_note =
             format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store_label()));
         let impact = describe_impact(self.run, self.diagram);
-        // Without heartbeats, failure is only a matter of time.
+        // Without heartbeats, requests will fail eventually, so the text says "yet".
         let impact = if impact == ALL_HEALTHY { "Nothing fails yet." } else { &impact };
         Some(join_sentences([&*outage_note, &consequence, impact]))
     }
@@ -455,7 +457,7 @@ impl<'r> Narrator<'r> {
             ingester.process == ProcessState::Up && ingester.entry.is_some_and(|entry| entry.is_unhealthy())
         };
         let wrongly_marked: Vec<_> = self.view.ingesters.iter().filter(is_wrongly_marked).collect();
-        let subject = match wrongly_marked.len() {
+        let subject_and_verb = match wrongly_marked.len() {
             0 => return None,
             1 => "it is",
             _ => "they are",
@@ -469,22 +471,23 @@ impl<'r> Narrator<'r> {
                 format!("{name} started {ago}. The ring marks it as UNHEALTHY until its first heartbeat.");
             return Some(self.with_impact(&text));
         }
-        let names = list_names(&wrongly_marked, self.simulation());
-        let text = format!("The ring marks {names} as UNHEALTHY, although {subject} running.");
+        let names = format_names(&wrongly_marked, self.simulation());
+        let text = format!("The ring marks {names} as UNHEALTHY, although {subject_and_verb} running.");
         Some(self.with_impact(&text))
     }
 
     /// Describes ingesters that are starting, joining or leaving.
     fn describe_transitions(&self) -> Option<String> {
         let ingesters = &self.view.ingesters;
-        let in_state = |predicate: fn(Option<InstanceState>) -> bool| {
+        let running_with_state = |predicate: fn(Option<InstanceState>) -> bool| {
             let running = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Up);
             running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))).collect::<Vec<_>>()
         };
-        let leaving = in_state(|state| state == Some(InstanceState::Leaving));
+        let leaving = running_with_state(|state| state == Some(InstanceState::Leaving));
         let mut joining =
-            in_state(|state| !matches!(state, Some(InstanceState::Active | InstanceState::Leaving)));
-        // A pod that is shutting down has no entry in its last moments, but isn't joining.
+            running_with_state(|state| !matches!(state, Some(InstanceState::Active | InstanceState::Leaving)));
+        // A pod that is shutting down removes its entry just before it exits, so it must not be counted as
+        // joining.
         let process_of = |ingester: &IngesterView| self.pod(ingester).and_then(|pod| pod.process.as_ref());
         joining.retain(|ingester| process_of(ingester).is_none_or(|process| !process.stop_received));
         // A replaying ingester still has the entry of its previous process.
@@ -500,7 +503,7 @@ impl<'r> Narrator<'r> {
                 1 => "it has replayed its write-ahead log",
                 _ => "they have replayed their write-ahead logs",
             };
-            let names = list_names(&replaying, self.simulation());
+            let names = format_names(&replaying, self.simulation());
             let text =
                 format!("{} {verb} starting and won’t respond until {replay_clause}.", sentence_case(&names));
             return Some(self.with_impact(&text));
@@ -509,7 +512,7 @@ impl<'r> Narrator<'r> {
             ingesters.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
         if !leaving.is_empty() {
             let (verb, pronoun) = (is_or_are(leaving.len()), if leaving.len() == 1 { "it" } else { "them" });
-            let names = list_names(&leaving, self.simulation());
+            let names = format_names(&leaving, self.simulation());
             let text = format!(
                 "{} {verb} shutting down. The ring shows {pronoun} as LEAVING.",
                 sentence_case(&names)
@@ -530,7 +533,7 @@ impl<'r> Narrator<'r> {
                 Some(self.with_impact(&text))
             }
             (_, count, _) => {
-                let names = list_names(&joining, self.simulation());
+                let names = format_names(&joining, self.simulation());
                 let text = format!("{} {} joining the ring.", sentence_case(&names), is_or_are(count));
                 Some(self.with_impact(&text))
             }
@@ -539,7 +542,7 @@ impl<'r> Narrator<'r> {
 
     /// Describes a rolling restart that is waiting for a pod.
     fn describe_rollout(&self) -> Option<String> {
-        if !self.simulation().is_rolling() {
+        if !self.simulation().is_rollout_in_progress() {
             return None;
         }
         let is_awaited =
@@ -556,7 +559,7 @@ impl<'r> Narrator<'r> {
     /// Describes requests that fail although all ingesters are running.
     fn describe_failed_requests(&self) -> Option<String> {
         let count = self.view.ingesters.len();
-        let status = self.diagram.request_statuses().find(|status| status.fails())?;
+        let status = self.diagram.request_statuses().find(|status| status.has_failures())?;
         let error = status.push.error.as_ref().or(status.query.error.as_ref());
         let reason = match (error, missing_entry_points(self.simulation())) {
             (Some(error), _) => format!("Loki answers: {error}."),
@@ -564,14 +567,15 @@ impl<'r> Narrator<'r> {
             (None, [_, true]) => "No pod is left to answer queries.".to_owned(),
             (None, _) => String::new(),
         };
-        let running = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
-        Some(join_sentences([&*running, &describe_impact(self.run, self.diagram), &reason]))
+        let running_note = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
+        Some(join_sentences([&*running_note, &describe_impact(self.run, self.diagram), &reason]))
     }
 
     fn describe_cut_off(&self) -> Option<String> {
         cut_off_note(self.run, self.diagram)
     }
 
+    /// Describes a cut link between two ingesters, if it is the only faulty link.
     fn describe_cut_link(&self) -> Option<String> {
         let [FaultyLink { from, to, trouble: LinkFaultKind::Cut }] = self.view.links[..] else { return None };
         let ingester = |index: u32| &self.view.ingesters[index as usize];
@@ -592,14 +596,15 @@ impl<'r> Narrator<'r> {
 
     /// Describes a recent command that has no visible effect in the diagram.
     fn describe_recent_command(&self) -> Option<String> {
-        let past = events(self.run.steps()).filter(|(at, _)| *at <= self.now());
+        let past = main_events(self.run.steps()).filter(|(at, _)| *at <= self.now());
         let (at, command) = past.max_by_key(|(at, _)| *at)?;
         if self.now().since(at) > RECENT_WINDOW {
             return None;
         }
         let ago = self.format_ago(at);
         let text = match command_clause(command, true, self.store_label()) {
-            // Two durations in a row are hard to read.
+            // Put the elapsed time first: the clause ends with a duration, and two durations in a row are
+            // hard to read.
             Some(clause) if matches!(command, Command::Clock { .. }) => {
                 format!("{}, {clause}.", capitalize_ascii(&ago))
             }
@@ -615,7 +620,7 @@ impl<'r> Narrator<'r> {
     }
 
     /// Announces the next command, if it is due within `ANNOUNCE_WINDOW`.
-    fn announce_next(&self) -> Option<String> {
+    fn announce_next_command(&self) -> Option<String> {
         let groups = &self.simulation().world.options.groups;
         let has_effect = |command: &Command| match command {
             Command::Scale { group, count } => {
@@ -625,7 +630,7 @@ impl<'r> Narrator<'r> {
             _ => true,
         };
         let upcoming =
-            events(self.run.steps()).filter(|(at, command)| *at > self.now() && has_effect(command));
+            main_events(self.run.steps()).filter(|(at, command)| *at > self.now() && has_effect(command));
         let next = upcoming.min_by_key(|(at, _)| *at);
         let (at, command) = next.filter(|(at, _)| at.since(self.now()) <= ANNOUNCE_WINDOW)?;
         let seconds = at.since(self.now()).as_nanos().div_ceil(1_000_000_000);
@@ -633,15 +638,15 @@ impl<'r> Narrator<'r> {
     }
 }
 
-fn list_names(ingesters: &[&IngesterView], simulation: &Simulation) -> String {
+fn format_names(ingesters: &[&IngesterView], simulation: &Simulation) -> String {
     ingester_names::list_ingesters(
         &ingesters.iter().map(|ingester| &*ingester.name).collect::<Vec<_>>(),
         simulation,
     )
 }
 
-fn list_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
-    list_names(&lost.iter().map(|loss| loss.ingester).collect::<Vec<_>>(), simulation)
+fn format_lost_names(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
+    format_names(&lost.iter().map(|loss| loss.ingester).collect::<Vec<_>>(), simulation)
 }
 
 /// For example, `ingester-4 is still down`.
@@ -653,7 +658,7 @@ fn describe_still_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> S
     } else {
         "down"
     };
-    format!("{} {} still {state}", list_lost(lost, simulation), is_or_are(lost.len()))
+    format!("{} {} still {state}", format_lost_names(lost, simulation), is_or_are(lost.len()))
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ pub(super) fn next_loss_warning(diagram: &ClusterDiagram) -> Option<&'static str
     };
     let no_spare = [has_no_spare(|status| status.push.service), has_no_spare(|status| status.query.service)];
     match no_spare {
-        _ if diagram.request_statuses().any(RequestStatus::fails) => None,
+        _ if diagram.request_statuses().any(RequestStatus::has_failures) => None,
         [true, true] => Some("one more loss breaks pushes or queries"),
         [true, false] => Some("one more loss breaks pushes"),
         [false, true] => Some("one more loss breaks queries"),
@@ -30,17 +30,18 @@ pub(super) fn next_loss_warning(diagram: &ClusterDiagram) -> Option<&'static str
 /// reach.
 pub(super) fn cut_off_note(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
     let process = diagram.request_statuses().find_map(|status| status.cut_off.first())?;
-    let (kinds, reason) = (request_kinds(process.fails())?, process.describe(run.simulation()));
+    let (kinds, reason) = (request_kinds_label(process.failing_requests())?, process.describe(run.simulation()));
     Some(format!("Some {kinds} fail, although the ring looks healthy: {reason}."))
 }
 
 /// The kinds of request that failed recently although the ring says that everything works.
 fn recently_failed_kinds(run: &Branch) -> Option<&'static str> {
-    request_kinds(run.record().recent_failures(run.now()))
+    request_kinds_label(run.record().recent_failures(run.now()))
 }
 
-/// Names the kinds of request whose flags are set. `flags` is `[pushes, queries]`.
-const fn request_kinds(flags: [bool; 2]) -> Option<&'static str> {
+/// The text for the kinds of request whose flags are set; `None` if neither is. `flags` is
+/// `[pushes, queries]`.
+const fn request_kinds_label(flags: [bool; 2]) -> Option<&'static str> {
     match flags {
         [false, false] => None,
         [true, false] => Some("pushes"),
@@ -55,7 +56,7 @@ pub(super) fn describe_impact(run: &Branch, diagram: &ClusterDiagram) -> String 
     let push_failure_count = statuses.iter().filter(|status| status.failing != AffectedStreams::None).count();
     let query_failure_count =
         statuses.iter().filter(|status| status.query.service == Availability::Fails).count();
-    let location = |failure_count: usize| match (statuses.len(), failure_count) {
+    let location_suffix = |failure_count: usize| match (statuses.len(), failure_count) {
         (0 | 1, _) => "",
         (2, 1) => " on one side",
         (2, _) => " on both sides",
@@ -73,26 +74,26 @@ pub(super) fn describe_impact(run: &Branch, diagram: &ClusterDiagram) -> String 
             match (cut_off_note(run, diagram), recently_failed_kinds(run), next_loss_warning(diagram)) {
                 (Some(text), ..) => text,
                 (_, Some(kinds), _) => format!("Some {kinds} failed in the last 30 s."),
-                (_, _, Some(risk)) => format!("Nothing fails yet, but {risk}."),
+                (_, _, Some(warning)) => format!("Nothing fails yet, but {warning}."),
                 (None, None, None) => ALL_HEALTHY.into(),
             }
         }
-        (0, _) => format!("Queries fail{}; pushes still work.", location(query_failure_count)),
+        (0, _) => format!("Queries fail{}; pushes still work.", location_suffix(query_failure_count)),
         (_, 0) => format!(
             "{} fail{}; queries still work.",
             capitalize_ascii(push_subject),
-            location(push_failure_count)
+            location_suffix(push_failure_count)
         ),
         _ if push_failure_count == query_failure_count && push_subject == "pushes" => {
-            format!("Pushes and queries fail{}.", location(query_failure_count))
+            format!("Pushes and queries fail{}.", location_suffix(query_failure_count))
         }
         _ if push_failure_count == query_failure_count => {
-            format!("Queries and {push_subject} fail{}.", location(query_failure_count))
+            format!("Queries and {push_subject} fail{}.", location_suffix(query_failure_count))
         }
         _ => format!(
             "Queries fail{}, and {push_subject}{}.",
-            location(query_failure_count),
-            location(push_failure_count)
+            location_suffix(query_failure_count),
+            location_suffix(push_failure_count)
         ),
     }
 }

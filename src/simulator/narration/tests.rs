@@ -8,10 +8,10 @@ use crate::base::snapshots::assert_snapshots;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::simulator::Simulator;
-use crate::simulator::tests::{finish, go_to};
+use crate::simulator::tests::{finish_pending_work, go_to};
 use crate::simulator::view::ring_view::StreamSelection;
 
-fn second(second: u64) -> Instant {
+fn instant_at_secs(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)
 }
 
@@ -20,7 +20,7 @@ fn open_scenario(scenario: &str) -> Simulator {
 }
 
 fn seek_secs(simulator: &mut Simulator, seconds: u64) {
-    go_to(simulator, second(seconds));
+    go_to(simulator, instant_at_secs(seconds));
 }
 
 /// Applies commands, each given as its time in seconds and its JSON.
@@ -28,7 +28,7 @@ fn apply_at(simulator: &mut Simulator, commands: &[(u64, &str)]) {
     for (at, command) in commands {
         seek_secs(simulator, *at);
         simulator.apply_commands(vec![Command::parse(command).unwrap()]).unwrap();
-        finish(simulator);
+        finish_pending_work(simulator);
     }
 }
 
@@ -161,15 +161,15 @@ fn narration_matches_its_snapshots() {
             commands.last().map_or(simulator.current().duration().0.as_secs(), |(at, _)| at + 90);
         let first_second = commands.first().map_or(0, |(at, _)| *at);
         // Sample around each event, and every 15 seconds.
-        let events = events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
+        let events = main_events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
         let near_events = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
-        let instants: BTreeSet<_> = (first_second..=last_second).step_by(15).chain(near_events).collect();
-        for at in instants.range(first_second..=last_second).copied() {
-            seek_secs(&mut simulator, at);
+        let sample_seconds: BTreeSet<_> = (first_second..=last_second).step_by(15).chain(near_events).collect();
+        for seconds in sample_seconds.range(first_second..=last_second).copied() {
+            seek_secs(&mut simulator, seconds);
             let text = narration(&simulator);
             let pattern = text.replace(|character: char| character.is_ascii_digit(), "");
             if seen_patterns.insert(pattern) {
-                let _ = writeln!(snapshot, "{} {text}", second(at).format_stopwatch(0));
+                let _ = writeln!(snapshot, "{} {text}", instant_at_secs(seconds).format_stopwatch(0));
             }
             let is_well_formed = text.ends_with('.') && !text.contains("  ") && !text.contains("..");
             if !is_well_formed || text.len() > 330 {

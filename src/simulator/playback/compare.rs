@@ -1,4 +1,4 @@
-//! Shows two runs side by side on one clock, and describes how they differ.
+//! Starts a comparison of two runs on one clock, and derives their titles from how they differ.
 
 use std::sync::Arc;
 
@@ -15,9 +15,9 @@ const MAX_NAMED_DIFFERENCES: usize = 2;
 impl Simulator {
     /// Runs a changed scenario next to the current run, up to the same instant.
     pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
-        let (name, at) = (Arc::clone(&self.current().name), self.now());
+        let (previous_name, at) = (Arc::clone(&self.current().name), self.now());
         self.restart(changed)?;
-        let previous_index = self.branches().iter().position(|branch| branch.name == name);
+        let previous_index = self.branches().iter().position(|branch| branch.name == previous_name);
         self.compare(previous_index);
         self.seek(at);
         Ok(())
@@ -27,24 +27,24 @@ impl Simulator {
 /// A title for each of two runs, based on their differences: `Zone awareness on` and `Zone awareness off`.
 /// Identical runs are titled with their names.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
-    let [first, second] = [a, b].map(Branch::scenario);
-    let [mut first_differences, mut second_differences] = [Vec::new(), Vec::new()];
-    for change in setting_changes(&first, &second) {
-        first_differences.push(describe_setting(&first, &change, &change.value));
-        second_differences.push(describe_setting(&second, &change, &change.before));
+    let [scenario_a, scenario_b] = [a, b].map(Branch::scenario);
+    let [mut differences_a, mut differences_b] = [Vec::new(), Vec::new()];
+    for change in setting_changes(&scenario_a, &scenario_b) {
+        differences_a.push(describe_setting(&scenario_a, &change, &change.value));
+        differences_b.push(describe_setting(&scenario_b, &change, &change.before));
     }
-    let (first_steps, second_steps) = extra_steps(&first.steps, &second.steps);
-    first_differences.extend(first_steps.iter().map(describe_step));
-    second_differences.extend(second_steps.iter().map(describe_step));
-    let without_title = |differences: &[String]| {
+    let (steps_a, steps_b) = differing_steps(&scenario_a.steps, &scenario_b.steps);
+    differences_a.extend(steps_a.iter().map(describe_step));
+    differences_b.extend(steps_b.iter().map(describe_step));
+    let baseline_title = |differences: &[String]| {
         if differences.len() == 1 { "Without it" } else { "Without them" }.to_owned()
     };
-    match (&first_differences[..], &second_differences[..]) {
+    match (&differences_a[..], &differences_b[..]) {
         ([], []) => [a, b].map(|run| run.name.to_string()),
-        (differences, []) => [format!("With {}", summarize(differences)), without_title(differences)],
-        ([], differences) => [without_title(differences), format!("With {}", summarize(differences))],
-        (first_only, second_only) => {
-            [first_only, second_only].map(|differences| capitalize(&summarize(differences)))
+        (differences, []) => [format!("With {}", summarize(differences)), baseline_title(differences)],
+        ([], differences) => [baseline_title(differences), format!("With {}", summarize(differences))],
+        (only_a, only_b) => {
+            [only_a, only_b].map(|differences| capitalize(&summarize(differences)))
         }
     }
 }
@@ -67,8 +67,8 @@ fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
     changes
 }
 
-/// For example, `Zone awareness on` or `Replication factor 3`. If the cluster has several groups of pods, a
-/// group's setting is prefixed with its name.
+/// Formats a setting and its value, such as `Zone awareness on` or `Replication factor 3`. If the cluster has
+/// several groups of pods, a group's setting is prefixed with the group's name.
 fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) -> String {
     let groups = &scenario.options.groups;
     let group = group_index(&change.path).and_then(|index| groups.get(index)).filter(|_| groups.len() > 1);
@@ -88,7 +88,7 @@ fn describe_step(step: &TimedCommand) -> String {
 }
 
 /// The commands of each run that remain after removing the common prefix and suffix.
-fn extra_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedCommand], &'s [TimedCommand]) {
+fn differing_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedCommand], &'s [TimedCommand]) {
     let is_same = |(a, b): &(&TimedCommand, &TimedCommand)| (a.at, &a.command) == (b.at, &b.command);
     let prefix_len = a.iter().zip(b).take_while(is_same).count();
     let (a, b) = (&a[prefix_len..], &b[prefix_len..]);
@@ -97,10 +97,10 @@ fn extra_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedC
 }
 
 fn summarize(differences: &[String]) -> String {
-    let named = differences[..differences.len().min(MAX_NAMED_DIFFERENCES)].join(", ");
+    let listed = differences[..differences.len().min(MAX_NAMED_DIFFERENCES)].join(", ");
     match differences.len().saturating_sub(MAX_NAMED_DIFFERENCES) {
-        0 => named,
-        more => format!("{named} and {more} more"),
+        0 => listed,
+        remaining_count => format!("{listed} and {remaining_count} more"),
     }
 }
 
@@ -112,7 +112,7 @@ mod tests {
     use crate::sim::Command;
     use crate::sim::experiment::catalog;
     use crate::simulator::setup::settings;
-    use crate::simulator::tests::{finish, go_to};
+    use crate::simulator::tests::{finish_pending_work, go_to};
 
     fn at_thirty_seconds(scenario: &str) -> Simulator {
         let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
@@ -131,7 +131,7 @@ mod tests {
         let is_on = before.options.zone_awareness_enabled;
         let changed = settings::set(&before, "zone_awareness_enabled", &(!is_on).to_string()).unwrap();
         simulator.compare_with(changed).unwrap();
-        finish(&mut simulator);
+        finish_pending_work(&mut simulator);
         assert_eq!(simulator.now(), Instant::START + Duration::from_secs(30));
         assert_eq!(simulator.compared().unwrap().now(), simulator.now());
         let title = |is_on| format!("Zone awareness {}", if is_on { "on" } else { "off" });

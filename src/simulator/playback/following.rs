@@ -1,8 +1,8 @@
-//! Following a heartbeat: time passes quickly until it is sent, slowly while it spreads, and then at the
-//! previous speed.
+//! Slow-motion playback of one heartbeat: time passes quickly until the heartbeat is sent, slowly while it
+//! spreads, and then at the previous speed.
 //!
-//! A heartbeat needs a few milliseconds to reach 6 ingesters, and most of a second to reach 100. The user
-//! should see both for the same length of time. The slowdown has to be known in advance, so a copy of the
+//! A heartbeat needs a few milliseconds to reach 6 ingesters, and most of a second to reach 100. Both
+//! animations should take the same real time. The slowdown has to be known in advance, so a copy of the
 //! cluster runs ahead as soon as the heartbeat is sent.
 
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::simulator::view::ring_view::next_heartbeat;
 /// The real time over which a heartbeat's spread is shown.
 const DISPLAY_TIME: Duration = Duration::from_secs(4);
 /// The minimum virtual time that passes during `DISPLAY_TIME`. A heartbeat reaches three ingesters in only a
-/// millisecond, which would look like a still image.
+/// millisecond, and stretching so little time over `DISPLAY_TIME` would make the simulation look frozen.
 const MIN_VIRTUAL_DURATION: Duration = Duration::from_millis(40);
 /// The speed until the heartbeat is sent, which may take seconds.
 const WAITING_SPEED: Speed = Speed::TEN;
@@ -28,7 +28,7 @@ const WAITING_SPEED: Speed = Speed::TEN;
 /// The playback state for a followed heartbeat, in addition to what the simulation tracks.
 #[derive(Debug, Default)]
 pub(super) struct FollowState {
-    /// An ingester that isn't running yet, whose first heartbeat will be followed.
+    /// The name of an ingester that isn't running yet, and whose first heartbeat will be followed.
     pending_pod: Option<String>,
     slow_motion: Option<SlowMotion>,
     /// Whether the clock was paused when following began. If so, it is paused again when following ends.
@@ -59,13 +59,13 @@ impl SlowMotion {
         while !heartbeat_spread::is_spread_over(&lookahead) {
             lookahead.run_until(lookahead.now() + STEP);
         }
-        let deliveries = heartbeat_spread::deliveries(&lookahead, Duration::ZERO);
+        let deliveries = heartbeat_spread::animated_deliveries(&lookahead, Duration::ZERO);
         let spread_time = deliveries.last().map_or(Duration::ZERO, |last| last.arrives_at.since(sent_at));
-        // With fewer hops, each message is shown for longer. The last one arrives at the end of
+        // The fewer hops there are, the longer each message is shown. The last message arrives at the end of
         // `virtual_duration`.
-        let hops = deliveries.iter().map(|delivery| delivery.hops).max().unwrap_or(0).clamp(1, 6);
-        let virtual_duration = (spread_time * (2 * hops + 3) / (2 * hops + 1)).max(MIN_VIRTUAL_DURATION);
-        let flight_time = virtual_duration * 2 / (2 * hops + 3);
+        let max_hops = deliveries.iter().map(|delivery| delivery.hops).max().unwrap_or(0).clamp(1, 6);
+        let virtual_duration = (spread_time * (2 * max_hops + 3) / (2 * max_hops + 1)).max(MIN_VIRTUAL_DURATION);
+        let flight_time = virtual_duration * 2 / (2 * max_hops + 3);
         Self { sent_at, ends_at: sent_at + spread_time + flight_time * 2, virtual_duration, flight_time }
     }
 
@@ -130,37 +130,38 @@ fn is_heartbeat_sent(simulation: &Simulation) -> bool {
 impl Simulator {
     /// Follows an ingester's next heartbeat through the cluster, in slow motion once it is sent. `None` stops
     /// following and restores the clock.
-    pub fn follow(&mut self, name: Option<&str>) {
+    pub fn follow(&mut self, pod_name: Option<&str>) {
         let simulation = self.branches[self.current].simulation_mut();
-        let heartbeat = name.and_then(|name| simulation.pod(name)).and_then(next_heartbeat);
-        let pending_pod = name.filter(|_| heartbeat.is_none()).map(str::to_owned);
+        let heartbeat = pod_name.and_then(|name| simulation.pod(name)).and_then(next_heartbeat);
+        let pending_pod = pod_name.filter(|_| heartbeat.is_none()).map(str::to_owned);
         simulation.world.followed = heartbeat;
         simulation.world.news.clear();
         let previous =
             std::mem::replace(&mut self.following, FollowState { pending_pod, ..FollowState::default() });
-        match name {
+        match pod_name {
             Some(_) => self.following.was_paused = previous.was_paused,
             None => self.clock.playing &= !previous.was_paused,
         }
         self.mark_changed();
     }
 
-    /// Follows a heartbeat right away: starts the clock, and pauses it again afterwards if it was paused
-    /// before. Without `animate`, seeks to the instant at which all pods have received the heartbeat.
-    pub fn follow_now(&mut self, name: &str, animate: bool) {
-        /// Two heartbeats are rarely further apart than this.
+    /// Follows a pod's next heartbeat right away: starts the clock, and pauses it again afterwards if it was
+    /// paused before. If `animate` is false, seeks to the instant at which all pods have received the
+    /// heartbeat instead.
+    pub fn follow_now(&mut self, pod_name: &str, animate: bool) {
+        /// The longest wait for the next heartbeat. Two heartbeats are rarely further apart than this.
         const MAX_WAIT: Duration = Duration::from_secs(60);
 
         self.pending_job = None;
-        self.follow(Some(name));
+        self.follow(Some(pod_name));
         if animate {
             self.following.was_paused |= !std::mem::replace(&mut self.clock.playing, true);
             return;
         }
         let mut lookahead = self.simulation().clone();
-        let end = lookahead.now() + MAX_WAIT;
+        let deadline = lookahead.now() + MAX_WAIT;
         while lookahead.world.followed.as_ref().is_some_and(|heartbeat| heartbeat.sent.is_none())
-            && lookahead.next_event_at().is_some_and(|at| at <= end)
+            && lookahead.next_event_at().is_some_and(|at| at <= deadline)
         {
             lookahead.step();
         }
@@ -168,7 +169,8 @@ impl Simulator {
             let slow_motion = SlowMotion::new(lookahead, sent_at);
             self.following.slow_motion = Some(slow_motion);
             self.clock.playing = false;
-            // Run forward instead of rewinding, because a checkpoint may predate following this heartbeat.
+            // Seek forward without rewinding, because a checkpoint may have been taken before this heartbeat
+            // was followed.
             self.pending_job = Some(PendingJob::Seek { from: self.now(), to: slow_motion.ends_at });
         }
     }

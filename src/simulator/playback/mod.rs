@@ -20,14 +20,16 @@ use super::run::branch::{Branch, WORK_SLICE};
 use crate::base::time::Instant;
 use crate::sim::{
     Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
-    TimedCommand, first_difference,
+    TimedCommand, first_difference_time,
 };
 
 /// The state behind the Simulate view.
 #[derive(Debug)]
 pub struct Simulator {
     branches: Vec<Branch>,
+    /// The index in `branches` of the branch that is shown.
     current: usize,
+    /// The index in `branches` of the branch that is shown for comparison.
     compared: Option<usize>,
     pub clock: PlaybackClock,
     pending_job: Option<PendingJob>,
@@ -56,9 +58,10 @@ enum PendingJob {
 pub struct FrameResult {
     /// Whether anything visible has changed.
     pub changed: bool,
-    /// The result of a search.
+    /// The result of a search that ended in this frame: the hit, or a message that says why nothing was
+    /// found.
     pub found: Option<Result<SearchHit, String>>,
-    /// Whether the run stopped because it has become too large.
+    /// Whether playback was paused because the runs reached the memory limit.
     pub is_full: bool,
 }
 
@@ -107,7 +110,7 @@ impl Simulator {
         &self.branches[self.current]
     }
 
-    /// The current branch, for queries that need `&mut` but don't change the run.
+    /// The current branch, for lookups that need `&mut` but don't change the run.
     pub fn current_mut(&mut self) -> &mut Branch {
         &mut self.branches[self.current]
     }
@@ -150,7 +153,7 @@ impl Simulator {
     }
 
     /// Whether the estimated memory use of all runs together has reached `MAX_MEGABYTES`.
-    fn is_too_large(&self) -> bool {
+    fn exceeds_memory_limit(&self) -> bool {
         self.branches.iter().map(|branch| branch.simulation().estimated_bytes()).sum::<u64>() >> 20
             >= MAX_MEGABYTES
     }
@@ -162,8 +165,8 @@ impl Simulator {
         Some((*to, (done * 100 / total.max(1)).min(100) as u64))
     }
 
-    /// Advances by one animation frame. `real_time` is the duration of the previous frame, and `has_budget`
-    /// is called after each slice of work.
+    /// Advances by one animation frame. `real_time` is the duration of the previous frame. `has_budget` is
+    /// called after each slice of work, and returns whether the frame has time for another slice.
     pub fn advance_frame(
         &mut self,
         real_time: Duration,
@@ -203,7 +206,7 @@ impl Simulator {
                     }
                 }
             }
-            None if self.clock.playing => self.play(real_time, &mut has_budget),
+            None if self.clock.playing => self.play_frame(real_time, &mut has_budget),
             None => {}
         }
         let now = self.now();
@@ -217,7 +220,7 @@ impl Simulator {
                 result.changed = true;
             }
         }
-        if (self.is_busy() || self.clock.playing) && self.is_too_large() {
+        if (self.is_busy() || self.clock.playing) && self.exceeds_memory_limit() {
             self.pause();
             result.is_full = true;
         }
@@ -231,7 +234,7 @@ impl Simulator {
         result
     }
 
-    fn play(&mut self, real_time: Duration, has_budget: &mut impl FnMut() -> bool) {
+    fn play_frame(&mut self, real_time: Duration, has_budget: &mut impl FnMut() -> bool) {
         if self.following.play(&mut self.branches[self.current], &mut self.clock, real_time, has_budget) {
             return;
         }
@@ -264,8 +267,8 @@ impl Simulator {
         self.mark_changed();
     }
 
-    /// Seeks to the end of the scenario. From there or later, seeks to the latest instant that the user has
-    /// visited in this run, recomputing it if necessary.
+    /// Seeks to the end of the scenario. If the cursor is already at or past the end, seeks to the latest
+    /// instant that the user has visited in this run, simulating it again if necessary.
     pub fn seek_end(&mut self) {
         let from = self.seek_progress().map_or(self.now(), |(to, _)| to);
         let end = Instant::START + self.current().duration().0;
@@ -312,11 +315,13 @@ impl Simulator {
         let previous_step = current_step.saturating_sub(1);
         self.current_mut().rewind_to_step(previous_step);
         // Ten slices are usually enough to finish without waiting for the next frame.
-        let mut slices = 0..10;
-        self.go_to_step(previous_step, &mut || slices.next().is_some());
+        let mut slice_budget = 0..10;
+        self.go_to_step(previous_step, &mut || slice_budget.next().is_some());
         self.mark_changed();
     }
 
+    /// Runs until `target_step` events have been executed. If the budget runs out first, the next frame
+    /// continues.
     fn go_to_step(&mut self, target_step: u64, has_budget: &mut impl FnMut() -> bool) {
         let is_done = self.branches[self.current].advance_to_step(target_step, has_budget);
         self.pending_job = (!is_done).then_some(PendingJob::Step(target_step));
@@ -336,14 +341,14 @@ impl Simulator {
         self.clock.playing = false;
     }
 
-    /// Applies commands at the current instant. If the run has already been simulated beyond it, this creates
-    /// a branch.
+    /// Applies commands at the current instant. If the run has already been simulated past that instant, this
+    /// creates a branch.
     pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
         let new_steps = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
         let steps: Vec<_> = self.current().steps().iter().cloned().chain(new_steps).collect();
         self.replace_steps(steps)?;
-        // While the clock is paused, the effect must still be visible.
+        // A paused clock would never reach the new commands, so seek to them to make their effect visible.
         if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Search { .. })) {
             self.seek(Instant::START + at.0);
         }
@@ -354,15 +359,15 @@ impl Simulator {
     /// branch.
     pub fn replace_steps(&mut self, steps: Vec<TimedCommand>) -> Result<(), SimulatorError> {
         let at = self.now();
-        let old = self.current();
-        let differs_at = first_difference(old.steps(), &steps);
-        let only_changes_future = differs_at.is_none_or(|differs_at| differs_at > at && old.is_at_latest());
+        let old_branch = self.current();
+        let differs_at = first_difference_time(old_branch.steps(), &steps);
+        let only_changes_future = differs_at.is_none_or(|differs_at| differs_at > at && old_branch.is_at_latest());
         let (name, forked_from) = if only_changes_future {
-            (old.name.to_string(), old.left.clone())
+            (old_branch.name.to_string(), old_branch.left.clone())
         } else {
             (format!("run {}", self.branches_created + 1), None)
         };
-        let mut branch = old.with_steps(&name, steps)?;
+        let mut branch = old_branch.with_steps(&name, steps)?;
         if only_changes_future {
             branch.left = forked_from;
             // A running search continues. If it finds nothing, the run returns to this instant and keeps the
@@ -370,10 +375,10 @@ impl Simulator {
             if let Some(PendingJob::Search { saved_branch, .. }) = &mut self.pending_job {
                 **saved_branch = branch.clone();
             }
-            let old = std::mem::replace(&mut self.branches[self.current], branch);
+            let old_branch = std::mem::replace(&mut self.branches[self.current], branch);
             self.push_undo(UndoEntry::StepsChanged {
-                branch: Arc::clone(&old.name),
-                steps: old.steps().to_vec(),
+                branch_name: Arc::clone(&old_branch.name),
+                previous_steps: old_branch.steps().to_vec(),
                 at,
             });
         } else {
@@ -393,8 +398,8 @@ impl Simulator {
         let runs = std::mem::replace(&mut self.branches, vec![branch]);
         let runs = runs.iter().map(DeletedBranch::new).collect();
         self.push_undo(UndoEntry::ScenarioOpened {
-            runs,
-            current: self.current,
+            previous_branches: runs,
+            current_index: self.current,
             branches_created: self.branches_created,
             at,
         });
@@ -424,8 +429,8 @@ impl Simulator {
 
     fn add_branch(&mut self, branch: Branch) {
         let (created_name, previous_name) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
-        let undo = UndoEntry::BranchCreated { created: created_name, current: previous_name, at: self.now() };
-        self.push_undo(undo);
+        let undo_entry = UndoEntry::BranchCreated { created_name: created_name, previous_name: previous_name, at: self.now() };
+        self.push_undo(undo_entry);
         self.branches_created += 1;
         self.branches.push(branch);
         let last = self.branches.len() - 1;
@@ -441,13 +446,13 @@ impl Simulator {
 
     fn drop_branch(&mut self, removed_index: usize) {
         self.branches.remove(removed_index);
-        let shift = |index: usize| if index > removed_index { index - 1 } else { index };
-        self.current = shift(self.current).min(self.branches.len() - 1);
-        self.compared = self.compared.filter(|compared| *compared != removed_index).map(shift);
+        let adjust_index = |index: usize| if index > removed_index { index - 1 } else { index };
+        self.current = adjust_index(self.current).min(self.branches.len() - 1);
+        self.compared = self.compared.filter(|compared| *compared != removed_index).map(adjust_index);
     }
 
-    fn push_undo(&mut self, undo: UndoEntry) {
-        self.undo_stack.push(undo);
+    fn push_undo(&mut self, entry: UndoEntry) {
+        self.undo_stack.push(entry);
         if self.undo_stack.len() > MAX_UNDOS {
             self.undo_stack.remove(0);
         }
@@ -465,7 +470,7 @@ impl Simulator {
         };
         match self.undo_stack.pop() {
             None => return,
-            Some(UndoEntry::BranchCreated { created: created_name, current, at }) => {
+            Some(UndoEntry::BranchCreated { created_name: created_name, previous_name: current, at }) => {
                 if let (Some(created_index), Some(_)) =
                     (index_of(&created_name, self), index_of(&current, self))
                 {
@@ -474,7 +479,7 @@ impl Simulator {
                     self.seek(at);
                 }
             }
-            Some(UndoEntry::StepsChanged { branch, steps, at }) => {
+            Some(UndoEntry::StepsChanged { branch_name: branch, previous_steps: steps, at }) => {
                 if let Some(index) = index_of(&branch, self)
                     && let Ok(mut restored) = self.branches[index].with_steps(&branch, steps)
                 {
@@ -486,7 +491,7 @@ impl Simulator {
                 }
             }
             Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
-            Some(UndoEntry::ScenarioOpened { runs, current, branches_created: saved_count, at }) => {
+            Some(UndoEntry::ScenarioOpened { previous_branches: runs, current_index: current, branches_created: saved_count, at }) => {
                 let runs: Vec<_> = runs.into_iter().filter_map(DeletedBranch::restore).collect();
                 if current < runs.len() {
                     (self.branches, self.current, self.compared) = (runs, current, None);
@@ -517,7 +522,7 @@ impl Simulator {
     }
 
     /// Deletes a branch that is not shown.
-    pub fn discard(&mut self, index: usize) {
+    pub fn delete_branch(&mut self, index: usize) {
         if index < self.branches.len() && index != self.current {
             let deleted = DeletedBranch::new(&self.branches[index]);
             self.push_undo(UndoEntry::BranchDeleted(Box::new(deleted)));
@@ -531,7 +536,7 @@ impl Simulator {
         let (current, compared) = (self.current(), self.compared()?);
         let seed_and_options = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
         if seed_and_options(current) == seed_and_options(compared) {
-            first_difference(current.steps(), compared.steps())
+            first_difference_time(current.steps(), compared.steps())
         } else {
             Some(Instant::START)
         }

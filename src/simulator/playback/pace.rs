@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::simulator::clock::Speed;
 use crate::simulator::run::branch::Branch;
-use crate::simulator::story::events;
+use crate::simulator::story::main_events;
 
 /// How long playback stays at real time after something has happened, measured in real time.
 const REAL_TIME_HOLD: Duration = Duration::from_secs(10);
@@ -22,7 +22,7 @@ pub(crate) struct AutoSpeed {
 }
 
 impl AutoSpeed {
-    /// Playback starts at real time, so that the user can take in the first view.
+    /// Starts at real-time speed, so that the user has time to look at the initial state.
     pub(crate) fn new() -> Self {
         Self { hold_remaining: REAL_TIME_HOLD, last_counts: (0, 0) }
     }
@@ -30,7 +30,7 @@ impl AutoSpeed {
     /// The speed for the next frame. `real_time` is the duration of the previous frame.
     pub(crate) fn speed(&mut self, run: &Branch, real_time: Duration) -> Speed {
         let now = run.now();
-        let past_event_count = events(run.steps()).filter(|(at, _)| *at <= now).count();
+        let past_event_count = main_events(run.steps()).filter(|(at, _)| *at <= now).count();
         let counts = (past_event_count, run.record().course.transitions(now).len());
         self.hold_remaining = if counts == self.last_counts {
             self.hold_remaining.saturating_sub(real_time)
@@ -42,16 +42,17 @@ impl AutoSpeed {
     }
 }
 
-/// Whether anything else is going to happen. If not, there is no reason to speed up.
+/// Whether the run has scheduled commands left, or its health is still going to change. If not, there is no
+/// reason to speed up.
 fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
-    let has_scheduled_event = events(run.steps()).any(|(at, _)| at > now);
-    let is_unsettled = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
+    let has_scheduled_event = main_events(run.steps()).any(|(at, _)| at > now);
+    let is_health_changing = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
         // The ring doesn't mark the missing pods as UNHEALTHY yet, or requests fail although no pod is
         // missing.
         health.missing != health.unhealthy || health.missing == 0 && !health.all_requests_work()
     });
-    has_scheduled_event || is_unsettled && !run.is_over()
+    has_scheduled_event || is_health_changing && !run.is_over()
 }
 
 #[cfg(test)]
@@ -93,14 +94,14 @@ mod tests {
     fn playback_speeds_up_between_events_and_slows_for_ten_seconds_at_each() {
         let mut simulator = start_playing("second-ghost");
         let speeds = record_speeds(&mut simulator, 60);
-        let (starts, factors): (Vec<_>, Vec<_>) = speeds.into_iter().unzip();
-        assert_eq!(factors[..5], [1.0, 10.0, 1.0, 10.0, 1.0], "{starts:?}");
+        let (start_seconds, factors): (Vec<_>, Vec<_>) = speeds.into_iter().unzip();
+        assert_eq!(factors[..5], [1.0, 10.0, 1.0, 10.0, 1.0], "{start_seconds:?}");
         // An ingester dies at 1:00, its entry becomes UNHEALTHY a minute after its last heartbeat, and a
         // second ingester dies at 3:00.
-        assert_eq!(starts[0], 55);
-        assert!((69..=72).contains(&starts[1]), "{starts:?}");
-        assert!((110..=122).contains(&starts[2]), "{starts:?}");
-        assert!((179..=181).contains(&starts[4]), "{starts:?}");
+        assert_eq!(start_seconds[0], 55);
+        assert!((69..=72).contains(&start_seconds[1]), "{start_seconds:?}");
+        assert!((110..=122).contains(&start_seconds[2]), "{start_seconds:?}");
+        assert!((179..=181).contains(&start_seconds[4]), "{start_seconds:?}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The undo history's entries.
+//! The entries of the undo history.
 
 use std::sync::Arc;
 
@@ -6,27 +6,27 @@ use crate::base::time::Instant;
 use crate::sim::{Scenario, TimedCommand};
 use crate::simulator::run::branch::Branch;
 
-/// A user action, with the state needed to undo it.
+/// A user action, with the state needed to undo it. In every variant, `at` is the cursor position to return
+/// to.
 #[derive(Debug)]
 pub(crate) enum UndoEntry {
-    /// A branch was created. `created` is its name, and `current` is the name of the branch that was current
-    /// before.
+    /// A branch was created.
     BranchCreated {
-        created: Arc<str>,
-        current: Arc<str>,
+        created_name: Arc<str>,
+        previous_name: Arc<str>,
         at: Instant,
     },
     /// A branch's commands were changed, without losing any recorded history.
     StepsChanged {
-        branch: Arc<str>,
-        steps: Vec<TimedCommand>,
+        branch_name: Arc<str>,
+        previous_steps: Vec<TimedCommand>,
         at: Instant,
     },
     BranchDeleted(Box<DeletedBranch>),
     /// Another scenario replaced all branches.
     ScenarioOpened {
-        runs: Vec<DeletedBranch>,
-        current: usize,
+        previous_branches: Vec<DeletedBranch>,
+        current_index: usize,
         branches_created: u32,
         at: Instant,
     },
@@ -38,7 +38,7 @@ pub(crate) struct DeletedBranch {
     name: Arc<str>,
     forked_from: Option<(Arc<str>, Instant)>,
     scenario: Scenario,
-    explored_until: Instant,
+    visited_until: Instant,
 }
 
 impl DeletedBranch {
@@ -47,14 +47,14 @@ impl DeletedBranch {
             name: Arc::clone(&branch.name),
             forked_from: branch.left.clone(),
             scenario: branch.scenario(),
-            explored_until: branch.furthest_visited(),
+            visited_until: branch.furthest_visited(),
         }
     }
 
     /// Recreates the branch, at its start.
     pub(crate) fn restore(self) -> Option<Branch> {
         let mut branch = Branch::new(&self.name, self.scenario).ok()?;
-        (branch.left, branch.visited_until) = (self.forked_from, self.explored_until);
+        (branch.left, branch.visited_until) = (self.forked_from, self.visited_until);
         Some(branch)
     }
 }

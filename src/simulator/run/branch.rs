@@ -7,7 +7,7 @@ use super::record::RunRecord;
 use crate::base::time::Instant;
 use crate::sim::{
     AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
-    first_difference,
+    first_difference_time,
 };
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
@@ -30,8 +30,9 @@ pub(crate) const WORK_SLICE: u64 = 2_000;
 /// Extra checkpoints are saved within this much virtual time before a seek's target, so that stepping back
 /// from the target is fast.
 const CHECKPOINT_WINDOW: Duration = Duration::from_millis(300);
-/// The minimum and maximum journal size. The minimum exceeds the number of messages in one slice of work. The
-/// maximum guards against links, which can ask for any size.
+/// The minimum and maximum journal size. The minimum exceeds the number of messages in one slice of work, so
+/// no entry is evicted before it is recorded. The maximum guards against permalinks, which can ask for any
+/// size.
 const JOURNAL_SIZE_RANGE: (usize, usize) = (20_000, 200_000);
 
 impl Branch {
@@ -59,7 +60,7 @@ impl Branch {
         self.timeline.simulation()
     }
 
-    /// The cluster at the cursor, for queries that need `&mut` but don't change the run.
+    /// The cluster at the cursor, for lookups that need `&mut` but don't change the run.
     pub fn simulation_mut(&mut self) -> &mut Simulation {
         self.timeline.simulation_mut()
     }
@@ -96,7 +97,7 @@ impl Branch {
 
     /// The length of the scenario.
     pub fn duration(&self) -> GoDuration {
-        self.timeline.until()
+        self.timeline.scenario_duration()
     }
 
     /// Whether the scenario is over at the cursor.
@@ -109,7 +110,7 @@ impl Branch {
         self.visited_until.max(self.record.history.explored)
     }
 
-    /// Whether the cursor is at the latest instant reached.
+    /// Whether the cursor is at the furthest instant that has been simulated.
     pub fn is_at_latest(&self) -> bool {
         self.now() >= self.record.history.explored
     }
@@ -119,17 +120,17 @@ impl Branch {
     pub fn advance(&mut self, until: Instant, mut has_budget: impl FnMut() -> bool) -> bool {
         let window_start = until.saturating_sub(CHECKPOINT_WINDOW);
         loop {
-            // An overdue sample must not keep time from passing.
+            // Stop at the next chart sample. Ignore a sample that is overdue, or time would never advance.
             let next_sample_at = Some(self.record.series.next_at()).filter(|at| *at > self.now());
-            let mut to = next_sample_at.map_or(until, |at| at.min(until));
+            let mut slice_end = next_sample_at.map_or(until, |at| at.min(until));
             if self.now() < window_start {
-                to = to.min(window_start);
+                slice_end = slice_end.min(window_start);
             } else {
-                self.timeline.save_checkpoint_if_far();
+                self.timeline.save_checkpoint_unless_recent();
             }
-            let has_reached = self.timeline.advance(to, WORK_SLICE) == AdvanceResult::Reached;
+            let has_reached = self.timeline.advance(slice_end, WORK_SLICE) == AdvanceResult::Reached;
             self.record_events();
-            if has_reached && to >= until {
+            if has_reached && slice_end >= until {
                 return true;
             }
             if !has_budget() {
@@ -138,19 +139,19 @@ impl Branch {
         }
     }
 
-    /// Advances to the first event after which `is_target` holds, but not beyond `until`. Only for short
-    /// distances, because it keeps no checkpoints.
+    /// Advances to the first event after which `should_stop` holds, but not beyond `until`. Use this only for
+    /// short distances, because it saves no checkpoints.
     pub(crate) fn advance_to_event(
         &mut self,
         until: Instant,
-        is_target: impl Fn(&Simulation) -> bool,
+        should_stop: impl Fn(&Simulation) -> bool,
         mut has_budget: impl FnMut() -> bool,
     ) {
         const EVENTS_PER_BUDGET_CHECK: u32 = 200;
 
         let simulation = self.timeline.simulation_mut();
         let mut step_count = 0;
-        while !is_target(simulation)
+        while !should_stop(simulation)
             && (step_count % EVENTS_PER_BUDGET_CHECK != EVENTS_PER_BUDGET_CHECK - 1 || has_budget())
         {
             if simulation.next_event_at().is_none_or(|at| at > until) {
@@ -194,7 +195,7 @@ impl Branch {
         self.record.on_rewind(self.timeline.simulation());
     }
 
-    /// Records new events.
+    /// Adds new journal entries to the record, and takes a chart sample if one is due.
     pub fn record_events(&mut self) {
         self.record.read_journal(self.timeline.simulation());
         self.record.sample_if_due(self.timeline.simulation());
@@ -221,7 +222,7 @@ impl Branch {
     /// moves back to it. The record after the cursor is only kept if the commands differ in nothing but their
     /// notes.
     pub fn with_steps(&self, name: &str, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
-        let differs = first_difference(self.steps(), &steps).is_some();
+        let steps_differ = first_difference_time(self.steps(), &steps).is_some();
         let timeline = self.timeline.with_steps(steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
         let (record, visited_until) = (self.record.clone(), self.visited_until);
@@ -234,7 +235,7 @@ impl Branch {
             requested_journal_size: self.requested_journal_size,
         };
         branch.record.on_rewind(branch.timeline.simulation());
-        if differs {
+        if steps_differ {
             branch.truncate_at_cursor();
         }
         Ok(branch)

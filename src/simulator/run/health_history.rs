@@ -17,7 +17,8 @@ use crate::simulator::view::snapshot::observe_ring;
 /// A cluster's health at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ClusterHealth {
-    /// How many streams can't be pushed. `Some` is also used if pushes only fail in part of the cluster.
+    /// The share of streams whose pushes fail. `Some` is also used if pushes only fail in part of the
+    /// cluster.
     pub pushes: AffectedStreams,
     /// Whether queries fail: `All` if they fail in any partition or no querier is left, `Some` if they only
     /// fail in processes with cut links.
@@ -31,10 +32,11 @@ pub struct ClusterHealth {
 /// Measures a cluster's health, and caches the expensive intermediate results.
 #[derive(Debug, Clone, Default)]
 pub struct HealthProbe {
+    /// The cached ring and push outcomes of each partition.
     rings: Vec<(Option<Ring>, PushOutcomeCache)>,
     cut_off_finder: CutOffFinder,
     /// The IDs of the instances that are UNHEALTHY in any ring.
-    pub(crate) unhealthy: LiteMap<Arc<str>, ()>,
+    pub(crate) unhealthy_ids: LiteMap<Arc<str>, ()>,
 }
 
 /// The changes in a run's health, as far as the run has been simulated.
@@ -69,11 +71,11 @@ impl HealthProbe {
     pub fn measure(&mut self, simulation: &Simulation) -> ClusterHealth {
         let partitions = find_islands(simulation);
         self.rings.resize_with(partitions.len(), Default::default);
-        let missing = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
-        let mut health = ClusterHealth { missing, ..ClusterHealth::default() };
+        let missing_count = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
+        let mut health = ClusterHealth { missing: missing_count, ..ClusterHealth::default() };
         let mut pushes_by_partition = Vec::with_capacity(partitions.len());
         let mut cut_off = Vec::new();
-        self.unhealthy.clear();
+        self.unhealthy_ids.clear();
         for (partition, (ring, push_cache)) in partitions.iter().zip(&mut self.rings) {
             let now = observe_ring(simulation, partition.observer, ring);
             let Some(ring) = ring else {
@@ -87,7 +89,8 @@ impl HealthProbe {
             if service::predict_query(ring, now, responds).service == Availability::Fails {
                 health.queries = AffectedStreams::All;
             }
-            // In a partitioned cluster, each partition is already evaluated from its own view.
+            // Look for cut links only if there is no partition. Otherwise each partition is already evaluated
+            // from its own view.
             if partitions.len() == 1 {
                 cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
             }
@@ -96,7 +99,7 @@ impl HealthProbe {
                 ring.instances().iter().filter(|(_, entry)| !heartbeat_health.is_recent(entry.timestamp))
             {
                 health.unhealthy += 1;
-                self.unhealthy.insert(Arc::clone(id), ());
+                self.unhealthy_ids.insert(Arc::clone(id), ());
             }
         }
         health.pushes = match pushes_by_partition.first() {
@@ -150,16 +153,16 @@ impl HealthHistory {
         let transitions = self.transitions(now);
         (1..transitions.len()).rev().find_map(|index| {
             let (before, (at, after)) = (transitions[index - 1].1, transitions[index]);
-            let recovered = |fails: fn(&ClusterHealth) -> bool| {
+            let has_recovered = |fails: fn(&ClusterHealth) -> bool| {
                 fails(&before)
                     && !fails(&after)
                     && transitions[..index].iter().any(|(_, earlier)| !fails(earlier))
             };
-            let (pushes, queries) = (
-                recovered(|health| health.pushes != AffectedStreams::None),
-                recovered(|health| health.queries != AffectedStreams::None),
+            let (pushes_recovered, queries_recovered) = (
+                has_recovered(|health| health.pushes != AffectedStreams::None),
+                has_recovered(|health| health.queries != AffectedStreams::None),
             );
-            (pushes || queries).then_some(Recovery { at, pushes, queries })
+            (pushes_recovered || queries_recovered).then_some(Recovery { at, pushes: pushes_recovered, queries: queries_recovered })
         })
     }
 }
@@ -170,6 +173,7 @@ mod tests {
     use crate::sim::experiment::catalog;
     use crate::sim::{Command, GoDuration};
 
+    /// A history with one transition per nanosecond. Each pair is `(pushes fail, queries fail)`.
     fn history_from(failures: &[(bool, bool)]) -> HealthHistory {
         let affected_streams =
             |is_failing: bool| if is_failing { AffectedStreams::All } else { AffectedStreams::None };

@@ -12,10 +12,10 @@ use crate::base::time::{Instant, WallTime};
 pub struct LogStore {
     lines: VecDeque<StoredLogLine>,
     /// The sequence number of the oldest line kept.
-    first_number: u64,
+    first_sequence_number: u64,
     filter: LogFilter,
     /// The sequence numbers of the lines that match the filter.
-    matching: VecDeque<u64>,
+    matching_numbers: VecDeque<u64>,
     /// The sequence number of the next line to filter.
     next_unfiltered: u64,
 }
@@ -47,8 +47,9 @@ pub struct LogView<'a> {
     store: &'a LogStore,
 }
 
+/// The maximum number of lines that are kept. Beyond it, the oldest lines are evicted.
 pub const MAX_LINES: usize = 100_000;
-/// How far back `last_lines` searches for a pod's lines.
+/// The maximum number of lines that `last_lines` scans to find a pod's lines.
 const MAX_LINES_SCANNED: usize = 20_000;
 
 impl LogStore {
@@ -57,16 +58,16 @@ impl LogStore {
         self.lines.push_back(line);
         if self.lines.len() > MAX_LINES {
             self.lines.pop_front();
-            self.first_number += 1;
+            self.first_sequence_number += 1;
         }
     }
 
     /// Removes the lines after an instant, because the run diverges there.
     pub fn truncate(&mut self, after: Instant) {
         self.lines.truncate(self.lines.partition_point(|line| line.at <= after));
-        self.next_unfiltered = self.next_unfiltered.min(self.end_number());
-        while self.matching.back().is_some_and(|number| *number >= self.next_unfiltered) {
-            self.matching.pop_back();
+        self.next_unfiltered = self.next_unfiltered.min(self.next_sequence_number());
+        while self.matching_numbers.back().is_some_and(|number| *number >= self.next_unfiltered) {
+            self.matching_numbers.pop_back();
         }
     }
 
@@ -80,29 +81,29 @@ impl LogStore {
     }
 
     /// The number of lines evicted because of `MAX_LINES`.
-    pub fn dropped_count(&self) -> u64 {
-        self.first_number
+    pub fn evicted_count(&self) -> u64 {
+        self.first_sequence_number
     }
 
     /// The lines that match `filter`. If the filter stays the same, only new lines are checked.
     pub fn view(&mut self, filter: &LogFilter) -> LogView<'_> {
         if self.filter != *filter {
             self.filter = filter.clone();
-            self.matching.clear();
-            self.next_unfiltered = self.first_number;
+            self.matching_numbers.clear();
+            self.next_unfiltered = self.first_sequence_number;
         }
-        while self.matching.front().is_some_and(|number| *number < self.first_number) {
-            self.matching.pop_front();
+        while self.matching_numbers.front().is_some_and(|number| *number < self.first_sequence_number) {
+            self.matching_numbers.pop_front();
         }
         let terms: Vec<_> = filter.text.split_whitespace().map(str::to_ascii_lowercase).collect();
         let mut buffer = String::new();
-        for number in self.next_unfiltered.max(self.first_number)..self.end_number() {
-            let line = &self.lines[(number - self.first_number) as usize];
+        for number in self.next_unfiltered.max(self.first_sequence_number)..self.next_sequence_number() {
+            let line = &self.lines[(number - self.first_sequence_number) as usize];
             if filter.matches(line, &terms, &mut buffer) {
-                self.matching.push_back(number);
+                self.matching_numbers.push_back(number);
             }
         }
-        self.next_unfiltered = self.end_number();
+        self.next_unfiltered = self.next_sequence_number();
         LogView { store: self }
     }
 
@@ -115,42 +116,41 @@ impl LogStore {
         pod_lines
     }
 
-    /// The sequence number that the next added line gets.
-    fn end_number(&self) -> u64 {
-        self.first_number + self.lines.len() as u64
+    fn next_sequence_number(&self) -> u64 {
+        self.first_sequence_number + self.lines.len() as u64
     }
 }
 
 impl LogView<'_> {
     pub fn len(&self) -> usize {
-        self.store.matching.len()
+        self.store.matching_numbers.len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.store.matching.is_empty()
+        self.store.matching_numbers.is_empty()
     }
 
     /// The line in this row.
     pub fn line(&self, row: usize) -> Option<&StoredLogLine> {
-        let number = self.store.matching.get(row)?;
-        self.store.lines.get(number.checked_sub(self.store.first_number)? as usize)
+        let number = self.store.matching_numbers.get(row)?;
+        self.store.lines.get(number.checked_sub(self.store.first_sequence_number)? as usize)
     }
 
     /// The sequence number of the line in this row. Unlike the row, it doesn't change with the filter.
     pub fn sequence_number(&self, row: usize) -> Option<u64> {
-        self.store.matching.get(row).copied()
+        self.store.matching_numbers.get(row).copied()
     }
 
     /// The row of the line with this sequence number.
     pub fn row_of(&self, number: u64) -> Option<usize> {
-        self.store.matching.binary_search(&number).ok()
+        self.store.matching_numbers.binary_search(&number).ok()
     }
 
-    /// The number of matching lines up to `at`, which is also the row of the first later line.
-    pub fn index_at(&self, at: Instant) -> usize {
+    /// The row of the first matching line after `at`. This equals the number of matching lines up to `at`.
+    pub fn first_row_after(&self, at: Instant) -> usize {
         let lines = &self.store.lines;
-        let first_number = self.store.first_number;
-        self.store.matching.partition_point(|number| lines[(number - first_number) as usize].at <= at)
+        let first_number = self.store.first_sequence_number;
+        self.store.matching_numbers.partition_point(|number| lines[(number - first_number) as usize].at <= at)
     }
 }
 
@@ -159,7 +159,7 @@ impl StoredLogLine {
     pub fn message(&self) -> String {
         let text = self.text();
         let is_omitted_field = |field: &&str| field.starts_with("ts=") || field.starts_with("caller=");
-        // `ts` and `caller` come before `msg`, where no value is quoted.
+        // `ts` and `caller` come before `msg`. No value in that part is quoted, so it can be split at spaces.
         let (prefix, rest) =
             text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
         let mut message =
@@ -180,8 +180,8 @@ impl StoredLogLine {
         self.line.to_logfmt(self.clock)
     }
 
-    /// The component that logged the line, with a short explanation.
-    pub fn component(&self) -> &'static str {
+    /// A display label for the component that logged the line, including a short explanation of its role.
+    pub fn component_label(&self) -> &'static str {
         match self.line.caller.split(':').next().unwrap_or("") {
             "memberlist_client.go" => "memberlist KV (dskit): ring updates over gossip",
             "memberlist_logger.go" | "tcp_transport.go" | "node_zone_aware_routing.go" => {
@@ -205,12 +205,12 @@ impl StoredLogLine {
     }
 }
 
-/// Splits `text` into pieces, each with a flag for whether it matches a word of `query`.
+/// Splits `text` into pieces, each with a flag for whether it matches a term of `query`.
 pub fn highlight(text: &str, query: &str) -> Vec<(bool, String)> {
     let lower = text.to_ascii_lowercase();
     let mut ranges = Vec::new();
-    for word in query.split_whitespace().map(str::to_ascii_lowercase) {
-        ranges.extend(lower.match_indices(&word).map(|(start, word)| (start, start + word.len())));
+    for term in query.split_whitespace().map(str::to_ascii_lowercase) {
+        ranges.extend(lower.match_indices(&term).map(|(start, matched)| (start, start + matched.len())));
     }
     ranges.sort_unstable();
     let mut pieces = Vec::new();
@@ -241,13 +241,13 @@ impl LogFilter {
         if terms.is_empty() {
             return true;
         }
-        write_searchable(&line.line, buffer);
+        write_search_text(&line.line, buffer);
         terms.iter().all(|term| buffer.contains(&**term))
     }
 }
 
 /// Writes the line into `buffer` in lower case, without its timestamp and quotes.
-fn write_searchable(line: &LogLine, buffer: &mut String) {
+fn write_search_text(line: &LogLine, buffer: &mut String) {
     buffer.clear();
     for part in ["level=", line.level.name(), " caller=", line.caller] {
         buffer.push_str(part);
@@ -277,8 +277,8 @@ mod tests {
         Branch::new("run", Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap()).unwrap()
     }
 
-    fn advance_to(branch: &mut Branch, until: u64) -> &mut LogStore {
-        assert!(branch.advance(at_secs(until), || true));
+    fn advance_to(branch: &mut Branch, until_secs: u64) -> &mut LogStore {
+        assert!(branch.advance(at_secs(until_secs), || true));
         &mut branch.record_mut().log
     }
 
@@ -318,16 +318,16 @@ mod tests {
             command: Command::Terminate { pod: "loki-1".into() },
             note: String::new(),
         });
-        let mut other = run.with_steps("other", steps.clone()).unwrap();
-        advance_to(&mut other, 60);
+        let mut diverged = run.with_steps("other", steps.clone()).unwrap();
+        advance_to(&mut diverged, 60);
         let mut from_scratch = new_branch().with_steps("whole", steps).unwrap();
         advance_to(&mut from_scratch, 60);
         assert_eq!(
-            matching_lines(&mut other.record_mut().log, &LogFilter::default()),
+            matching_lines(&mut diverged.record_mut().log, &LogFilter::default()),
             matching_lines(&mut from_scratch.record_mut().log, &LogFilter::default())
         );
         let filter = LogFilter { text: "received SIGINT/SIGTERM".into(), ..LogFilter::default() };
-        assert_eq!(other.record_mut().log.view(&filter).len(), 1);
+        assert_eq!(diverged.record_mut().log.view(&filter).len(), 1);
         assert_eq!(run.record_mut().log.view(&filter).len(), 0);
     }
 
@@ -369,14 +369,14 @@ mod tests {
     }
 
     #[test]
-    fn index_at_returns_the_row_of_the_first_later_line() {
+    fn first_row_after_returns_the_row_of_the_first_later_line() {
         let mut run = new_branch();
         let store = advance_to(&mut run, 60);
         let filter = LogFilter::default();
         let view = store.view(&filter);
-        let index = view.index_at(at_secs(10));
-        assert!(view.line(index - 1).unwrap().at <= at_secs(10));
-        assert!(view.line(index).is_none_or(|line| line.at > at_secs(10)));
+        let row = view.first_row_after(at_secs(10));
+        assert!(view.line(row - 1).unwrap().at <= at_secs(10));
+        assert!(view.line(row).is_none_or(|line| line.at > at_secs(10)));
     }
 
     #[test]
@@ -384,7 +384,7 @@ mod tests {
         let highlighted = |text, query| {
             let pieces = highlight(text, query);
             assert_eq!(pieces.iter().map(|(_, piece)| &**piece).collect::<String>(), text);
-            pieces.into_iter().filter(|(is_found, _)| *is_found).map(|(_, piece)| piece).collect::<Vec<_>>()
+            pieces.into_iter().filter(|(is_match, _)| *is_match).map(|(_, piece)| piece).collect::<Vec<_>>()
         };
         assert_eq!(highlighted("level=WARN msg=warned", "warn msg"), ["WARN", "msg", "warn"]);
         assert_eq!(highlighted("aXb äab", "ab axb xb"), ["aXb", "ab"]);
@@ -399,7 +399,7 @@ mod tests {
         let view = store.view(&LogFilter::default());
         let lines = (0..view.len()).map(|row| view.line(row).unwrap());
         let unknown_callers: Vec<_> =
-            lines.filter(|line| line.component() == "Loki").map(|line| line.line.caller).collect();
+            lines.filter(|line| line.component_label() == "Loki").map(|line| line.line.caller).collect();
         assert_eq!(unknown_callers, [""; 0]);
     }
 
@@ -411,7 +411,7 @@ mod tests {
         assert!(last.len() == 3 && last.iter().all(|line| line.pod == 1 && line.at <= at_secs(10)));
         let last_text = last[2].text();
         let view = store.view(&LogFilter { pod: Some(1), ..LogFilter::default() });
-        assert_eq!(view.line(view.index_at(at_secs(10)) - 1).unwrap().text(), last_text);
+        assert_eq!(view.line(view.first_row_after(at_secs(10)) - 1).unwrap().text(), last_text);
     }
 
     #[test]
@@ -424,7 +424,7 @@ mod tests {
         };
         let mut store = LogStore::default();
         (0..MAX_LINES as u64 + 10).for_each(|secs| store.push(line(secs)));
-        assert_eq!((store.len(), store.dropped_count()), (MAX_LINES, 10));
+        assert_eq!((store.len(), store.evicted_count()), (MAX_LINES, 10));
         let view = store.view(&LogFilter::default());
         assert_eq!((view.line(0).unwrap().at, view.sequence_number(0)), (at_secs(10), Some(10)));
         assert_eq!((view.row_of(12), view.row_of(9)), (Some(2), None));

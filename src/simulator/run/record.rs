@@ -16,7 +16,7 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
 use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, TimedCommand};
 use crate::simulator::story::ingester_names::list_ingesters;
-use crate::simulator::story::is_event;
+use crate::simulator::story::is_main_event;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
 use crate::simulator::view::series::Series;
 use crate::simulator::view::snapshot;
@@ -38,8 +38,9 @@ pub struct RunRecord {
     events_recorded: u64,
     /// Number of entries read from the current journal, and how many of them were events.
     journal_cursor: (u64, u64),
-    /// The last known state of each unhealthy member.
+    /// The last known state of each memberlist member that is suspected or dead.
     member_states: LiteMap<Arc<str>, MemberState>,
+    /// For each pod index, whether the pod was paused when the last fault was recorded.
     was_paused: Vec<bool>,
     /// The cached smallest and largest fraction of the ring that an instance owns. Cleared when an instance
     /// changes state.
@@ -58,9 +59,9 @@ impl RunRecord {
             record.was_paused.resize(simulation.pods.len(), false);
         }
         for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {
-            let slot = pod.process.as_ref().and_then(|process| process.slot(RingKind::Ingester));
-            let is_instance = slot.is_some_and(|slot| slot.lifecycler.is_some());
-            let phase = if is_instance { Phase::Active } else { Phase::Up };
+            let slot = pod.process.as_ref().and_then(|process| process.ring_slot(RingKind::Ingester));
+            let has_ring_entry = slot.is_some_and(|slot| slot.lifecycler.is_some());
+            let phase = if has_ring_entry { Phase::Active } else { Phase::Up };
             record.enter_phase(Some(pod.index), simulation.now(), phase);
         }
         record
@@ -72,9 +73,9 @@ impl RunRecord {
         let (entries_read, mut events_read) = self.journal_cursor;
         if journal.total_written() > entries_read {
             // After a rewind there may be fewer pods, but the lanes of the pods created later are kept.
-            let count = simulation.pods.len().max(self.history.lanes.len());
-            self.history.lanes.resize_with(count, Lane::default);
-            self.was_paused.resize(count, false);
+            let lane_count = simulation.pods.len().max(self.history.lanes.len());
+            self.history.lanes.resize_with(lane_count, Lane::default);
+            self.was_paused.resize(lane_count, false);
             for entry in journal.since(entries_read).filter(|entry| !entry.what.is_message()) {
                 events_read += 1;
                 if events_read > self.events_recorded {
@@ -122,7 +123,8 @@ impl RunRecord {
         self.failure_log.unexplained_failures(now, &self.course)
     }
 
-    /// Call this after rewinding the simulation. Events that are replayed from there aren't recorded twice.
+    /// Resets the journal cursor so that replayed events aren't recorded twice. Call this after rewinding the
+    /// simulation.
     pub fn on_rewind(&mut self, simulation: &Simulation) {
         let journal = &simulation.world.journal;
         self.journal_cursor = (journal.total_written(), journal.non_message_count());
@@ -154,12 +156,12 @@ impl RunRecord {
                 self.log.push(StoredLogLine { at, pod, line: Arc::clone(line), clock: *clock });
             }
             JournalEvent::Fault { text, .. } => {
-                // The journal has only the command's description; the command itself has the affected pods
-                // and the note.
-                let is_source = |step: &&TimedCommand| {
+                // Look up the command, because the journal has only its description, without the affected
+                // pods or the note.
+                let is_matching_step = |step: &&TimedCommand| {
                     Instant::START + step.at.0 == at && step.command.describe() == *text
                 };
-                match simulation.commands().iter().find(is_source) {
+                match simulation.commands().iter().find(is_matching_step) {
                     Some(step) => self.history.milestones.push(command_milestone(step, simulation)),
                     // A pod's response to a command.
                     None if entry.pod.is_some() => {
@@ -247,7 +249,7 @@ impl RunRecord {
                 _ => format!("{observer_name} declares {member_name} dead"),
             };
             self.add_milestone(entry, MilestoneTopic::Detail, text);
-            let pod = simulation.world.pod_of_member(member).map(|(pod, _)| pod);
+            let pod = simulation.world.owner_of_member_name(member).map(|(pod, _)| pod);
             if let Some(milestone) = self.history.milestones.last_mut() {
                 milestone.others.extend(pod);
             }
@@ -255,7 +257,7 @@ impl RunRecord {
     }
 
     fn record_readiness(&mut self, entry: &JournalEntry, is_ready: bool, simulation: &Simulation) {
-        // A pod without a process is obviously not ready, so that gets no milestone.
+        // A pod that is down is never ready, so losing readiness then gets no milestone.
         let lane = entry.pod.and_then(|pod| self.history.lanes.get(pod as usize));
         if is_ready || lane.is_none_or(|lane| lane.phase_at(entry.at) != Phase::Down) {
             let (topic, status) = if is_ready {
@@ -269,7 +271,7 @@ impl RunRecord {
 
     fn enter_phase(&mut self, pod: Option<u32>, at: Instant, phase: Phase) {
         if let Some(lane) = pod.and_then(|pod| self.history.lanes.get_mut(pod as usize)) {
-            lane.enter(at, phase);
+            lane.enter_phase(at, phase);
         }
     }
 
@@ -298,34 +300,34 @@ impl RunRecord {
         }
     }
 
-    /// Adds milestones for changes in health: first entries that became UNHEALTHY, then the impact on
+    /// Adds milestones for changes in health: first for entries that became UNHEALTHY, then for the impact on
     /// requests.
     fn record_health_changes(&mut self, simulation: &Simulation) {
         let at = simulation.now();
-        let [marked, cleared] = self.failure_log.update_unhealthy(at, &self.course.probe.unhealthy);
+        let [newly_unhealthy, recovered] = self.failure_log.update_unhealthy(at, &self.course.probe.unhealthy_ids);
         let pod_index = |id: &Arc<str>| simulation.pod(id).map(|pod| pod.index);
         let is_single_ring = self.course.probe.partition_count() == 1;
         let changes = [
-            (&marked, Phase::Active, Phase::Unhealthy, is_single_ring),
-            (&cleared, Phase::Unhealthy, Phase::Active, true),
+            (&newly_unhealthy, Phase::Active, Phase::Unhealthy, is_single_ring),
+            (&recovered, Phase::Unhealthy, Phase::Active, true),
         ];
-        for (ids, from, to, _) in changes.into_iter().filter(|(.., is_shown)| *is_shown) {
+        for (ids, old_phase, new_phase, _) in changes.into_iter().filter(|(.., is_enabled)| *is_enabled) {
             for pod in ids.iter().filter_map(pod_index) {
                 if let Some(lane) =
-                    self.history.lanes.get_mut(pod as usize).filter(|lane| lane.phase_at(at) == from)
+                    self.history.lanes.get_mut(pod as usize).filter(|lane| lane.phase_at(at) == old_phase)
                 {
-                    lane.enter(at, to);
+                    lane.enter_phase(at, new_phase);
                 }
             }
         }
-        if !marked.is_empty() {
+        if !newly_unhealthy.is_empty() {
             let text = if is_single_ring {
-                let names: Vec<_> = marked.iter().map(|id| &**id).collect();
+                let names: Vec<_> = newly_unhealthy.iter().map(|id| &**id).collect();
                 format!("the ring marks {} as UNHEALTHY", list_ingesters(&names, simulation))
             } else {
                 "each part of the cluster marks the others as UNHEALTHY".to_owned()
             };
-            let (node, others) = node_and_others(marked.iter().filter_map(pod_index).collect());
+            let (node, others) = split_milestone_pods(newly_unhealthy.iter().filter_map(pod_index).collect());
             let text = text.into();
             self.history.milestones.push(Milestone { at, node, others, text, ..Milestone::default() });
         }
@@ -345,7 +347,7 @@ impl RunRecord {
         for (pod, lane) in simulation.pods.iter().zip(&mut self.history.lanes) {
             let was_paused = std::mem::replace(&mut self.was_paused[pod.index as usize], pod.paused);
             match (was_paused, pod.paused) {
-                (false, true) => lane.enter(at, Phase::Paused),
+                (false, true) => lane.enter_phase(at, Phase::Paused),
                 (true, false) if pod.is_up() => lane.resume(at),
                 _ => {}
             }
@@ -353,27 +355,27 @@ impl RunRecord {
     }
 }
 
-/// The pod name for a memberlist name, which has a random suffix. If the pod has restarted since, the result
-/// is "the old" plus its name.
+/// The pod name for a memberlist node name, which has a random suffix. If the pod has restarted since it used
+/// that node name, returns `the old <pod>`.
 fn member_display_name(member: &str, simulation: &Simulation) -> String {
-    let Some((pod, epoch)) = simulation.world.pod_of_member(member) else { return member.to_owned() };
+    let Some((pod, epoch)) = simulation.world.owner_of_member_name(member) else { return member.to_owned() };
     let pod = &simulation.pods[pod as usize];
     if pod.is_up() && pod.epoch > epoch { format!("the old {}", pod.name) } else { pod.name.to_string() }
 }
 
-/// Empty if the entry isn’t about a pod.
+/// The name of the entry's pod; empty if the entry isn't about a pod.
 fn pod_name(entry: &JournalEntry, simulation: &Simulation) -> Arc<str> {
     entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name))
 }
 
 fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone {
-    let (node, others) = node_and_others(affected_pods(&step.command, simulation));
+    let (node, others) = split_milestone_pods(affected_pods(&step.command, simulation));
     Milestone {
         at: Instant::START + step.at.0,
         node,
         others,
         is_fault: step.command.is_harmful(),
-        topic: if is_event(&step.command) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
+        topic: if is_main_event(&step.command) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
         text: describe_command(&step.command, true, store_name(simulation)).into(),
         why: (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into())),
     }
@@ -381,7 +383,7 @@ fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone 
 
 /// The `node` and `others` of a milestone about these pods: a single pod is the `node`, several go into
 /// `others`.
-fn node_and_others(pods: Vec<u32>) -> (Option<u32>, Vec<u32>) {
+fn split_milestone_pods(pods: Vec<u32>) -> (Option<u32>, Vec<u32>) {
     match pods[..] {
         [only] => (Some(only), Vec::new()),
         _ => (None, pods),

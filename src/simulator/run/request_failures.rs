@@ -34,10 +34,11 @@ pub(crate) struct FailureLog {
     /// The history of which kinds of request fail, with one entry per change. Empty until the cluster has
     /// served or failed a request.
     failure_changes: Vec<(Instant, FailingRequests)>,
-    /// When an entry became UNHEALTHY (`true`) or recovered (`false`).
+    /// A history of ring entries' health: the time, the instance ID, and whether the entry became UNHEALTHY
+    /// (`true`) or recovered (`false`).
     health_changes: Vec<(Instant, Arc<str>, bool)>,
     /// The IDs of the entries that are currently UNHEALTHY.
-    unhealthy: LiteMap<Arc<str>, ()>,
+    unhealthy_ids: LiteMap<Arc<str>, ()>,
     /// The time and the error of the last failed push and query, indexed by `ClientRequest`.
     last_failures: [Option<(Instant, Arc<str>)>; 2],
 }
@@ -47,7 +48,8 @@ impl FailureLog {
         self.last_failures[request as usize] = Some((at, error.into()));
     }
 
-    /// Loki's error for a very recent request of a kind that is currently failing.
+    /// Loki's error message for a request that failed within the last second, if that kind of request is
+    /// currently failing.
     pub(crate) fn recent_error(&self, now: Instant) -> Option<Arc<str>> {
         const MAX_ERROR_AGE: Duration = Duration::from_secs(1);
 
@@ -57,7 +59,7 @@ impl FailureLog {
             .iter()
             .zip([pushes, queries])
             .filter(|(_, streams)| *streams != AffectedStreams::None);
-        let mut failures = failures.filter_map(|(refusals, _)| refusals.as_ref());
+        let mut failures = failures.filter_map(|(failure, _)| failure.as_ref());
         failures.find(|(at, _)| now.since(*at) <= MAX_ERROR_AGE).map(|(_, error)| Arc::clone(error))
     }
 
@@ -67,19 +69,19 @@ impl FailureLog {
         at: Instant,
         unhealthy: &LiteMap<Arc<str>, ()>,
     ) -> [Vec<Arc<str>>; 2] {
-        let changes = [(unhealthy, &self.unhealthy), (&self.unhealthy, unhealthy)]
+        let changes = [(unhealthy, &self.unhealthy_ids), (&self.unhealthy_ids, unhealthy)]
             .map(|(a, b)| a.keys().filter(|id| !b.contains_key(*id)).cloned().collect::<Vec<_>>());
-        for (ids, is_marked) in changes.iter().zip([true, false]) {
-            self.health_changes.extend(ids.iter().map(|id| (at, Arc::clone(id), is_marked)));
+        for (ids, is_unhealthy) in changes.iter().zip([true, false]) {
+            self.health_changes.extend(ids.iter().map(|id| (at, Arc::clone(id), is_unhealthy)));
         }
-        self.unhealthy.clone_from(unhealthy);
+        self.unhealthy_ids.clone_from(unhealthy);
         changes
     }
 
     /// Records which requests fail, either according to the ring or because client requests have recently
     /// failed anyway. Returns a description of the change, if there is one.
     pub(crate) fn update_failing(&mut self, now: Instant, history: &HealthHistory) -> Option<String> {
-        let (since, health) = *history.transitions(now).last()?;
+        let (health_changed_at, health) = *history.transitions(now).last()?;
         // Requests that don't work yet while the cluster starts don't count as a failure.
         if self.failure_changes.is_empty()
             && !health.all_requests_work()
@@ -87,23 +89,24 @@ impl FailureLog {
         {
             return None;
         }
-        let from_clients = self.last_failures.each_ref().map(|failure| match failure {
-            Some((at, _)) if now.since(*at) < FAILURE_HOLD && *at >= since + IN_FLIGHT_GRACE => {
+        let client_failures = self.last_failures.each_ref().map(|failure| match failure {
+            Some((at, _)) if now.since(*at) < FAILURE_HOLD && *at >= health_changed_at + IN_FLIGHT_GRACE => {
                 AffectedStreams::Some
             }
             _ => AffectedStreams::None,
         });
         let failing = FailingRequests {
-            pushes: health.pushes.max(from_clients[0]),
-            queries: health.queries.max(from_clients[1]),
+            pushes: health.pushes.max(client_failures[0]),
+            queries: health.queries.max(client_failures[1]),
         };
-        let before = self.failure_changes.last().map(|(_, before)| *before);
-        if before == Some(failing) {
+        let previous = self.failure_changes.last().map(|(_, before)| *before);
+        if previous == Some(failing) {
             return None;
         }
         self.failure_changes.push((now, failing));
-        // The state of a cluster that was already running at the start isn't a change.
-        (now > Instant::START).then(|| failing.describe_change(before))
+        // If the cluster is already running when the run starts, its initial state isn't reported as a
+        // change.
+        (now > Instant::START).then(|| failing.describe_change(previous))
     }
 
     /// For `[pushes, queries]`: whether some requests failed within `FAILURE_HOLD` although the ring says
@@ -124,12 +127,12 @@ impl FailureLog {
         self.failure_changes.retain(|(at, _)| *at <= after);
         self.health_changes.retain(|(at, ..)| *at <= after);
         self.last_failures.iter_mut().for_each(|failure| _ = failure.take_if(|(at, _)| *at > after));
-        self.unhealthy.clear();
-        for (_, id, is_marked) in &self.health_changes {
-            if *is_marked {
-                self.unhealthy.insert(Arc::clone(id), ())
+        self.unhealthy_ids.clear();
+        for (_, id, is_unhealthy) in &self.health_changes {
+            if *is_unhealthy {
+                self.unhealthy_ids.insert(Arc::clone(id), ())
             } else {
-                self.unhealthy.remove(id)
+                self.unhealthy_ids.remove(id)
             };
         }
     }
@@ -140,14 +143,14 @@ impl FailingRequests {
     /// `pushes work again`.
     fn describe_change(self, before: Option<Self>) -> String {
         let kinds = |failing: Self| [("pushes", failing.pushes), ("queries", failing.queries)];
-        let is_total = |(_, streams): &(&str, AffectedStreams)| *streams == AffectedStreams::All;
-        let (total, partial): (Vec<_>, Vec<_>) = kinds(self)
+        let fails_for_all_streams = |(_, streams): &(&str, AffectedStreams)| *streams == AffectedStreams::All;
+        let (fully_failing, partly_failing): (Vec<_>, Vec<_>) = kinds(self)
             .into_iter()
             .filter(|(_, streams)| *streams != AffectedStreams::None)
-            .partition(is_total);
-        let partial = partial.into_iter().map(|(name, _)| format!("some {name}"));
+            .partition(fails_for_all_streams);
+        let partly_failing = partly_failing.into_iter().map(|(name, _)| format!("some {name}"));
         let failing_names: Vec<_> =
-            total.into_iter().map(|(name, _)| name.to_owned()).chain(partial).collect();
+            fully_failing.into_iter().map(|(name, _)| name.to_owned()).chain(partly_failing).collect();
         let recovered = before.into_iter().flat_map(kinds).zip(kinds(self));
         let recovered = recovered.filter(|((_, before), (_, now))| {
             *before != AffectedStreams::None && *now == AffectedStreams::None
@@ -183,13 +186,13 @@ mod tests {
     #[test]
     fn an_entry_is_reported_once_even_after_truncation() {
         let mut log = FailureLog::default();
-        let mut mark = |nanos: u64, unhealthy: &str| {
+        let mut set_unhealthy = |nanos: u64, unhealthy: &str| {
             let ids = unhealthy.split_terminator(' ').map(|id| (Arc::<str>::from(id), ())).collect();
             let changes = log.update_unhealthy(Instant::from_nanos(nanos), &ids);
             changes.map(|ids| ids.join(" "))
         };
-        assert_eq!(mark(1, "a"), ["a", ""]);
-        assert_eq!(mark(2, "a b"), ["b", ""]);
+        assert_eq!(set_unhealthy(1, "a"), ["a", ""]);
+        assert_eq!(set_unhealthy(2, "a b"), ["b", ""]);
         log.truncate(Instant::from_nanos(1));
         let changes = log.update_unhealthy(
             Instant::from_nanos(2),

@@ -1,5 +1,5 @@
-//! A simulated cluster that can be watched like a real one, and that fails while being watched. One of its
-//! three pods is killed after 15 seconds and another 30 seconds later; then both come back.
+//! The demo: a simulated cluster that the user can watch like a real one, and that fails while being watched.
+//! One of its three pods is killed after 15 seconds and another 30 seconds later; then both come back.
 
 use std::time::Duration;
 
@@ -8,10 +8,11 @@ use crate::sim::{Response, Scenario, Simulation, http_get};
 
 pub const PODS: [&str; 3] = ["loki-0", "loki-1", "loki-2"];
 
-/// By this time, the pods know each other and are ready.
+/// How long the cluster has run when the demo starts. By then, the pods know each other and are ready.
 const WARM_UP: Duration = Duration::from_secs(60);
 
-/// The times count from the start of the simulation, which is `WARM_UP` before the user starts watching.
+/// The demo's scenario. Its times count from the start of the simulation, which is `WARM_UP` before the user
+/// starts watching.
 const SCENARIO_JSON: &str = r#"{
     "name": "demo", "until": "1h",
     "options": {
@@ -66,17 +67,17 @@ mod tests {
     fn two_pods_stop_responding_in_turn_and_come_back() {
         let start = WallTime::from_unix_secs(1_790_000_000);
         let mut demo = DemoCluster::start(start);
-        let mut responding = |seconds: i64| {
+        let mut pods_responding_at = |seconds: i64| {
             let now = start.add_nanos(seconds * 1_000_000_000);
             let responses = PODS.map(|pod| demo.handle_get(&ring_url(pod), now).unwrap());
             let ring = ring::parse(&responses[0].body).unwrap();
             assert_eq!(ring.now.unwrap().unix_secs(), now.unix_secs(), "it has the reader's clock");
             responses.map(|response| response.status == 200)
         };
-        assert_eq!(responding(1), [true; 3]);
-        assert_eq!(responding(20), [true, true, false]);
-        assert_eq!(responding(50), [true, false, false]);
-        assert_eq!(responding(240), [true; 3]);
+        assert_eq!(pods_responding_at(1), [true; 3]);
+        assert_eq!(pods_responding_at(20), [true, true, false]);
+        assert_eq!(pods_responding_at(50), [true, false, false]);
+        assert_eq!(pods_responding_at(240), [true; 3]);
         assert!(demo.handle_get("http://loki-0/ring", start).is_none(), "the address of another cluster");
     }
 }

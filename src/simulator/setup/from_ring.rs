@@ -1,5 +1,5 @@
-//! Builds a simulated cluster from a real ring, with the same names, zones and tokens. After a short time it
-//! also has the same states.
+//! Builds a simulated cluster from a real ring, with the same names, zones and tokens. After running for a
+//! short time, its instances also have the same states.
 //!
 //! `/ring` says nothing about the rest of the cluster. So every instance becomes an already running process
 //! with a tokens file, and everything else gets Loki's defaults. Then UNHEALTHY instances are killed and
@@ -11,9 +11,9 @@ use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{DisplayedState, ReplicationStrategy, Ring};
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 
-/// When unhealthy instances are stopped.
+/// The time at which UNHEALTHY instances are killed and LEAVING ones are stopped.
 const STOPPED_AT: GoDuration = GoDuration::secs(1);
-/// Larger rings would be too slow to use.
+/// The largest ring that is simulated. Larger rings would be too slow to use.
 pub const MAX_INSTANCES: usize = 1_000;
 
 /// Why a ring cannot become a cluster.
@@ -36,11 +36,11 @@ pub struct ScenarioAt {
 
 /// Builds the cluster for `ring` as seen at `now`.
 pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
-    let count = ring.instances().len();
-    if count == 0 {
+    let instance_count = ring.instances().len();
+    if instance_count == 0 {
         return Err(FromRingError::Empty);
-    } else if count > MAX_INSTANCES {
-        return Err(FromRingError::TooMany(count));
+    } else if instance_count > MAX_INSTANCES {
+        return Err(FromRingError::TooMany(instance_count));
     } else if ring.config().strategy != ReplicationStrategy::Default {
         return Err(FromRingError::NotIngesters);
     }
@@ -66,7 +66,8 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
         let (command, note) = match DisplayedState::from_instance(instance, health) {
             DisplayedState::Unhealthy => (Command::Kill { pod, dark: false }, "it was UNHEALTHY"),
             DisplayedState::LEAVING => {
-                // An instance that unregisters is only LEAVING for a moment.
+                // Keep the entry in the ring: an instance that unregisters would only be LEAVING for a
+                // moment.
                 options.lifecycler.unregister_on_shutdown = false;
                 (Command::Terminate { pod }, "it was LEAVING")
             }
@@ -74,7 +75,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
         };
         steps.push(TimedCommand { at: STOPPED_AT, command, note: note.to_owned() });
     }
-    let at = if steps.is_empty() {
+    let matches_at = if steps.is_empty() {
         STOPPED_AT
     } else {
         GoDuration(STOPPED_AT.0 + ring.config().heartbeat_timeout + GoDuration::secs(20).0)
@@ -83,27 +84,27 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
         name: "observed".to_owned(),
         title: format!("The ring at {}", now.to_rfc3339()),
         about: format!(
-            "A cluster built from the {count} instances of a real ring, with the same names, zones and tokens. \
+            "A cluster built from the {instance_count} instances of a real ring, with the same names, zones and tokens. \
              Everything a ring page does not show has Loki's defaults."
         ),
         seed: 1,
-        until: GoDuration(at.0 + GoDuration::secs(600).0),
+        until: GoDuration(matches_at.0 + GoDuration::secs(600).0),
         options,
         steps,
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    Ok(ScenarioAt { scenario, at: Instant::START + at.0 })
+    Ok(ScenarioAt { scenario, at: Instant::START + matches_at.0 })
 }
 
-/// One group per zone. Ingesters alone cannot take pushes and queries, so other pods are added.
+/// One pod group per zone. Ingesters alone cannot accept pushes and queries, so pods that can are added.
 fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
     let target = guess_target(ring);
     let mut zones: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (id, instance) in ring.instances() {
         zones.entry(&instance.zone).or_default().push(id.to_string());
     }
-    let group = |(zone, names): (&str, Vec<String>)| PodGroup {
+    let zone_group = |(zone, names): (&str, Vec<String>)| PodGroup {
         name: if zone.is_empty() { "observed".to_owned() } else { format!("observed-{zone}") },
         count: names.len(),
         names,
@@ -111,7 +112,7 @@ fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
         zones: if zone.is_empty() { Vec::new() } else { vec![zone.to_owned()] },
         ..PodGroup::default()
     };
-    let mut groups: Vec<_> = zones.into_iter().map(group).collect();
+    let mut groups: Vec<_> = zones.into_iter().map(zone_group).collect();
     let extra_pods: &[(&str, Target)] = match target {
         Target::Ingester => &[("distributor", Target::Distributor), ("querier", Target::Querier)],
         Target::Write => &[("read", Target::Read)],
@@ -128,7 +129,7 @@ fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
     groups
 }
 
-/// Guesses the target from the instances' names.
+/// Guesses Loki's `-target` from the instances' names.
 fn guess_target(ring: &Ring) -> Target {
     let all_contain = |substring: &str| ring.instances().iter().all(|(id, _)| id.contains(substring));
     if all_contain("ingester") {
@@ -154,8 +155,9 @@ mod tests {
     use crate::simulator::tests::go_to;
     use crate::simulator::{Simulator, observe_ring};
 
+    /// A ring and the time at which it was observed. Each entry is `(id, state, zone)`.
     fn ring_with(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {
-        let shard = |(index, (id, state, zone)): (usize, &(&str, &str, &str))| {
+        let shard_json = |(index, (id, state, zone)): (usize, &(&str, &str, &str))| {
             let heartbeat = if *state == "UNHEALTHY" { 10 } else { 1000 };
             let tokens = (0..16).map(|token| token * 250_000_000 + index as u32 * 7_000_001 + 3);
             format!(
@@ -163,10 +165,10 @@ mod tests {
                 tokens.into_iter().collect::<Vec<_>>()
             )
         };
-        let shards = entries.iter().enumerate().map(shard).collect::<Vec<_>>().join(",");
-        let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
+        let shards = entries.iter().enumerate().map(shard_json).collect::<Vec<_>>().join(",");
+        let ring_response = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         let config = RingConfig { zone_awareness_enabled: !entries[0].2.is_empty(), ..RingConfig::default() };
-        (Ring::new(&page.desc, config), WallTime::from_unix_secs(1000))
+        (Ring::new(&ring_response.desc, config), WallTime::from_unix_secs(1000))
     }
 
     /// One line for each instance of a ring, with its name, zone, state and tokens.

@@ -1,8 +1,9 @@
 //! Writes a cluster's settings as Loki configuration.
 //!
-//! Loki derives many values (loki pkg/loki/config_wrapper.go:71-125): `memberlist.join_members` alone moves all rings
-//! to memberlist, and setting anything in `common.ring` sets all of it for every ring, including 15 s heartbeats. The
-//! output is written so that Loki ends up with exactly these settings.
+//! Loki derives many values (loki pkg/loki/config_wrapper.go:71-125): `memberlist.join_members` alone moves
+//! all rings to memberlist, and setting any key in `common.ring` applies that whole block to every ring,
+//! including its 15 s heartbeat period. The output accounts for this, so that Loki ends up with exactly the
+//! cluster's settings.
 
 use serde_json::Value;
 
@@ -17,7 +18,7 @@ pub fn to_loki_yaml(options: &Options, include_defaults: bool) -> String {
     let mut configuration = YamlMapping::default();
     let values = serde_json::to_value(options).unwrap_or_default();
     for setting in settings::all() {
-        let Some(path) = setting.loki.filter(|_| !is_written_separately(setting, options)) else { continue };
+        let Some(path) = setting.loki.filter(|_| !needs_special_handling(setting, options)) else { continue };
         let value = values.pointer(&format!("/{}", setting.path.replace('.', "/"))).unwrap_or(&Value::Null);
         configuration.add_setting(include_defaults, path, value.clone());
     }
@@ -44,7 +45,9 @@ enum YamlNode {
     Value { value: Value, comment: String },
 }
 
-fn is_written_separately(setting: &Setting, options: &Options) -> bool {
+/// Whether the main loop of `to_loki_yaml` skips a setting: either an `add_*` function writes it, or it is a
+/// memberlist setting and memberlist isn't the store.
+fn needs_special_handling(setting: &Setting, options: &Options) -> bool {
     let is_special = ["memberlist.join_members", "store", "lifecycler.persist_tokens"]
         .contains(&setting.path)
         || setting.path.starts_with("lifecycler.heartbeat_");
@@ -52,7 +55,7 @@ fn is_written_separately(setting: &Setting, options: &Options) -> bool {
 }
 
 /// Loki's default value for a key.
-fn default_of(key: &str) -> Value {
+fn loki_default(key: &str) -> Value {
     let Some(setting) = loki::find(key) else { return Value::Null };
     match setting.kind {
         loki::ValueKind::Bool | loki::ValueKind::Count { .. } => setting.default.parse().unwrap_or_default(),
@@ -63,7 +66,8 @@ fn default_of(key: &str) -> Value {
     }
 }
 
-/// Loki has no join members by default, so they are always written.
+/// Adds `join_members` if memberlist is the store. Loki's default is an empty list, so any members are
+/// written.
 fn add_join_members(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
     if options.store == StoreKind::Memberlist {
         let members = Value::from(options.memberlist.join_members.clone());
@@ -78,6 +82,7 @@ fn add_token_persistence(options: &Options, configuration: &mut YamlMapping) {
     }
 }
 
+/// Adds the keys that enable or disable the optional rings.
 fn add_ring_switches(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
     for (ring, is_on) in ring_sections(options) {
         let Some(switch) = ring.switch else { continue };
@@ -86,7 +91,7 @@ fn add_ring_switches(options: &Options, include_defaults: bool, configuration: &
         let default = match ring.kind {
             // Loki enables the scheduler ring itself, because no scheduler address is configured.
             RingKind::Scheduler => true.into(),
-            _ => default_of(switch.key),
+            _ => loki_default(switch.key),
         };
         configuration.add_with_default(include_defaults, switch.key, value, &default);
     }
@@ -101,8 +106,8 @@ fn ring_sections(options: &Options) -> impl Iterator<Item = (&'static RingSectio
     })
 }
 
-/// Adds the store and the heartbeat settings. `common.ring` ties them together: setting anything in it sets
-/// all of it for all rings.
+/// Adds the store and the heartbeat settings. They are handled together because setting any key in
+/// `common.ring` applies that whole block to all rings.
 fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configuration: &mut YamlMapping) {
     const DEFAULT_PERIOD: GoDuration = LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD;
 
@@ -178,9 +183,9 @@ fn escape_for_comment(text: &str) -> String {
 }
 
 impl YamlMapping {
-    /// Adds a value. Loki's default is skipped unless `include_defaults` is set.
+    /// Adds a value. A value that equals Loki's default is skipped unless `include_defaults` is set.
     fn add_setting(&mut self, include_defaults: bool, path: &str, value: Value) {
-        self.add_with_default(include_defaults, path, value, &default_of(path));
+        self.add_with_default(include_defaults, path, value, &loki_default(path));
     }
 
     /// Like `add_setting`, for a key whose default differs between rings or is derived from other keys.
@@ -216,25 +221,25 @@ impl YamlMapping {
         }
     }
 
-    fn write(&self, depth: usize, text: &mut String) {
+    fn write(&self, indent_level: usize, output: &mut String) {
         for (name, node) in &self.0 {
-            let indent = "  ".repeat(depth);
+            let indent = "  ".repeat(indent_level);
             match node {
                 YamlNode::Mapping(mapping) => {
-                    text.push_str(&format!("{indent}{name}:\n"));
-                    mapping.write(depth + 1, text);
+                    output.push_str(&format!("{indent}{name}:\n"));
+                    mapping.write(indent_level + 1, output);
                 }
                 YamlNode::Value { value, comment } => {
                     let comment = if comment.is_empty() { String::new() } else { format!("  # {comment}") };
                     match value.as_array().filter(|items| !items.is_empty()) {
                         Some(items) => {
-                            text.push_str(&format!("{indent}{name}:{comment}\n"));
+                            output.push_str(&format!("{indent}{name}:{comment}\n"));
                             items.iter().for_each(|item| {
-                                text.push_str(&format!("{indent}  - {}\n", format_scalar(item)))
+                                output.push_str(&format!("{indent}  - {}\n", format_scalar(item)))
                             });
                         }
                         None => {
-                            text.push_str(&format!("{indent}{name}: {}{comment}\n", format_scalar(value)))
+                            output.push_str(&format!("{indent}{name}: {}{comment}\n", format_scalar(value)))
                         }
                     }
                 }
@@ -242,7 +247,7 @@ impl YamlMapping {
         }
     }
 
-    /// Sorts scalars before mappings, and `expected`, `memberlist` and `ingester` before other keys.
+    /// Sorts scalars before mappings, and `common`, `memberlist` and `ingester` before other keys.
     fn sort(&mut self) {
         const LEADING_KEYS: [&str; 3] = ["common", "memberlist", "ingester"];
 
@@ -437,21 +442,21 @@ index_gateway:
     #[test]
     fn the_yaml_parses_back_to_the_same_values() {
         for seed in 0..200 {
-            let mut options = swarm::scenario(seed).options;
+            let mut options = swarm::generate_scenario(seed).options;
             options.memberlist.cluster_label = TRICKY_STRINGS[seed as usize % TRICKY_STRINGS.len()].into();
             for include_defaults in [false, true] {
                 let text = to_loki_yaml(&options, include_defaults);
                 let parsed: Value =
                     serde_saphyr::from_str(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
                 for setting in settings::all() {
-                    let Some(key) = setting.loki.filter(|_| !is_written_separately(setting, &options)) else {
+                    let Some(key) = setting.loki.filter(|_| !needs_special_handling(setting, &options)) else {
                         continue;
                     };
                     let values = serde_json::to_value(&options).unwrap();
                     let value = values.pointer(&format!("/{}", setting.path.replace('.', "/"))).unwrap();
                     match parsed.pointer(&format!("/{}", key.replace('.', "/"))) {
                         Some(written) => assert_eq!(written, value, "{key}"),
-                        None => assert!(!include_defaults && *value == default_of(key), "{key}"),
+                        None => assert!(!include_defaults && *value == loki_default(key), "{key}"),
                     }
                 }
             }

@@ -16,52 +16,52 @@ impl Permalink {
     /// A copy with generic names for pods, groups and zones. `None` if the result isn't a valid scenario.
     pub fn anonymized(&self) -> Option<Self> {
         let groups = &self.scenario.options.groups;
-        let mut names = BTreeMap::new();
+        let mut replacements = BTreeMap::new();
         for (index, PodGroup { name, zones, .. }) in groups.iter().enumerate() {
-            names.insert(name.clone(), format!("group-{index}"));
+            replacements.insert(name.clone(), format!("group-{index}"));
             for zone in zones.iter().filter(|zone| !zone.is_empty()) {
-                let number = names.len();
-                names.entry(zone.clone()).or_insert_with(|| format!("zone-{number}"));
+                let number = replacements.len();
+                replacements.entry(zone.clone()).or_insert_with(|| format!("zone-{number}"));
             }
         }
-        names.extend(
+        replacements.extend(
             self.custom_pod_names()
                 .enumerate()
                 .map(|(index, name)| (name.to_owned(), format!("pod-{index}"))),
         );
         let mut value = serde_json::to_value(&self.scenario).ok()?;
-        rename(&mut value, &names);
+        replace_names(&mut value, &replacements);
         let scenario = Scenario::from_value(&value).ok()?;
-        let new_name = |name: &Option<String>| Some(names.get(name.as_ref()?)?.clone());
-        // Names decide which process is contacted first, so the new run differs in details and has no
-        // fingerprint.
+        let new_name = |name: &Option<String>| Some(replacements.get(name.as_ref()?)?.clone());
+        // Drop the fingerprint: names decide which process is contacted first, so the renamed run differs in
+        // details.
         let [observer, selected, follow] = [&self.observer, &self.selected, &self.follow].map(new_name);
         Some(Self { scenario, observer, selected, follow, fingerprint: None, ..self.clone() })
     }
 }
 
-/// Replaces every string and key that equals one of `names`, either alone or after `group:` or `zone:`.
-fn rename(value: &mut Value, names: &BTreeMap<String, String>) {
-    let renamed = |text: &str| {
+/// Replaces every string and key that is in `replacements`, either alone or after `group:` or `zone:`.
+fn replace_names(value: &mut Value, replacements: &BTreeMap<String, String>) {
+    let replacement_for = |text: &str| {
         let (kind, name) = match text.split_once(':') {
             Some((kind @ ("group" | "zone"), name)) => (Some(kind), name),
             _ => (None, text),
         };
-        let new_name = names.get(name)?;
+        let new_name = replacements.get(name)?;
         Some(kind.map_or_else(|| new_name.clone(), |kind| format!("{kind}:{new_name}")))
     };
     match value {
         Value::String(text) => {
-            if let Some(new_text) = renamed(text) {
+            if let Some(new_text) = replacement_for(text) {
                 *text = new_text;
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(|item| rename(item, names)),
+        Value::Array(items) => items.iter_mut().for_each(|item| replace_names(item, replacements)),
         Value::Object(fields) => {
             let old_fields = std::mem::take(fields);
             fields.extend(old_fields.into_iter().map(|(key, mut value)| {
-                rename(&mut value, names);
-                (renamed(&key).unwrap_or(key), value)
+                replace_names(&mut value, replacements);
+                (replacement_for(&key).unwrap_or(key), value)
             }));
         }
         _ => {}

@@ -1,5 +1,5 @@
-//! Options for embedding a run in another page. Every embed format, and the preview, is generated from the
-//! same `<ringside-figure>` attributes, so they all show the same thing.
+//! Options for embedding a run in a third-party web page. Every embed format, and the preview, is generated
+//! from the same `<ringside-figure>` attributes, so they all show the same thing.
 
 use std::fmt::Write as _;
 
@@ -26,7 +26,8 @@ pub enum EmbedFormat {
 pub enum EmbedTheme {
     Light,
     Dark,
-    /// The theme of the surrounding page. An iframe can't see that page, so it uses the system theme.
+    /// Inherits the theme of the surrounding page. An iframe can't see that page, so it uses the system
+    /// theme.
     Around,
 }
 
@@ -37,7 +38,7 @@ pub struct EmbedOptions {
     pub caption: String,
     /// A suggestion for what readers can try.
     pub hint: String,
-    /// A condition for readers to reach, such as `queries fail`.
+    /// A challenge for the page's readers: a condition to bring about, such as `queries fail`.
     pub goal: String,
     /// Whether the figure waits for a click before it plays.
     pub waits: bool,
@@ -57,7 +58,7 @@ impl EmbedOptions {
     }
 
     /// The non-empty lines of text above and below the figure, each with the name of its attribute.
-    fn lines(&self) -> impl Iterator<Item = (&'static str, String)> {
+    fn text_attributes(&self) -> impl Iterator<Item = (&'static str, String)> {
         let lines = [("caption", &self.caption), ("hint", &self.hint), ("goal", &self.goal)];
         let lines = lines.map(|(name, text)| (name, text.replace(char::is_control, " ").trim().to_owned()));
         lines.into_iter().filter(|(_, text)| !text.is_empty())
@@ -65,7 +66,7 @@ impl EmbedOptions {
 
     /// The height in pixels that an iframe needs in addition to the ring diagram.
     pub(super) fn extra_height(&self) -> u32 {
-        150 + 32 * self.lines().count() as u32
+        150 + 32 * self.text_attributes().count() as u32
     }
 }
 
@@ -88,8 +89,9 @@ pub fn figure_attributes(
     options: &EmbedOptions,
     format: EmbedFormat,
 ) -> Result<Vec<(String, String)>, LinkTooLong> {
-    // Only the simulator shows a second diagram and compares fingerprints.
-    let run = Permalink {
+    // Drop the state that figures don't support: only the simulator shows a second diagram and compares
+    // fingerprints.
+    let figure_permalink = Permalink {
         picture: String::new(),
         second: None,
         selected: None,
@@ -97,21 +99,21 @@ pub fn figure_attributes(
         ..permalink.clone()
     };
     let mut attributes = match format {
-        EmbedFormat::File => vec![("state".to_owned(), run.to_self_contained_link())],
-        _ if run.is_built_in() => {
-            let link = run.to_link()?;
+        EmbedFormat::File => vec![("state".to_owned(), figure_permalink.to_self_contained_query())],
+        _ if figure_permalink.is_built_in() => {
+            let link = figure_permalink.to_query_string()?;
             let pairs =
                 query::decode(&link).map(|(name, value)| (name.to_owned(), value.unwrap_or_default()));
             pairs.filter(|(name, value)| name != "seed" || value != "1").collect()
         }
-        _ => vec![("state".to_owned(), run.to_link()?)],
+        _ => vec![("state".to_owned(), figure_permalink.to_query_string()?)],
     };
     let mut add = |name: &str, value: String| attributes.push((name.to_owned(), value));
     add("controls", "time".into());
     if options.waits {
         add("play", "click".into());
     }
-    options.lines().for_each(|(name, text)| add(name, text));
+    options.text_attributes().for_each(|(name, text)| add(name, text));
     match options.theme(format) {
         EmbedTheme::Light => add("theme", "light".into()),
         EmbedTheme::Dark => add("theme", "dark".into()),

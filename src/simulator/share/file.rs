@@ -19,6 +19,7 @@ struct PermalinkFile<S> {
     at: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     view: String,
+    /// The second diagram, if two are shown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     view2: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -35,7 +36,7 @@ struct PermalinkFile<S> {
 }
 
 impl Permalink {
-    /// The file's contents, as pretty-printed JSON.
+    /// Serializes the permalink as the contents of a file, in pretty-printed JSON.
     pub fn to_file(&self) -> String {
         let file = PermalinkFile {
             ringside: FILE_FORMAT_VERSION,
@@ -92,6 +93,7 @@ impl Permalink {
     }
 }
 
+/// The error for JSON with the wrong structure. The path `.` (the root) is reported as `file`.
 fn shape_error(field: &str, reason: String) -> LinkError {
     let field = if field == "." { "file" } else { field };
     ScenarioError::Shape { field: field.to_owned(), reason }.into()

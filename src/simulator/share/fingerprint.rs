@@ -20,8 +20,8 @@ pub enum FingerprintCheck {
 }
 
 impl Permalink {
-    /// A permalink to the branch's current instant, after all events at that instant. It includes the
-    /// followed heartbeat.
+    /// A permalink to the branch's current instant, after all events at that instant. If a heartbeat is being
+    /// followed, the permalink follows it as well.
     pub fn from_branch(branch: &Branch) -> Self {
         let fingerprint = Some(branch_fingerprint(branch));
         let follow = branch.simulation().world.followed.as_ref().map(|heartbeat| heartbeat.id.to_string());
@@ -58,24 +58,24 @@ mod tests {
         simulator
     }
 
-    fn secs(secs: u64) -> Instant {
+    fn at_secs(secs: u64) -> Instant {
         Instant::START + std::time::Duration::from_secs(secs)
     }
 
     #[test]
     fn a_link_reproduces_a_run_with_manual_actions() {
         let mut simulator = Simulator::new(catalog::find("healthy-3").unwrap()).unwrap();
-        go_to(&mut simulator, secs(20));
+        go_to(&mut simulator, at_secs(20));
         simulator.apply_commands(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
-        go_to(&mut simulator, secs(40));
-        go_to(&mut simulator, secs(33));
+        go_to(&mut simulator, at_secs(40));
+        go_to(&mut simulator, at_secs(33));
         simulator.apply_commands(vec![Command::Loss { millionths: 500_000 }]).unwrap();
-        go_to(&mut simulator, secs(70));
+        go_to(&mut simulator, at_secs(70));
         for _ in 0..5 {
             simulator.step();
             let permalink = Permalink::from_branch(simulator.current());
-            let link = permalink.to_link().unwrap();
-            let parsed = Permalink::from_link(&link).unwrap().unwrap();
+            let link = permalink.to_query_string().unwrap();
+            let parsed = Permalink::from_query_string(&link).unwrap().unwrap();
             assert_eq!(parsed, permalink);
             let fingerprint = permalink.fingerprint.unwrap();
             let reopened = open_permalink(&parsed);
@@ -93,7 +93,7 @@ mod tests {
         for scenario in catalog::all() {
             let name = scenario.name.clone();
             let simulator = Simulator::new(scenario).unwrap();
-            let link = Permalink::from_branch(simulator.current()).to_link().unwrap();
+            let link = Permalink::from_branch(simulator.current()).to_query_string().unwrap();
             assert!(link.starts_with(&format!("scenario={name}&seed=1&t=0s&fp=")), "{link}");
         }
     }

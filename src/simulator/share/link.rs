@@ -18,22 +18,22 @@ const MAX_NAME_BYTES: usize = 300;
 impl Permalink {
     /// The query string of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that isn't built in
     /// is packed into `s=`.
-    pub fn to_link(&self) -> Result<String, LinkTooLong> {
-        let link = self.query_string(self.is_built_in());
+    pub fn to_query_string(&self) -> Result<String, LinkTooLong> {
+        let link = self.encode_query(self.is_built_in());
         if link.len() > MAX_LINK_BYTES { Err(LinkTooLong { length: link.len() }) } else { Ok(link) }
     }
 
-    /// A link that always embeds the scenario and has no length limit. For standalone files, which have no
-    /// site to provide the built-in scenarios.
-    pub(super) fn to_self_contained_link(&self) -> String {
-        self.query_string(false)
+    /// A query string that always embeds the scenario and has no length limit. It is for standalone files,
+    /// which can't load the built-in scenarios from the site.
+    pub(super) fn to_self_contained_query(&self) -> String {
+        self.encode_query(false)
     }
 
-    fn query_string(&self, is_built_in: bool) -> String {
+    fn encode_query(&self, refer_by_name: bool) -> String {
         let seed = self.scenario.seed.to_string();
         let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
-        let packed = (!is_built_in).then(|| pack(&minimal_json(&self.scenario).to_string()));
+        let packed = (!refer_by_name).then(|| pack(&minimal_json(&self.scenario).to_string()));
         let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
             None => [Some(("scenario", &*self.scenario.name)), Some(("seed", &*seed))],
@@ -52,7 +52,7 @@ impl Permalink {
     }
 
     /// Parses a link's query string; `None` if it has no scenario. Ignores unknown parameters.
-    pub fn from_link(link: &str) -> Result<Option<Self>, LinkError> {
+    pub fn from_query_string(link: &str) -> Result<Option<Self>, LinkError> {
         if link.len() > MAX_PARSED_LINK_BYTES {
             return Err(LinkError::TooLong {
                 what: "the link",
@@ -74,16 +74,16 @@ impl Permalink {
             }
             (None, None) => return Ok(None),
         };
-        let name = |name| text_param(link, name, MAX_NAME_BYTES);
+        let short_param = |name| text_param(link, name, MAX_NAME_BYTES);
         Ok(Some(Self {
             scenario,
             at: parse_param(link, "t", "a duration such as 42.18s or 1m0s", parse_instant)?
                 .unwrap_or_default(),
-            picture: name("view")?.unwrap_or_default(),
-            second: name("view2")?,
-            observer: name("observer")?,
-            selected: name("selected")?,
-            follow: name("follow")?,
+            picture: short_param("view")?.unwrap_or_default(),
+            second: short_param("view2")?,
+            observer: short_param("observer")?,
+            selected: short_param("selected")?,
+            follow: short_param("follow")?,
             stream: text_param(link, "stream", MAX_PARSED_LINK_BYTES)?,
             fingerprint: fingerprint_param(link)?,
         }))
@@ -94,7 +94,7 @@ impl Permalink {
         query::decode(link).any(|(name, _)| name == "t")
     }
 
-    /// Removes the instant from a link, so that the scenario plays from the beginning.
+    /// Removes the instant (`t`) from a link, so that the scenario plays from the beginning.
     pub fn without_instant(link: &str) -> String {
         link.split('&').filter(|part| !part.starts_with("t=")).collect::<Vec<_>>().join("&")
     }
@@ -122,10 +122,12 @@ pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
 
 /// Unpacks and parses the scenario in a link's `s` parameter.
 fn unpack_scenario(packed: &str) -> Result<Scenario, LinkError> {
-    // URL-safe Base64 contains no punctuation besides `-` and `_`, so trimming is safe.
+    // Strip punctuation that the surrounding text added to the link. This is safe because URL-safe Base64
+    // contains none besides `-` and `_`.
     let UnpackedText { text, is_verified: has_checksum } = unpack(packed.trim_end_matches(is_punctuation))?;
     Scenario::parse(&text).map_err(|error| match error {
-        // Only valid scenarios are packed, so an unknown field means that the link is corrupted.
+        // Without a checksum, report a malformed scenario as a corrupted link, because only valid scenarios
+        // are ever packed.
         ScenarioError::Shape { .. } if !has_checksum => {
             LinkError::Packed { reason: "it is not a valid scenario".to_owned() }
         }
@@ -144,7 +146,8 @@ fn fingerprint_param(link: &str) -> Result<Option<u64>, LinkError> {
     value.map(parse).transpose()
 }
 
-/// Whether a trailing character belongs to the sentence around the link rather than to a value.
+/// Whether a trailing character is punctuation from the sentence that the link was pasted into, rather than
+/// part of a value.
 fn is_punctuation(c: char) -> bool {
     !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_')
 }

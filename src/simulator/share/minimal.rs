@@ -56,7 +56,7 @@ mod tests {
 
     #[test]
     fn minimal_json_parses_as_the_same_scenario() {
-        for scenario in catalog::all().chain((0..200).map(swarm::scenario)) {
+        for scenario in catalog::all().chain((0..200).map(swarm::generate_scenario)) {
             let minimal = minimal_json(&scenario);
             assert_eq!(Scenario::from_value(&minimal).unwrap(), scenario);
             assert!(minimal.to_string().len() < scenario.to_json().len());

@@ -35,7 +35,7 @@ pub struct Permalink {
     pub picture: String,
     /// The name of the second diagram, if two are shown.
     pub second: Option<String>,
-    /// The pod whose view of the ring is shown; `None` for the true state.
+    /// The pod whose view of the ring is shown; `None` shows the simulation's ground truth.
     pub observer: Option<String>,
     /// The name of the selected pod.
     pub selected: Option<String>,
@@ -91,26 +91,26 @@ pub enum LinkError {
     /// A parameter has invalid percent-encoding.
     #[error("the link's {name} is damaged: its %-escapes are not valid text; copy the whole link again")]
     Escape { name: &'static str },
-    /// An invalid value.
+    /// The parameter `name` has an invalid value. `allowed` describes the valid ones.
     #[error("{name}: {value:?} is not allowed; expected {allowed}")]
     Value { name: &'static str, value: String, allowed: String },
     /// There is no built-in scenario with this name.
     #[error("there is no scenario {name:?}; there are {known}")]
     UnknownScenario {
         name: String,
-        /// The names of the built-in scenarios.
+        /// The names of the built-in scenarios, separated by commas.
         known: String,
     },
     /// The packed scenario is damaged.
     #[error("the link's scenario is damaged ({reason}); it may have been cut off: copy the whole link again")]
     Packed { reason: String },
-    /// The fingerprint is damaged, so the rest may be damaged as well.
+    /// The fingerprint is malformed, so the rest of the link may be damaged as well.
     #[error(
         "the link is damaged: it should end with a fingerprint of 16 hexadecimal digits, not {value:?}; copy \
          the whole link again"
     )]
     Fingerprint { value: String },
-    /// The file was written by a newer version.
+    /// The file has an unsupported format version, probably because a newer version of Ringside wrote it.
     #[error(
         "the file has version {version}, but this page reads version {FILE_FORMAT_VERSION}: reload the page to update it"
     )]

@@ -34,14 +34,14 @@ pub(crate) struct UnpackedText {
 pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;
-    let (mut decoder, mut bytes, mut rest) = (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
+    let (mut decoder, mut bytes, mut remaining_input) = (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
     loop {
-        let length = bytes.len();
-        bytes.resize((2 * length).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);
+        let decoded_len = bytes.len();
+        bytes.resize((2 * decoded_len).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);
         let (status, bytes_read, bytes_written) =
-            decompress(&mut decoder, rest, &mut bytes, length, NON_WRAPPING_OUTPUT);
-        bytes.truncate(length + bytes_written);
-        rest = rest.get(bytes_read..).unwrap_or_default();
+            decompress(&mut decoder, remaining_input, &mut bytes, decoded_len, NON_WRAPPING_OUTPUT);
+        bytes.truncate(decoded_len + bytes_written);
+        remaining_input = remaining_input.get(bytes_read..).unwrap_or_default();
         match status {
             _ if bytes.len() > MAX_UNPACKED_BYTES => {
                 let (subject, length) = ("the link's scenario", bytes.len());
@@ -53,11 +53,11 @@ pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
             _ => return Err(damaged("it can't be unpacked".to_owned())),
         }
     }
-    if !rest.is_empty() && rest != checksum(&bytes) {
+    if !remaining_input.is_empty() && remaining_input != checksum(&bytes) {
         return Err(damaged("its checksum is wrong".to_owned()));
     }
     let text = String::from_utf8(bytes).map_err(|error| damaged(error.to_string()))?;
-    Ok(UnpackedText { text, is_verified: !rest.is_empty() })
+    Ok(UnpackedText { text, is_verified: !remaining_input.is_empty() })
 }
 
 #[cfg(test)]
@@ -91,7 +91,7 @@ mod tests {
             let replacement = if packed.as_bytes()[offset] == b'x' { "y" } else { "x" };
             let mut changed = packed.clone();
             changed.replace_range(offset..=offset, replacement);
-            // The last character has unused bits.
+            // The last character has unused bits, so changing it may leave the text intact.
             let result = unpack(&changed);
             assert!(
                 result.is_err() || result.is_ok_and(|unpacked| unpacked.text == text && unpacked.is_verified),

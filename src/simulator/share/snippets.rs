@@ -1,5 +1,5 @@
-//! Snippets that embed a run in another page: as an iframe, a custom element, a fenced code block, or a
-//! linked image.
+//! Snippets that embed a run in a third-party web page: as an iframe, a custom element, a fenced code block,
+//! or a linked image.
 
 use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes, opening_tag};
 use super::{LinkTooLong, Permalink};
@@ -49,13 +49,13 @@ impl EmbedFormat {
         let element_attributes = || figure_attributes(permalink, options, self);
         Ok(match self {
             Self::Frame => iframe_snippet(site, title, &element_attributes()?, options),
-            Self::Element => element_snippet(site, title, &element_attributes()?, &permalink.to_link()?),
+            Self::Element => element_snippet(site, title, &element_attributes()?, &permalink.to_query_string()?),
             Self::Block => {
                 let lines =
                     element_attributes()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
                 code_block(&lines.collect::<String>(), "ringside")
             }
-            Self::Picture => image_snippet(site, title, &permalink.to_link()?, options, image_name),
+            Self::Picture => image_snippet(site, title, &permalink.to_query_string()?, options, image_name),
             Self::File => String::new(),
         })
     }
@@ -73,14 +73,14 @@ fn iframe_snippet(
     attributes: &[(String, String)],
     options: &EmbedOptions,
 ) -> String {
-    let value = |key: &str| attributes.iter().find(|(name, _)| name == key).map(|(_, value)| &**value);
+    let attribute_value = |key: &str| attributes.iter().find(|(name, _)| name == key).map(|(_, value)| &**value);
     let defaults = [("controls", "time"), ("theme", "light")];
     let pairs = attributes.iter().map(|(name, value)| (&**name, &**value));
     let pairs = pairs.filter(|pair| !defaults.contains(pair) && !["state", "height"].contains(&pair.0));
-    let pairs = query::encode(pairs);
+    let encoded_pairs = query::encode(pairs);
     let query_parts: Vec<_> =
-        value("state").into_iter().chain([&*pairs]).filter(|part| !part.is_empty()).collect();
-    let (extra_height, height) = (options.extra_height(), value("height").unwrap_or("560"));
+        attribute_value("state").into_iter().chain([&*encoded_pairs]).filter(|part| !part.is_empty()).collect();
+    let (extra_height, height) = (options.extra_height(), attribute_value("height").unwrap_or("560"));
     format!(
         "<iframe src=\"{}embed.html?{}\" title=\"{}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
          style=\"border: 0; height: min(100vw + {extra_height}px, {height}px)\"></iframe>",

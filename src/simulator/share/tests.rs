@@ -21,10 +21,10 @@ fn built_in_permalink() -> Permalink {
 #[test]
 fn a_built_in_scenario_gives_a_readable_link() {
     let permalink = built_in_permalink();
-    let link = permalink.to_link().unwrap();
+    let link = permalink.to_query_string().unwrap();
     assert_eq!(link, "scenario=final-sleep&seed=7&t=42.18s&view=mesh&observer=loki-2&fp=0123456789abcdef");
-    assert_eq!(Permalink::from_link(&link), Ok(Some(permalink)));
-    let name_only = Permalink::from_link("scenario=final-sleep").unwrap().unwrap();
+    assert_eq!(Permalink::from_query_string(&link), Ok(Some(permalink)));
+    let name_only = Permalink::from_query_string("scenario=final-sleep").unwrap().unwrap();
     assert_eq!(name_only, Permalink::new(catalog::find("final-sleep").unwrap()));
 }
 
@@ -35,24 +35,24 @@ fn a_modified_scenario_is_embedded_in_the_link() {
     permalink.second = Some("a&b=c#d %".into());
     permalink.selected = Some("ü".into());
     permalink.at = Instant::from_nanos(1_500);
-    let link = permalink.to_link().unwrap();
+    let link = permalink.to_query_string().unwrap();
     assert!(link.starts_with("s=") && link.contains("&t=1.5us&"), "{link}");
     assert!(link.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"' && byte != b'#'), "{link}");
     assert!(link.len() < 1_500, "{}", link.len());
-    assert_eq!(Permalink::from_link(&link), Ok(Some(permalink)));
+    assert_eq!(Permalink::from_query_string(&link), Ok(Some(permalink)));
 }
 
 #[test]
 fn a_link_without_a_scenario_is_none_and_unknown_parameters_are_ignored() {
-    assert_eq!(Permalink::from_link(""), Ok(None));
-    assert_eq!(Permalink::from_link("utm_source=%zz&t=never&&"), Ok(None));
+    assert_eq!(Permalink::from_query_string(""), Ok(None));
+    assert_eq!(Permalink::from_query_string("utm_source=%zz&t=never&&"), Ok(None));
     let link = "scenario=final-sleep&utm_source=%zz&seed=3&seed=9";
-    assert_eq!(Permalink::from_link(link).unwrap().unwrap().scenario.seed, 9);
+    assert_eq!(Permalink::from_query_string(link).unwrap().unwrap().scenario.seed, 9);
 }
 
 #[test]
 fn the_instant_can_be_removed_from_a_link() {
-    let link = built_in_permalink().to_link().unwrap();
+    let link = built_in_permalink().to_query_string().unwrap();
     assert!(Permalink::has_instant(&link));
     let without_instant = Permalink::without_instant(&link);
     assert_eq!(without_instant, "scenario=final-sleep&seed=7&view=mesh&observer=loki-2&fp=0123456789abcdef");
@@ -61,7 +61,7 @@ fn the_instant_can_be_removed_from_a_link() {
 
 #[test]
 fn invalid_links_give_specific_errors() {
-    let error = |link: &str| Permalink::from_link(link).unwrap_err().to_string();
+    let error = |link: &str| Permalink::from_query_string(link).unwrap_err().to_string();
     assert!(error("scenario=nope").starts_with("there is no scenario \"nope\"; there are healthy-3, "));
     assert_eq!(
         error("scenario=final-sleep&t=soon"),
@@ -95,10 +95,10 @@ fn trailing_punctuation_after_a_link_is_ignored() {
         ..permalink
     };
     for permalink in [built_in_permalink(), modified, ending_with_instant(built_in_permalink())] {
-        let link = permalink.to_link().unwrap();
+        let link = permalink.to_query_string().unwrap();
         for punctuation in [".", ")", "),", ">.", "%22", "%E2%80%9D", "**"] {
             assert_eq!(
-                Permalink::from_link(&format!("{link}{punctuation}")),
+                Permalink::from_query_string(&format!("{link}{punctuation}")),
                 Ok(Some(permalink.clone())),
                 "{punctuation}"
             );
@@ -117,14 +117,14 @@ fn damaged_links_are_reported_and_links_without_a_checksum_still_open() {
     let scenario = Scenario { seed: 7, ..catalog::find("second-ghost").unwrap() };
     let text = scenario.to_json();
     assert_eq!(
-        Permalink::from_link(&format!("s={}", pack_without_checksum(&text))),
+        Permalink::from_query_string(&format!("s={}", pack_without_checksum(&text))),
         Ok(Some(Permalink::new(scenario)))
     );
     for damaged in [
         format!("s={}", pack_without_checksum(&text.replacen("\"kill\"", "\"killcu0s\"", 1))),
         "scenario=final-sleep&fp=0123456789abcde".to_owned(),
     ] {
-        let error = Permalink::from_link(&damaged).unwrap_err().to_string();
+        let error = Permalink::from_query_string(&damaged).unwrap_err().to_string();
         assert!(error.contains("damaged") && error.ends_with("copy the whole link again"), "{error}");
         assert!(!error.contains("killcu0s"), "{error}");
     }
@@ -135,7 +135,7 @@ fn a_scenario_too_long_for_a_link_fits_a_file() {
     let mut permalink = built_in_permalink();
     let scramble = |number: u64| number.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     permalink.scenario.watch = (0..800).map(|number| format!("{:x}", scramble(number))).collect();
-    let error = permalink.to_link().unwrap_err();
+    let error = permalink.to_query_string().unwrap_err();
     assert!(error.length > MAX_LINK_BYTES && error.to_string().contains("save a file"), "{error}");
     assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink));
 }
@@ -165,9 +165,9 @@ fn invalid_files_give_specific_errors() {
 proptest! {
     #[test]
     fn parsing_arbitrary_text_never_panics(text in "\\PC{0,200}", tail in "[-_A-Za-z0-9%&=+]{0,200}") {
-        let _ = Permalink::from_link(&text);
-        let _ = Permalink::from_link(&format!("s={tail}"));
-        let _ = Permalink::from_link(&format!("scenario=final-sleep&{tail}"));
+        let _ = Permalink::from_query_string(&text);
+        let _ = Permalink::from_query_string(&format!("s={tail}"));
+        let _ = Permalink::from_query_string(&format!("scenario=final-sleep&{tail}"));
         let _ = Permalink::from_file(&text);
         let _ = Permalink::from_file(&format!("{{\"ringside\": 1, {text}"));
     }
@@ -176,7 +176,7 @@ proptest! {
     fn unpacking_arbitrary_bytes_never_panics(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         use base64::Engine as _;
         let packed = base64::prelude::BASE64_URL_SAFE_NO_PAD.encode(bytes);
-        let _ = Permalink::from_link(&format!("s={packed}"));
+        let _ = Permalink::from_query_string(&format!("s={packed}"));
     }
 
     #[test]
@@ -196,9 +196,9 @@ proptest! {
             follow: names[3].clone(),
             stream: names[4].clone(),
             fingerprint,
-            ..Permalink::new(swarm::scenario(seed))
+            ..Permalink::new(swarm::generate_scenario(seed))
         };
         prop_assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink.clone()));
-        prop_assert_eq!(Permalink::from_link(&permalink.to_link().unwrap()), Ok(Some(permalink)));
+        prop_assert_eq!(Permalink::from_query_string(&permalink.to_query_string().unwrap()), Ok(Some(permalink)));
     }
 }

@@ -8,26 +8,26 @@ use crate::sim::{Pod, Simulation};
 /// The maximum number of names that are listed. A longer list is replaced by a count.
 pub(crate) const MAX_NAMES: usize = 4;
 
-/// Lists ingesters: `ingester-4 and ingester-5`. A complete zone is named instead of its ingesters:
-/// `all 3 ingesters in zone-b`.
+/// Formats a list of ingesters: `ingester-4 and ingester-5`. If all of a zone's ingesters are in the list,
+/// the zone is named instead: `all 3 ingesters in zone-b`.
 pub(crate) fn list_ingesters(names: &[&str], simulation: &Simulation) -> String {
     let mut zones = LiteMap::<&str, Vec<&str>>::new();
-    let is_present = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_down(pod);
-    for pod in simulation.pods.iter().filter(is_present) {
+    let is_current_ingester = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_down(pod);
+    for pod in simulation.pods.iter().filter(is_current_ingester) {
         zones.entry(&pod.zone).or_default().push(&pod.name);
     }
     let zone_count = zones.len();
-    let is_complete = |(zone, members): &(&str, Vec<&str>)| {
+    let is_fully_listed = |(zone, members): &(&str, Vec<&str>)| {
         !zone.is_empty() && members.len() > 1 && members.iter().all(|name| names.contains(name))
     };
-    let mut complete_zones: Vec<_> = zones.into_iter().filter(is_complete).collect();
+    let mut fully_listed_zones: Vec<_> = zones.into_iter().filter(is_fully_listed).collect();
     // If every ingester is listed, naming the zones adds nothing.
-    if complete_zones.len() == zone_count {
-        complete_zones.clear();
+    if fully_listed_zones.len() == zone_count {
+        fully_listed_zones.clear();
     }
-    let is_ungrouped = |name: &&&str| complete_zones.iter().all(|(_, members)| !members.contains(*name));
+    let is_ungrouped = |name: &&&str| fully_listed_zones.iter().all(|(_, members)| !members.contains(*name));
     let ungrouped: Vec<_> = names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()).collect();
-    let mut parts: Vec<_> = complete_zones
+    let mut parts: Vec<_> = fully_listed_zones
         .iter()
         .map(|(zone, members)| format!("all {} {}", format_ingester_count(members.len()), in_zone(zone)))
         .collect();
@@ -53,7 +53,8 @@ pub(crate) fn zone_label(name: &str) -> String {
     if name.contains("zone") { name.to_owned() } else { format!("zone {name}") }
 }
 
-/// Capitalizes the start of a sentence, unless the sentence starts with a pod's name.
+/// Capitalizes a sentence that starts with "the", "a", "every" or "all". Any other sentence is unchanged,
+/// because it may start with a pod's name.
 pub(crate) fn sentence_case(text: &str) -> String {
     let starts_with_article = ["the ", "a ", "every ", "all "].iter().any(|prefix| text.starts_with(prefix));
     if starts_with_article { capitalize_ascii(text) } else { text.to_owned() }

@@ -10,25 +10,26 @@ use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
 
 /// Expectations and commands before this time are about the pods' startup.
 const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
-/// A scenario without events opens this long after its start.
+/// A scenario without events opens this long after its start, when the cluster is up.
 const SETTLE_TIME: Duration = Duration::from_secs(60);
 /// How long before its first event a scenario opens.
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
-/// This stream hashes to the right side of the diagram, where there is space for its labels.
+/// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
+/// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
 /// Scenarios in which only some streams fail, each with one of its failing streams.
 const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
 /// The labels of the stream to trace in a scenario.
-pub fn stream_to_trace(scenario: &str) -> &'static str {
-    let entry = FAILING_STREAMS.iter().find(|(name, _)| *name == scenario);
+pub fn stream_to_trace(scenario_name: &str) -> &'static str {
+    let entry = FAILING_STREAMS.iter().find(|(name, _)| *name == scenario_name);
     entry.map_or(DEFAULT_STREAM, |(_, stream)| stream)
 }
 
 /// Whether a command is one of the scenario's main events. Client requests aren't, nor are commands that only
 /// take effect at a pod's next start.
-pub fn is_event(command: &Command) -> bool {
+pub fn is_main_event(command: &Command) -> bool {
     !matches!(
         command,
         Command::Workload(_)
@@ -41,9 +42,9 @@ pub fn is_event(command: &Command) -> bool {
     )
 }
 
-/// The events among `steps` with their times, in list order.
-pub fn events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
-    let events = steps.iter().filter(|step| is_event(&step.command));
+/// The main events among `steps` with their times, in list order.
+pub fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
+    let events = steps.iter().filter(|step| is_main_event(&step.command));
     events.map(|step| (Instant::START + step.at.0, &step.command))
 }
 
@@ -53,7 +54,7 @@ pub fn opening_time(scenario: &Scenario) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
     let is_about_startup =
         scenario.expect.iter().any(|expectation| expectation.at.is_some_and(|at| at < STARTUP_PERIOD));
-    match events(&scenario.steps).map(|(at, _)| at).min() {
+    match main_events(&scenario.steps).map(|(at, _)| at).min() {
         _ if is_about_startup => Instant::START,
         Some(first_event_at) if first_event_at < startup_end => Instant::START,
         Some(first_event_at) => first_event_at.saturating_sub(LEAD_TIME),
@@ -150,7 +151,7 @@ mod tests {
             let mut figure = Figure::new(options.unwrap()).unwrap();
             figure.finish_pending_work();
             assert!(
-                figure.service_statuses().all(|status| status.push.service == Availability::Fails),
+                figure.request_statuses().all(|status| status.push.service == Availability::Fails),
                 "{name}: {stream}"
             );
         }

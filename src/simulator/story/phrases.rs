@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::DurationStyle;
 use crate::sim::{Command, GoDuration, Simulation, StoreKind};
 
@@ -16,13 +16,13 @@ pub(crate) fn store_name(simulation: &Simulation) -> &'static str {
 }
 
 /// Like `command_clause`, but falls back to the journal's description of the command.
-pub(crate) fn describe_command(command: &Command, is_past: bool, store: &str) -> String {
-    command_clause(command, is_past, store).unwrap_or_else(|| command.describe())
+pub(crate) fn describe_command(command: &Command, is_past: bool, store_label: &str) -> String {
+    command_clause(command, is_past, store_label).unwrap_or_else(|| command.describe())
 }
 
 /// The indices of the pods that a command affects.
 pub(crate) fn affected_pods(command: &Command, simulation: &Simulation) -> Vec<u32> {
-    let names = match command {
+    let selectors = match command {
         Command::Kill { pod, .. }
         | Command::Terminate { pod }
         | Command::Start { pod, .. }
@@ -39,21 +39,21 @@ pub(crate) fn affected_pods(command: &Command, simulation: &Simulation) -> Vec<u
         | Command::Mend { from, to } => vec![from, to],
         _ => Vec::new(),
     };
-    names.into_iter().filter_map(|name| simulation.select_pods(name).ok()).flatten().collect()
+    selectors.into_iter().filter_map(|selector| simulation.select_pods(selector).ok()).flatten().collect()
 }
 
-/// For example, `ingester-4 is killed` or `ingester-4 was killed`. `store` is the display name of the rings'
-/// store. `None` for commands that only have a journal description.
-pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> Option<String> {
-    let verb = |present: &'static str, past: &'static str| if is_past { past } else { present };
-    let (is, goes, comes) = (verb("is", "was"), verb("goes", "went"), verb("comes", "came"));
+/// Describes a command as a clause, such as `ingester-4 is killed` or `ingester-4 was killed`. `store_label`
+/// is the display name of the rings' store. Returns `None` for commands that only have a journal description.
+pub(crate) fn command_clause(command: &Command, is_past: bool, store_label: &str) -> Option<String> {
+    let tense = |present: &'static str, past: &'static str| if is_past { past } else { present };
+    let (is, goes, comes) = (tense("is", "was"), tense("goes", "went"), tense("comes", "came"));
     Some(match command {
         Command::Kill { pod, dark: false } => format!("{} {is} killed", describe_target(pod)),
         Command::Kill { pod, dark: true } => format!("{} {goes} down with its node", describe_target(pod)),
         Command::Terminate { pod } => format!("{} {is} shut down", describe_target(pod)),
-        Command::Start { pod, .. } => format!("{} {} again", describe_target(pod), verb("starts", "started")),
+        Command::Start { pod, .. } => format!("{} {} again", describe_target(pod), tense("starts", "started")),
         Command::Pause { pod } => format!("{} {is} paused", describe_target(pod)),
-        Command::Resume { pod } => format!("{} {}", describe_target(pod), verb("resumes", "resumed")),
+        Command::Resume { pod } => format!("{} {}", describe_target(pod), tense("resumes", "resumed")),
         Command::Clock { pod, step_ms } => {
             let direction = if *step_ms < 0 { "back" } else { "ahead" };
             let step = Duration::from_millis(step_ms.unsigned_abs());
@@ -62,7 +62,7 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
             } else {
                 DurationStyle::Elapsed.format(step)
             };
-            format!("the clock of {pod} {} {direction} by {step}", verb("jumps", "jumped"))
+            format!("the clock of {pod} {} {direction} by {step}", tense("jumps", "jumped"))
         }
         Command::Partition { .. } => format!("the network {is} cut"),
         Command::Cut { from, to } => {
@@ -79,23 +79,23 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
             )
         }
         Command::Heal {} => format!("the network {is} healed"),
-        Command::Store { down: true } => format!("{store} {goes} down"),
-        Command::Store { down: false } => format!("{store} {comes} back"),
+        Command::Store { down: true } => format!("{store_label} {goes} down"),
+        Command::Store { down: false } => format!("{store_label} {comes} back"),
         Command::Dns { down: true } => format!("DNS {goes} down"),
         Command::Dns { down: false } => format!("DNS {comes} back"),
         Command::Bind { pod, .. } => {
             format!(
                 "{} {} another bind address for its next start",
                 describe_target(pod),
-                verb("gets", "got")
+                tense("gets", "got")
             )
         }
-        Command::Rollout { group } => format!("a rolling restart of {group} {}", verb("begins", "began")),
+        Command::Rollout { group } => format!("a rolling restart of {group} {}", tense("begins", "began")),
         Command::OperatorRollout { .. } => {
-            format!("a rolling restart, zone after zone, {}", verb("begins", "began"))
+            format!("a rolling restart, zone after zone, {}", tense("begins", "began"))
         }
         Command::Scale { group, count } => {
-            format!("{group} {is} scaled to {}", plain_plural(*count, "pod"))
+            format!("{group} {is} scaled to {}", plural_without_separators(*count, "pod"))
         }
         Command::Forget { id, .. } => format!("the entry of {id} {is} forgotten"),
         _ => return None,

@@ -26,7 +26,7 @@ fn at_second(second: u64) -> Instant {
 }
 
 /// Finishes pending work without a limit per frame.
-pub(crate) fn finish(simulator: &mut Simulator) {
+pub(crate) fn finish_pending_work(simulator: &mut Simulator) {
     while simulator.is_busy() {
         simulator.advance_frame(Duration::ZERO, || true);
     }
@@ -35,7 +35,7 @@ pub(crate) fn finish(simulator: &mut Simulator) {
 /// Seeks to an instant and runs frames until the seek is complete.
 pub(crate) fn go_to(simulator: &mut Simulator, to: Instant) {
     simulator.seek(to);
-    finish(simulator);
+    finish_pending_work(simulator);
 }
 
 /// Finishes pending work, one slice per frame.
@@ -118,10 +118,10 @@ fn a_search_that_finds_nothing_leaves_the_run_where_it_was() {
     let mut simulator = Simulator::new(Scenario::parse(json).unwrap()).unwrap();
     go_to_second(&mut simulator, 90);
     go_to_second(&mut simulator, 80);
-    let state = |simulator: &Simulator| {
+    let run_state = |simulator: &Simulator| {
         (simulator.now(), simulator.simulation().fingerprint(), simulator.current().record().history.explored)
     };
-    let before = state(&simulator);
+    let before = run_state(&simulator);
     simulator.run_until(StopCondition::NextMilestone);
     let mut search_result = None;
     while simulator.is_busy() {
@@ -129,7 +129,7 @@ fn a_search_that_finds_nothing_leaves_the_run_where_it_was() {
     }
     let message = search_result.unwrap().unwrap_err();
     assert!(message.starts_with("Nothing more will happen"), "{message}");
-    assert_eq!(state(&simulator), before);
+    assert_eq!(run_state(&simulator), before);
 
     go_to_second(&mut simulator, 90);
     simulator.run_until(StopCondition::FirstFailedPush);
@@ -166,7 +166,7 @@ fn branching_keeps_the_old_run_and_truncates_the_new_one() {
     finish_in_slices(&mut simulator);
     assert_eq!(simulator.simulation().fingerprint(), final_fingerprint);
     assert_eq!(simulator.compared_index(), Some(1), "the two change places");
-    simulator.discard(1);
+    simulator.delete_branch(1);
     assert_eq!((simulator.branches().len(), simulator.compared_index()), (1, None));
 }
 
@@ -191,23 +191,23 @@ fn editing_a_note_does_not_create_a_branch() {
 }
 
 #[test]
-fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_explored_time() {
+fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_visited_time() {
     let mut simulator = healthy_simulator();
     let end = simulator.current().duration().0.as_secs();
-    let to_end = |simulator: &mut Simulator| {
+    let seek_to_end = |simulator: &mut Simulator| {
         simulator.seek_end();
         finish_in_slices(simulator);
         simulator.now()
     };
     go_to_second(&mut simulator, 50);
-    assert_eq!(to_end(&mut simulator), at_second(end));
-    assert_eq!(to_end(&mut simulator), at_second(end), "there is nothing further");
+    assert_eq!(seek_to_end(&mut simulator), at_second(end));
+    assert_eq!(seek_to_end(&mut simulator), at_second(end), "there is nothing further");
     go_to_second(&mut simulator, end + 20);
     go_to_second(&mut simulator, 50);
     // This also holds for a run that undo has restored.
     simulator.open(catalog::find("six-ingesters").unwrap()).unwrap();
     simulator.undo();
-    assert_eq!([to_end(&mut simulator), to_end(&mut simulator)], [at_second(end), at_second(end + 20)]);
+    assert_eq!([seek_to_end(&mut simulator), seek_to_end(&mut simulator)], [at_second(end), at_second(end + 20)]);
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn undo_restores_a_deleted_branch_and_then_reverts_each_fork() {
     simulator.fork();
     simulator.fork();
     assert_eq!(simulator.current_index(), 2);
-    simulator.discard(0);
+    simulator.delete_branch(0);
     for (name, run_count) in [("run 3", 3), ("run 2", 2), ("run 1", 1)] {
         simulator.undo();
         finish_in_slices(&mut simulator);
@@ -306,13 +306,13 @@ fn next_milestone_always_stops_at_a_recorded_milestone() {
             while simulator.is_busy() {
                 search_result = simulator.advance_frame(Duration::from_millis(16), || false).found;
             }
-            let Some(Ok(found)) = search_result else { break };
-            assert_eq!(found.at, simulator.now());
+            let Some(Ok(hit)) = search_result else { break };
+            assert_eq!(hit.at, simulator.now());
             let milestones = &simulator.current().record().history.milestones;
             let is_milestone =
-                milestones.iter().any(|milestone| milestone.at == found.at && *milestone.text == *found.why);
-            assert!(is_milestone, "{found:?}");
-            stops.push(found.at);
+                milestones.iter().any(|milestone| milestone.at == hit.at && *milestone.text == *hit.why);
+            assert!(is_milestone, "{hit:?}");
+            stops.push(hit.at);
         }
         stops.dedup();
     }
@@ -377,10 +377,10 @@ fn the_run_does_not_depend_on_frame_boundaries() {
     let mut frame_count = 0;
     while simulator.is_busy() {
         frame_count += 1;
-        let mut slices = frame_count % 4;
+        let mut remaining_slices = frame_count % 4;
         simulator.advance_frame(Duration::from_millis(16), || {
-            slices -= 1;
-            slices > 0
+            remaining_slices -= 1;
+            remaining_slices > 0
         });
     }
     let mut uninterrupted = Simulator::new(scenario).unwrap();
@@ -389,7 +389,7 @@ fn the_run_does_not_depend_on_frame_boundaries() {
     assert_eq!(simulator.simulation().fingerprint(), uninterrupted.simulation().fingerprint());
 }
 
-/// A run in which every push is as much work as thousands of packets.
+/// A simulator with a heavy workload, in which every push costs as much work as thousands of packets.
 fn heavy_simulator() -> Simulator {
     let json = r#"{"name": "heavy", "until": "5m", "options": {"workload": {"pushes_per_second": 10,
         "streams_per_push": 600, "lines_per_stream": 3, "shards": 3}}}"#;
@@ -403,12 +403,12 @@ fn a_long_seek_does_bounded_work_per_frame_and_can_be_cancelled() {
     let mut simulator = heavy_simulator();
     simulator.seek(at_second(3_600));
     for _ in 0..100 {
-        let before = simulator.simulation().work();
+        let before = simulator.simulation().total_work();
         assert!(simulator.advance_frame(Duration::ZERO, || false).changed);
         assert!(
-            simulator.simulation().work() - before < MAX_WORK_PER_FRAME,
+            simulator.simulation().total_work() - before < MAX_WORK_PER_FRAME,
             "{} at {:?}",
-            simulator.simulation().work() - before,
+            simulator.simulation().total_work() - before,
             simulator.now()
         );
     }
@@ -423,22 +423,22 @@ fn a_long_seek_does_bounded_work_per_frame_and_can_be_cancelled() {
 fn a_slow_step_back_is_spread_over_frames() {
     let mut simulator = heavy_simulator();
     go_to_second(&mut simulator, 29);
-    let steps = simulator.simulation().event_count();
+    let events_before = simulator.simulation().event_count();
     simulator.step_back();
     assert!(simulator.is_busy(), "from the beginning it is a long way");
     simulator.step_back();
     finish_in_slices(&mut simulator);
-    assert_eq!(simulator.simulation().event_count(), steps - 2);
+    assert_eq!(simulator.simulation().event_count(), events_before - 2);
 }
 
 /// Checks that undo reverts `action`, both at the end of a run and in a run that was rewound.
 #[track_caller]
 fn assert_undoable(label: &str, action: impl Fn(&mut Simulator)) {
-    for explored_secs in [40, 45] {
+    for visited_secs in [40, 45] {
         let mut simulator = healthy_simulator();
-        go_to_second(&mut simulator, explored_secs);
+        go_to_second(&mut simulator, visited_secs);
         go_to_second(&mut simulator, 40);
-        let state = |simulator: &Simulator| {
+        let run_state = |simulator: &Simulator| {
             let steps = simulator.current().steps().to_vec();
             (
                 simulator.now(),
@@ -448,13 +448,13 @@ fn assert_undoable(label: &str, action: impl Fn(&mut Simulator)) {
                 simulator.branches().len(),
             )
         };
-        let before = state(&simulator);
+        let before = run_state(&simulator);
         action(&mut simulator);
         finish_in_slices(&mut simulator);
         assert!(simulator.can_undo(), "{label}");
         simulator.undo();
         finish_in_slices(&mut simulator);
-        assert!(state(&simulator) == before, "{label} is still there after {explored_secs} s");
+        assert!(run_state(&simulator) == before, "{label} is still there after {visited_secs} s");
     }
 }
 
@@ -482,7 +482,7 @@ fn undo_restores_a_deleted_branch() {
     kill(&mut simulator, "loki-1");
     simulator.fork();
     let deleted_scenario = simulator.branches()[0].scenario();
-    simulator.discard(0);
+    simulator.delete_branch(0);
     simulator.undo();
     assert!(
         simulator

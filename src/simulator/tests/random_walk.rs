@@ -37,11 +37,11 @@ const SIZE: Size = Size { width: 720.0, height: 480.0 };
 /// The latest time that a walk seeks to.
 const MAX_SEEK_SECS: usize = 130;
 
-/// Runs one walk from the start of every scenario, or `RINGSIDE_WALKS` of them. A failure lists the actions
-/// taken.
+/// Runs one random walk from the start of every scenario, or as many as the `RINGSIDE_WALKS` environment
+/// variable says. A failure lists the actions taken.
 fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
     let walk_count = std::env::var("RINGSIDE_WALKS").map_or(1, |walk_count| walk_count.parse().unwrap());
-    // A walk through a thousand ingesters would take longer than all the others together.
+    // Skip large clusters: a walk with a thousand ingesters would take longer than all the others together.
     let is_small = |scenario: &Scenario| scenario.options.groups.iter().all(|group| group.count <= 100);
     for scenario in catalog::all().filter(is_small).chain(dead_ring_scenarios()) {
         for seed in 0..walk_count {
@@ -57,13 +57,13 @@ fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
 /// Scenarios like those that the web UI builds from a real ring whose ingesters are all dead.
 fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
     [("ingester", 3), ("write", 4), ("loki", 3), ("ingester", 12)].into_iter().map(|(name, count)| {
-        let shard = |index: u32| {
+        let shard_json = |index: u32| {
             let tokens: Vec<_> = (0..8).map(|token| token * 500_000_000 + index * 7_000_001).collect();
             format!(r#"{{"id":"{name}-{index}","state":"ACTIVE","timestamp":10,"tokens":{tokens:?}}}"#)
         };
-        let shards = (0..count).map(shard).collect::<Vec<_>>().join(",");
-        let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
-        let ring = Ring::new(&page.desc, RingConfig::default());
+        let shards = (0..count).map(shard_json).collect::<Vec<_>>().join(",");
+        let ring_response = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
+        let ring = Ring::new(&ring_response.desc, RingConfig::default());
         scenario_from_ring(&ring, WallTime::from_unix_secs(1000)).unwrap().scenario
     })
 }
@@ -71,18 +71,18 @@ fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {
     simulator: Simulator,
-    snapshot_observer: SnapshotBuilder,
+    snapshot_builder: SnapshotBuilder,
     snapshot: Snapshot,
     cluster_diagram: ClusterDiagram,
     /// The diagram of the run that the current one is compared with.
     compared_diagram: ClusterDiagram,
-    beliefs: BeliefMatrix,
-    timeline: TimelineDiagram,
+    belief_matrix: BeliefMatrix,
+    timeline_diagram: TimelineDiagram,
     ring: Option<Ring>,
     /// The ring and the cached push outcomes of each partition.
     partition_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
     observer: Option<u32>,
-    selected: Option<u32>,
+    selected_pod: Option<u32>,
     scene: Scene,
 }
 
@@ -94,16 +94,16 @@ impl HeadlessUi {
     fn open(scenario: Scenario) -> Self {
         Self {
             simulator: Simulator::new(scenario).unwrap(),
-            snapshot_observer: SnapshotBuilder::default(),
+            snapshot_builder: SnapshotBuilder::default(),
             snapshot: Snapshot::default(),
             cluster_diagram: ClusterDiagram::new(traced_stream()),
             compared_diagram: ClusterDiagram::new(traced_stream()),
-            beliefs: BeliefMatrix::new(),
-            timeline: TimelineDiagram::new(),
+            belief_matrix: BeliefMatrix::new(),
+            timeline_diagram: TimelineDiagram::new(),
             ring: None,
             partition_rings: Vec::new(),
             observer: None,
-            selected: None,
+            selected_pod: None,
             scene: Scene::default(),
         }
     }
@@ -144,13 +144,13 @@ impl HeadlessUi {
             }
             5..=14 => (self.navigate(choice, prng), Ok(())),
             15 => {
-                let factor = ["1", "3", "5"][prng.index(3)];
+                let replication_factor = ["1", "3", "5"][prng.index(3)];
                 let scenario =
-                    settings::set(&self.simulator.current().scenario(), "replication_factor", factor);
+                    settings::set(&self.simulator.current().scenario(), "replication_factor", replication_factor);
                 let restart_result = scenario
                     .map_err(SimulatorError::from)
                     .and_then(|scenario| self.simulator.restart(scenario));
-                (format!("replication factor {factor}"), restart_result)
+                (format!("replication factor {replication_factor}"), restart_result)
             }
             16 => {
                 let name = catalog::names().collect::<Vec<_>>()[prng.index(catalog::names().count())];
@@ -178,7 +178,7 @@ impl HeadlessUi {
             self.observer = Some(prng.index(all_pods.len()) as u32).filter(|_| prng.index(3) > 0);
         }
         if prng.index(2) == 0 {
-            self.selected = Some(prng.index(all_pods.len()) as u32);
+            self.selected_pod = Some(prng.index(all_pods.len()) as u32);
         }
         description + &rejection_note
     }
@@ -200,14 +200,14 @@ impl HeadlessUi {
                 "branch".to_owned()
             }
             11 => {
-                let run = prng.index(self.simulator.branches().len());
-                self.simulator.select(run);
-                format!("choose run {run}")
+                let branch_index = prng.index(self.simulator.branches().len());
+                self.simulator.select(branch_index);
+                format!("choose run {branch_index}")
             }
             12 => {
-                let run = prng.index(self.simulator.branches().len());
-                self.simulator.compare(Some(run));
-                format!("compare with run {run}")
+                let branch_index = prng.index(self.simulator.branches().len());
+                self.simulator.compare(Some(branch_index));
+                format!("compare with run {branch_index}")
             }
             _ => {
                 self.simulator.undo();
@@ -224,13 +224,13 @@ impl HeadlessUi {
         let (simulation, record) = (simulator.simulation(), simulator.current().record());
         let flight_time = min_flight_time(Speed::REAL_TIME);
         let request = SnapshotRequest { observer, messages: flight_time, beliefs: true };
-        self.snapshot_observer.update(simulation, request, &mut self.snapshot);
+        self.snapshot_builder.update(simulation, request, &mut self.snapshot);
         let wall_time = observe_ring(simulation, observer, &mut self.ring);
 
         let interaction = Interaction {
-            node: self.selected,
-            hover: self.selected.map(Hover::Node),
-            drag: self.selected.map(|node| (node, SIZE.center())),
+            node: self.selected_pod,
+            hover: self.selected_pod.map(Hover::Node),
+            drag: self.selected_pod.map(|node| (node, SIZE.center())),
             cut: Some((Point::new(10.0, 200.0), Point::new(700.0, 220.0))),
             ..Interaction::default()
         };
@@ -250,9 +250,9 @@ impl HeadlessUi {
                 diagram.request_statuses().count(),
             );
         }
-        self.beliefs.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
+        self.belief_matrix.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
         let window = TimeWindow { from: Instant::START, to: record.history.explored };
-        self.timeline.paint(&record.history, &self.snapshot, window, &interaction, SIZE, &mut self.scene);
+        self.timeline_diagram.paint(&record.history, &self.snapshot, window, &interaction, SIZE, &mut self.scene);
 
         let partition_observers = match observer {
             Some(_) => vec![observer],
@@ -278,11 +278,11 @@ impl HeadlessUi {
             );
         }
 
-        let node = self.selected.unwrap_or_default();
+        let node = self.selected_pod.unwrap_or_default();
         let sections = [
             inspect::inspect_node(simulation, node, self.ring.as_ref()),
             inspect::inspect_link(simulation, node, 0),
-            inspect::zone(simulation, node as u16),
+            inspect::inspect_zone(simulation, node as u16),
             inspect::inspect_cluster(simulation, record.series.samples()),
             vec![inspect::summary_section(
                 simulation,
@@ -304,8 +304,8 @@ impl HeadlessUi {
         }
         let summaries = [
             summarize_nodes(&self.snapshot),
-            beliefs::summary(&self.snapshot),
-            timeline::summary(&record.history, &self.snapshot),
+            beliefs::describe_matrix(&self.snapshot),
+            timeline::describe_timeline(&record.history, &self.snapshot),
         ];
         assert!(summaries.iter().all(|summary| !summary.is_empty()));
         let _ = (beliefs::describe_wrong_beliefs(&self.snapshot, 8), for_finished_run(simulator.current()));
@@ -333,7 +333,7 @@ fn a_figure_always_renders_and_has_a_caption() {
         let mut scene = Scene::default();
         for _ in 0..12 {
             let names: Vec<_> =
-                figure.view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
+                figure.ring_view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
             let target = names.get(prng.index(names.len().max(1))).cloned().unwrap_or_default();
             let choice = prng.index(10);
             actions.push(format!("{choice} with {target}"));
@@ -342,14 +342,14 @@ fn a_figure_always_renders_and_has_a_caption() {
                 3 => figure.seek(Instant::START),
                 4 | 5 => figure.seek(super::at_second(prng.index(MAX_SEEK_SECS) as u64)),
                 6 => figure.toggle_partition().unwrap_or_default(),
-                7 => figure.follow(&target),
+                7 => figure.follow_heartbeat(&target),
                 8 => figure.toggle_freeze(&target).unwrap_or_default(),
                 _ => figure.restart().unwrap(),
             }
             figure.look.node = Some(prng.index(9) as u32);
             figure.finish_pending_work();
             figure.set_playing(true);
-            figure.frame(Duration::from_millis(100), || true);
+            figure.advance_frame(Duration::from_millis(100), || true);
             let _ = figure.hit_test(SIZE.center(), 300.0);
             figure.paint(SIZE, &mut scene);
             assert!(!figure.narration().is_empty());
@@ -361,7 +361,7 @@ fn a_figure_always_renders_and_has_a_caption() {
                 figure.text_alternative(),
                 figure.badges(),
                 figure.pod_to_kill(),
-                figure.selected().cloned(),
+                figure.selected_pod_name().cloned(),
             );
         }
     });

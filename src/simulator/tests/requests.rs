@@ -10,14 +10,14 @@ use crate::loki::service::{self, Availability};
 use crate::loki::{Labels, with_service_name};
 use crate::sim::{Command, Process, Scenario, Simulation};
 use crate::simulator::view::ring_view::responding_instances;
-use crate::simulator::view::snapshot::all_agree;
+use crate::simulator::view::snapshot::all_rings_correct;
 use crate::simulator::{PushOutcomeCache, compute_verdicts, observe_ring};
 
 const SEED_COUNT: u64 = 20;
 const COMMAND_INTERVAL_SECS: u64 = 20;
 const COMMAND_COUNT: u64 = 12;
-/// The time of the last probe after a command. A request to a paused process times out after 5 seconds, which
-/// has to happen before the next command.
+/// The time of the last probe, in seconds after a command. A request to a paused process times out after 5
+/// seconds, and that timeout has to expire before the next command.
 const LAST_PROBE_SECS: u64 = 14;
 
 /// A cluster whose pods are killed, stopped, paused and started at random.
@@ -81,8 +81,9 @@ fn verdicts_predict_the_outcome_of_requests() {
                 .pods
                 .iter()
                 .find(|pod| !pod.paused && pod.process.as_deref().is_some_and(handles_requests));
-            // While a shutdown is still being gossiped, requests go to the process that is stopping.
-            let Some(via) = via.filter(|_| all_agree(&simulation)) else { continue };
+            // Skip the probe unless all copies of the ring agree: while a shutdown is still being gossiped,
+            // requests go to the process that is stopping.
+            let Some(via) = via.filter(|_| all_rings_correct(&simulation)) else { continue };
             let mut ring = None;
             let now = observe_ring(&simulation, Some(via.index), &mut ring);
             let ring = ring.unwrap();
@@ -90,7 +91,7 @@ fn verdicts_predict_the_outcome_of_requests() {
             let responds = |instance: u32| responding[instance as usize];
             for labels in LABELS {
                 let stream = with_service_name(&Labels::parse(labels).unwrap());
-                let verdict = compute_verdicts(
+                let verdicts = compute_verdicts(
                     Some(&ring),
                     now,
                     "fake",
@@ -98,8 +99,8 @@ fn verdicts_predict_the_outcome_of_requests() {
                     responds,
                     &mut PushOutcomeCache::default(),
                 );
-                let push = service::predict_push(&ring, verdict.trace.unwrap().key, now, responds).service;
-                let predicted = [push == Availability::Fails, verdict.read.service == Availability::Fails];
+                let push = service::predict_push(&ring, verdicts.trace.unwrap().key, now, responds).service;
+                let predicted = [push == Availability::Fails, verdicts.read.service == Availability::Fails];
                 let failed = probe_failures(&simulation, &via.name, labels);
                 assert_eq!(
                     predicted, failed,

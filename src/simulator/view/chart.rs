@@ -1,5 +1,5 @@
-//! Charts of a run, as plain numbers with scales. They cover the whole cluster, which no single node's
-//! `/metrics` can do.
+//! The data behind the charts of a run: points and axis ticks, without any drawing. The charts cover the
+//! whole cluster, which no single node's `/metrics` can do.
 
 use std::time::Duration;
 
@@ -30,6 +30,7 @@ pub enum ChartSubject {
 /// The name and style of a line. A line is identified by its marker as well as its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LineStyle {
+    /// The line's colour, as a role in the theme.
     pub name: &'static str,
     pub role: Role,
     /// The shape of the markers drawn on the line.
@@ -61,7 +62,6 @@ pub struct TimeChart {
     pub lines: Vec<ChartLine>,
 }
 
-/// A line of a chart.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ChartLine {
     /// The line's name and style.
@@ -72,6 +72,7 @@ pub struct ChartLine {
     pub points: Vec<(f64, f64)>,
 }
 
+/// The shortest time range that a chart shows.
 const MIN_WINDOW: Duration = Duration::from_secs(30);
 /// Memberlist's traffic is averaged over this period.
 const TRAFFIC_AVERAGE_WINDOW: Duration = Duration::from_secs(10);
@@ -114,7 +115,7 @@ impl ChartSubject {
     }
 
     /// An identifier for file names and HTML elements.
-    pub const fn key(self) -> &'static str {
+    pub const fn id(self) -> &'static str {
         match self {
             Self::Agreement => "agreement",
             Self::Messages => "messages",
@@ -146,20 +147,20 @@ impl ChartSubject {
         }
     }
 
-    /// The value of a line at a sample. Rates are per second since the previous sample; memberlist's traffic comes in
-    /// bursts and is averaged over a longer time.
-    fn value(self, series: &Series, index: usize, line_index: usize) -> f64 {
+    /// The value of one line at one sample. Rates are per second since the previous sample, except that
+    /// memberlist's traffic comes in bursts and is averaged over `TRAFFIC_AVERAGE_WINDOW`.
+    fn line_value(self, series: &Series, sample_index: usize, line_index: usize) -> f64 {
         let samples = series.samples();
-        let Some(sample) = samples.get(index) else { return 0.0 };
+        let Some(sample) = samples.get(sample_index) else { return 0.0 };
         let is_averaged = matches!(self, Self::Messages | Self::Bytes);
         let rate = |count: &dyn Fn(&Sample) -> u64| {
-            let since = sample.at_nanos.saturating_sub(if is_averaged {
+            let window_start_nanos = sample.at_nanos.saturating_sub(if is_averaged {
                 TRAFFIC_AVERAGE_WINDOW.as_nanos() as u64
             } else {
                 0
             });
-            let window_start_index = samples[..index].partition_point(|sample| sample.at_nanos < since);
-            let baseline = samples.get(window_start_index.min(index.saturating_sub(1))).unwrap_or(sample);
+            let window_start_index = samples[..sample_index].partition_point(|sample| sample.at_nanos < window_start_nanos);
+            let baseline = samples.get(window_start_index.min(sample_index.saturating_sub(1))).unwrap_or(sample);
             let seconds = sample.at_nanos.saturating_sub(baseline.at_nanos) as f64 / 1e9;
             count(sample).saturating_sub(count(baseline)) as f64 / seconds.max(1e-9)
         };
@@ -183,7 +184,7 @@ impl ChartSubject {
         let index = next_index.checked_sub(1)?;
         let end = series.samples().last()?.at_nanos.saturating_add(series.interval().as_nanos() as u64);
         (at.nanos() <= end)
-            .then(|| (0..self.line_styles().len()).map(|line| self.value(series, index, line)).collect())
+            .then(|| (0..self.line_styles().len()).map(|line_index| self.line_value(series, index, line_index)).collect())
     }
 
     /// Formats a value with its unit.
@@ -217,21 +218,21 @@ impl TimeChart {
         columns: usize,
     ) -> Self {
         let styles = subject.line_styles();
-        let window = Self::window(until);
+        let window = Self::window_until(until);
         let mut lines = Vec::new();
-        for (series, is_other) in [(Some(main), false), (compared, true)] {
+        for (series, is_compared) in [(Some(main), false), (compared, true)] {
             let Some(series) = series else { continue };
             let rows: Vec<_> = (0..series.samples().len())
                 .map(|index| {
                     let at = series.samples()[index].at_nanos as f64 / 1e9;
-                    (at, (0..styles.len()).map(|line| subject.value(series, index, line)).collect::<Vec<_>>())
+                    (at, (0..styles.len()).map(|line_index| subject.line_value(series, index, line_index)).collect::<Vec<_>>())
                 })
                 .collect();
-            let visible = downsample(&rows, columns);
-            lines.extend(styles.iter().enumerate().map(|(line, &style)| ChartLine {
+            let visible_indices = downsample(&rows, columns);
+            lines.extend(styles.iter().enumerate().map(|(line_index, &style)| ChartLine {
                 trace: style,
-                is_other,
-                points: visible.iter().map(|&index| (rows[index].0, rows[index].1[line])).collect(),
+                is_other: is_compared,
+                points: visible_indices.iter().map(|&index| (rows[index].0, rows[index].1[line_index])).collect(),
             }));
         }
         let highest =
@@ -245,11 +246,11 @@ impl TimeChart {
     }
 
     /// The time range to show for a run that has been simulated up to `until`.
-    pub fn window(until: Instant) -> TimeWindow {
+    pub fn window_until(until: Instant) -> TimeWindow {
         TimeWindow::new(Instant::START, until.since(Instant::START).max(MIN_WINDOW))
     }
 
-    /// The highest value that is shown.
+    /// The value at the top of the value axis.
     pub fn axis_max(&self) -> f64 {
         self.scale.last().copied().unwrap_or(1.0)
     }
@@ -310,16 +311,16 @@ fn downsample(rows: &[(f64, Vec<f64>)], columns: usize) -> Vec<usize> {
     for (chunk, chunk_start) in
         rows.chunks(rows.len().div_ceil(columns)).zip((0..).step_by(rows.len().div_ceil(columns)))
     {
-        let first_new = indices.len();
-        for line in 0..chunk[0].1.len() {
+        let chunk_first_index = indices.len();
+        for line_index in 0..chunk[0].1.len() {
             let by_value = |a: &(usize, &(f64, Vec<f64>)), b: &(usize, &(f64, Vec<f64>))| {
-                a.1.1[line].total_cmp(&b.1.1[line])
+                a.1.1[line_index].total_cmp(&b.1.1[line_index])
             };
             let numbered = || chunk.iter().enumerate();
             indices.extend(numbered().min_by(by_value).map(|(index, _)| chunk_start + index));
             indices.extend(numbered().max_by(by_value).map(|(index, _)| chunk_start + index));
         }
-        indices[first_new..].sort_unstable();
+        indices[chunk_first_index..].sort_unstable();
     }
     indices.push(rows.len() - 1);
     indices.dedup();
@@ -330,14 +331,14 @@ fn downsample(rows: &[(f64, Vec<f64>)], columns: usize) -> Vec<usize> {
 fn value_ticks(highest: f64, integers_only: bool) -> Vec<f64> {
     let min_step = (highest / TARGET_TICK_COUNT).max(if integers_only { 0.3 } else { 0.05 });
     let fits = |step: f64| step >= min_step && (!integers_only || step.fract() == 0.0);
-    let step = round_number(if integers_only { 1.0 } else { 0.1 }, [1.0, 2.0, 2.5, 5.0], fits);
+    let step = smallest_round_number(if integers_only { 1.0 } else { 0.1 }, [1.0, 2.0, 2.5, 5.0], fits);
     let tick_count = (highest / step).ceil().max(1.0) as u32;
     (0..=tick_count).map(|tick| f64::from(tick) * step).collect()
 }
 
 /// The smallest round number that satisfies `fits`. A round number is one of `mantissas` times a power of
 /// ten, starting at `decade`.
-pub(crate) fn round_number(mut decade: f64, mantissas: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
+pub(crate) fn smallest_round_number(mut decade: f64, mantissas: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
     loop {
         if let Some(round) = mantissas.iter().map(|mantissa| mantissa * decade).find(|round| fits(*round)) {
             return round;
@@ -431,8 +432,8 @@ mod tests {
     fn lines_of_the_compared_run_come_last_and_share_the_scale() {
         let (main, compared) = (sample_series(30, 9), sample_series(90, 40));
         let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&compared), at_secs(90), 500);
-        let kinds: Vec<_> = chart.lines.iter().map(|line| (line.trace.name, line.is_other)).collect();
-        assert_eq!(kinds, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
+        let line_labels: Vec<_> = chart.lines.iter().map(|line| (line.trace.name, line.is_other)).collect();
+        assert_eq!(line_labels, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
         assert_eq!((chart.lines[1].points.len(), chart.lines[3].points.len()), (31, 91));
         assert_eq!(chart.window.to, at_secs(90));
     }

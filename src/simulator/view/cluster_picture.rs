@@ -11,7 +11,7 @@ use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring::{
-    self, Area, ButtonPlacer, FlightTiming, RingCut, RingInteraction, RingLayout, RingTarget, RingView,
+    self, Rect, ButtonPlacer, FlightTiming, RingCut, RingInteraction, RingLayout, RingTarget, RingView,
 };
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
@@ -38,12 +38,13 @@ const MAX_PARTITIONS: usize = 6;
 /// The ring as one observer sees it.
 #[derive(Debug, Default)]
 struct PartitionView {
-    observer: RingViewBuilder,
+    view_builder: RingViewBuilder,
     view: Arc<RingView>,
     status: Option<RequestStatus>,
     messages: Vec<Message>,
     /// The caption that names the pods whose view this is. Only shown if there are several partitions.
     caption: String,
+    /// `None` until the partition has been painted.
     painted: Option<PaintedRing>,
 }
 
@@ -51,7 +52,7 @@ struct PartitionView {
 /// sees.
 #[derive(Debug)]
 struct PaintedRing {
-    bounds: Area,
+    bounds: Rect,
     layout: RingLayout,
     view: Arc<RingView>,
 }
@@ -84,15 +85,15 @@ impl ClusterDiagram {
         }
     }
 
-    /// Updates the diagram with the cluster as `observer` sees it, or with its true state. Messages are shown
-    /// in flight for at least `flight_time`; see `min_flight_time`.
+    /// Updates the diagram with the cluster as the pod `observer` sees it, or with the true state if
+    /// `observer` is `None`. Messages are shown in flight for at least `flight_time`; see `min_flight_time`.
     pub fn update(&mut self, simulation: &Simulation, observer: Option<u32>, flight_time: Duration) {
         self.update_partitions(simulation, None, observer, flight_time);
     }
 
     /// Like `update`, for callers that have already merged the newest ring entries of all processes into
     /// `merged_ring`.
-    pub fn update_from(
+    pub fn update_from_merged_ring(
         &mut self,
         merged_ring: &Desc,
         simulation: &Simulation,
@@ -139,9 +140,9 @@ impl ClusterDiagram {
             let mut view = RingView::default();
             partition.status = match merged_ring {
                 Some(merged_ring) => {
-                    partition.observer.update_from(merged_ring, simulation, observer, &self.traced, &mut view)
+                    partition.view_builder.update_from_merged_ring(merged_ring, simulation, observer, &self.traced, &mut view)
                 }
-                None => partition.observer.update(simulation, observer, &self.traced, &mut view),
+                None => partition.view_builder.update(simulation, observer, &self.traced, &mut view),
             };
             if is_partitioned {
                 mark_dead_pods(simulation, observer, &mut view);
@@ -161,7 +162,7 @@ impl ClusterDiagram {
         }
     }
 
-    /// The diagram's content as a list of sentences.
+    /// A text alternative for the diagram, as a list of sentences.
     pub fn descriptions(&self) -> Vec<String> {
         self.partitions.iter().flat_map(|partition| partition.view.descriptions()).collect()
     }
@@ -224,8 +225,8 @@ impl ClusterDiagram {
             pods,
             words: format!(
                 "separate {} from {}",
-                list_short_names(&beyond, view),
-                list_short_names(&near, view)
+                format_short_names(&beyond, view),
+                format_short_names(&near, view)
             ),
         })
     }
@@ -251,19 +252,19 @@ impl ClusterDiagram {
         const CAPTION_HEIGHT: f64 = 30.0;
 
         scene.clear();
-        let count = self.partitions.len();
+        let partition_count = self.partitions.len();
         // With reduced motion, messages don't fly and nothing pulses.
-        let min_flight = if interaction.reduced_motion { Duration::ZERO } else { self.flight_timing.least };
-        let flight_timing = FlightTiming { least: min_flight, ..self.flight_timing };
-        let (columns, rows) = grid_dimensions(count, size);
+        let flight_time = if interaction.reduced_motion { Duration::ZERO } else { self.flight_timing.least };
+        let flight_timing = FlightTiming { least: flight_time, ..self.flight_timing };
+        let (columns, rows) = grid_dimensions(partition_count, size);
         let (width, height) = (size.width / columns as f64, size.height / rows as f64);
         for (index, partition) in self.partitions.iter_mut().enumerate() {
             // Centre the rings of the last row.
-            let rings_in_row = columns.min(count - index / columns * columns);
+            let rings_in_row = columns.min(partition_count - index / columns * columns);
             let x = (index % columns) as f64 + (columns - rings_in_row) as f64 / 2.0;
             let y = (index / columns) as f64;
-            let caption_height = if count > 1 { CAPTION_HEIGHT } else { 0.0 };
-            let bounds = Area::new(Point::new(x * width, y * height), width, height - caption_height);
+            let caption_height = if partition_count > 1 { CAPTION_HEIGHT } else { 0.0 };
+            let bounds = Rect::new(Point::new(x * width, y * height), width, height - caption_height);
             let ingester_index = |pod: u32| partition.view.ingester_index(pod);
             let hovered = match interaction.hover {
                 Some(Hover::Message(id)) => Some(RingTarget::Message(id)),
@@ -285,38 +286,38 @@ impl ClusterDiagram {
                 None,
                 scene,
             );
-            if count > 1 {
+            if partition_count > 1 {
                 let position = Point::new(bounds.center().x, bounds.to.y + CAPTION_HEIGHT / 2.0);
                 let hidden_note = match self.hidden_count {
-                    hidden if hidden > 0 && index + 1 == count => format!(", and {hidden} more like it"),
+                    hidden if hidden > 0 && index + 1 == partition_count => format!(", and {hidden} more like it"),
                     _ => String::new(),
                 };
                 let caption = format_args!("{}{hidden_note}", partition.caption);
-                scene.label(position, Role::InkSoft, Anchor::Middle, caption).size = 14.0;
+                scene.add_label(position, Role::InkSoft, Anchor::Middle, caption).size = 14.0;
             }
             if let Some((from, to)) = interaction.cut.filter(|(from, _)| bounds.distance(*from) <= 0.0) {
                 if let Some(RingCut { ends: (start, end), .. }) = layout.cut(from, to) {
-                    scene.layer(Role::Bad, Style::Dashed(1.6)).line(start, end);
+                    scene.add_layer(Role::Bad, Style::Dashed(1.6)).line(start, end);
                 }
-                scene.layer(Role::Bad, Style::Stroke(3.0)).line(from, to);
+                scene.add_layer(Role::Bad, Style::Stroke(3.0)).line(from, to);
             }
             partition.painted = Some(PaintedRing { bounds, layout, view: Arc::clone(&partition.view) });
         }
     }
 }
 
-/// The number of columns and rows that makes each ring as large as possible.
-fn grid_dimensions(count: usize, size: Size) -> (usize, usize) {
+/// The number of columns and rows that makes each of `ring_count` rings as large as possible.
+fn grid_dimensions(ring_count: usize, size: Size) -> (usize, usize) {
     let cell_size = |columns: &usize| {
-        let rows = count.div_ceil(*columns);
+        let rows = ring_count.div_ceil(*columns);
         (size.width / *columns as f64).min(size.height / rows as f64)
     };
-    let columns = (1..=count).max_by(|a, b| cell_size(a).total_cmp(&cell_size(b))).unwrap_or(1);
-    (columns, count.div_ceil(columns))
+    let columns = (1..=ring_count).max_by(|a, b| cell_size(a).total_cmp(&cell_size(b))).unwrap_or(1);
+    (columns, ring_count.div_ceil(columns))
 }
 
-/// Shows dead pods in the observer's own partition as down right away. For pods in other partitions, the
-/// observer can't tell why they don't respond.
+/// Marks the dead pods in the observer's own partition as down, without waiting for the ring to show it. Pods
+/// in other partitions are left alone, because the observer can't tell why they don't respond.
 fn mark_dead_pods(simulation: &Simulation, observer: Option<u32>, view: &mut RingView) {
     let network = &simulation.world.network;
     let is_in_same_partition =
@@ -328,14 +329,14 @@ fn mark_dead_pods(simulation: &Simulation, observer: Option<u32>, view: &mut Rin
     }
 }
 
-/// For example, `as 0, 1 and 2 see it`.
+/// A caption that names the ingesters whose view a ring shows, such as `as 0, 1 and 2 see it`.
 fn partition_caption(pods: &[u32], view: &RingView) -> String {
     let mut indices: Vec<_> = pods.iter().filter_map(|pod| view.ingester_index(*pod)).collect();
     indices.sort_unstable();
     match indices.len() {
         0 => "as the others see it".into(),
-        1 => format!("as {} sees it", list_short_names(&indices, view)),
-        2..=MAX_NAMES => format!("as {} see it", list_short_names(&indices, view)),
+        1 => format!("as {} sees it", format_short_names(&indices, view)),
+        2..=MAX_NAMES => format!("as {} see it", format_short_names(&indices, view)),
         count => format!("as these {count} see it"),
     }
 }
@@ -344,7 +345,7 @@ fn partition_caption(pods: &[u32], view: &RingView) -> String {
 const MAX_NAMES: usize = 5;
 
 /// Lists ingesters without the common prefix of their names: `0, 1 and 2`.
-fn list_short_names(indices: &[u32], view: &RingView) -> String {
+fn format_short_names(indices: &[u32], view: &RingView) -> String {
     let prefix_len = view.common_name_prefix().len();
     let names = indices.iter().map(|index| &view.ingesters[*index as usize].name[prefix_len..]);
     match indices.len() {

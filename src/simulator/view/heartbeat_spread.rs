@@ -1,8 +1,9 @@
 //! Animates how a followed heartbeat spreads through the cluster.
 //!
 //! A real message takes about a millisecond. The diagram shows it for longer, and marks the receiver only
-//! when the animated message arrives. The diagram therefore lags by a constant time: when it shows 40
-//! ingesters that have the heartbeat, those are the first 40.
+//! when the animated message arrives. The diagram therefore lags behind the simulation by a constant time,
+//! but preserves the order: when it shows 40 ingesters with the heartbeat, they are the first 40 that
+//! received it.
 
 use std::time::Duration;
 
@@ -27,15 +28,15 @@ pub(crate) struct AnimatedDelivery {
 
 /// All deliveries so far, in order of arrival. Each is animated for `flight_time`, or for less if its sender
 /// had only just received the heartbeat.
-pub(crate) fn deliveries(simulation: &Simulation, flight_time: Duration) -> Vec<AnimatedDelivery> {
+pub(crate) fn animated_deliveries(simulation: &Simulation, flight_time: Duration) -> Vec<AnimatedDelivery> {
     let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return Vec::new() };
     let sender = simulation.pod(&heartbeat.id).map(|pod| pod.index);
-    let mut arrivals = vec![(sent_at, 0); simulation.pods.len()];
+    let mut arrival_and_hops_by_pod = vec![(sent_at, 0); simulation.pods.len()];
     let received = simulation.world.news.iter().filter(|delivery| Some(delivery.to) != sender);
     let animate = |delivery: &HeartbeatDelivery| {
-        let (sender_received_at, hops) = arrivals[delivery.from as usize];
+        let (sender_received_at, hops) = arrival_and_hops_by_pod[delivery.from as usize];
         let arrives_at = delivery.heard + flight_time;
-        arrivals[delivery.to as usize] = (arrives_at, hops + 1);
+        arrival_and_hops_by_pod[delivery.to as usize] = (arrives_at, hops + 1);
         AnimatedDelivery {
             delivery: *delivery,
             departs_at: delivery.heard.max(sender_received_at),
@@ -59,8 +60,8 @@ pub(crate) fn followed_view(
     let mut reached = vec![false; view.ingesters.len()];
     reached[origin] = heartbeat.sent.is_some();
     let mut elapsed = heartbeat.sent.map(|_| Duration::ZERO);
-    let mut messages = Vec::new();
-    let all_deliveries = deliveries(simulation, flight_time);
+    let mut hops = Vec::new();
+    let all_deliveries = animated_deliveries(simulation, flight_time);
     let is_finished =
         is_spread_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
     for AnimatedDelivery { delivery, departs_at, arrives_at, .. } in all_deliveries {
@@ -72,7 +73,7 @@ pub(crate) fn followed_view(
         if departs_at <= now && (from.is_some() || to.is_some()) {
             let flight_secs = arrives_at.since(departs_at).as_secs_f64().max(f64::MIN_POSITIVE);
             let progress = now.since(departs_at).as_secs_f64() / flight_secs;
-            messages.push(HeartbeatHop { message: delivery.id, from, to, done: progress });
+            hops.push(HeartbeatHop { message: delivery.id, from, to, done: progress });
         }
     }
     Some(FollowedHeartbeat {
@@ -80,7 +81,7 @@ pub(crate) fn followed_view(
         since: elapsed,
         heard: reached,
         is_over: is_finished,
-        ways: messages,
+        ways: hops,
     })
 }
 
@@ -101,7 +102,7 @@ pub(crate) fn is_spread_over(simulation: &Simulation) -> bool {
         pod.is_ingester() && is_listening && !pod.paused && network.in_same_partition(sender.index, pod.index)
     };
     let has_received =
-        |pod: &Pod| pod.index == sender.index || simulation.world.has_received_traced(pod.index);
+        |pod: &Pod| pod.index == sender.index || simulation.world.has_traced_heartbeat(pod.index);
     simulation.now() > sent_at + MAX_SPREAD_TIME
         || simulation.pods.iter().filter(can_receive).all(has_received)
 }
@@ -110,7 +111,7 @@ pub(crate) fn is_spread_over(simulation: &Simulation) -> bool {
 pub(crate) fn has_missed_delivery(simulation: &Simulation) -> bool {
     let Some(heartbeat) = &simulation.world.followed else { return false };
     let mut others = simulation.pods.iter().filter(|pod| pod.name != heartbeat.id);
-    others.any(|pod| !simulation.world.has_received_traced(pod.index) && has_heartbeat(pod, heartbeat))
+    others.any(|pod| !simulation.world.has_traced_heartbeat(pod.index) && has_heartbeat(pod, heartbeat))
 }
 
 /// A caption of one or two sentences about the followed heartbeat.
@@ -141,12 +142,13 @@ pub(crate) fn caption(view: &RingView) -> Option<String> {
     })
 }
 
+/// Whether the pod's copy of the ring has the traced heartbeat, or a newer one.
 fn has_heartbeat(pod: &Pod, heartbeat: &TracedHeartbeat) -> bool {
     let Some(process) = pod.process.as_deref() else { return false };
-    let slot = process.slot(RingKind::Ingester).filter(|slot| slot.key == heartbeat.key);
+    let slot = process.ring_slot(RingKind::Ingester).filter(|slot| slot.key == heartbeat.key);
     let value = slot.and_then(|slot| process.kv.store.get(slot.key));
     value.is_some_and(|value| {
-        value.heartbeats().any(|(id, _, timestamp)| *id == heartbeat.id && timestamp > heartbeat.after)
+        value.states_and_heartbeats().any(|(id, _, timestamp)| *id == heartbeat.id && timestamp > heartbeat.after)
     })
 }
 
@@ -158,7 +160,7 @@ mod tests {
     use crate::loki::Labels;
     use crate::sim::experiment::catalog;
     use crate::sim::{Command, JournalEvent};
-    use crate::simulator::tests::{finish, go_to};
+    use crate::simulator::tests::{finish_pending_work, go_to};
     use crate::simulator::view::cluster_picture::ClusterDiagram;
     use crate::simulator::view::ring_view::StreamSelection;
     use crate::simulator::{Simulator, Speed};
@@ -203,7 +205,7 @@ mod tests {
         for count in [3, 6, 40] {
             let (mut simulator, mut diagram) = (running_cluster(count), new_diagram());
             simulator.follow_now("ingester-1", true);
-            let (mut previous_reached, mut frames) = (0, 0);
+            let (mut previous_reached, mut frame_count) = (0, 0);
             loop {
                 simulator.advance_frame(FRAME, || true);
                 diagram.update(simulator.simulation(), None, simulator.min_flight_time());
@@ -213,7 +215,7 @@ mod tests {
                     assert_eq!((reached, followed.ways.len()), (0, 0), "nothing moves before it is sent");
                     continue;
                 };
-                frames += 1;
+                frame_count += 1;
                 let arrived = followed.ways.iter().filter(|hop| hop.done >= 1.0).count();
                 assert_eq!(reached, 1 + arrived, "{count} ingesters, after {elapsed:?}");
                 let has_received = |position: Option<u32>| followed.heard[position.unwrap() as usize];
@@ -233,7 +235,7 @@ mod tests {
                     break;
                 }
             }
-            let visible_for = FRAME * frames;
+            let visible_for = FRAME * frame_count;
             let expected = if count == 3 { 1_000..3_000 } else { 3_800..4_200 };
             assert!(
                 expected.contains(&visible_for.as_millis()),
@@ -320,7 +322,7 @@ mod tests {
         let (mut simulator, mut diagram) = (running_cluster(6), new_diagram());
         simulator.apply_commands(vec![Command::Kill { pod: "ingester-4".into(), dark: false }]).unwrap();
         simulator.follow_now("ingester-0", false);
-        finish(&mut simulator);
+        finish_pending_work(&mut simulator);
         diagram.update(simulator.simulation(), None, simulator.min_flight_time());
         let text = diagram.heartbeat_status().unwrap();
         assert!(text.starts_with("5 of 6 have heard it, "), "{text}");

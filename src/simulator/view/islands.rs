@@ -38,21 +38,23 @@ pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
     }
 }
 
-/// A process's copy of the ring. A process whose copy is still empty is not in a ring yet.
+/// A process's copy of the ring; `None` while the copy is empty, because the process isn't in any ring yet.
 fn ring_copy(pod: &Pod) -> Option<RingCopy<'_>> {
     pod.process.as_deref().and_then(RingCopy::from_process).filter(|copy| !copy.is_empty())
 }
 
 /// Groups running processes by the ring that they share. After a split, each side still lists the other but
-/// gets none of its heartbeats, so an entry that lags by more than `max_lag_secs` doesn't link two processes.
+/// gets none of its heartbeats, so an entry that lags by more than `max_lag_secs` doesn't connect two
+/// processes.
 fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec<u32>> {
-    // When all ingesters are gone, distributors and queriers still have a ring, but no running process is in it.
+    // A process is orphaned if its ring lists no running process. That happens to distributors and queriers
+    // when all ingesters are gone. Orphans are grouped afterwards, by the IDs in their rings.
     let lists_running_process = |copy: &RingCopy<'_>| running.iter().any(|(pod, _)| copy.contains(&pod.name));
     let (with_live_entries, orphaned) =
         running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
-    let has_recent_heartbeat = |copy: &RingCopy<'_>, pod: &Pod, pods_own_copy: &RingCopy<'_>| {
-        let is_recent = |received: i64| {
-            pods_own_copy.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs)
+    let has_recent_heartbeat = |copy: &RingCopy<'_>, pod: &Pod, own_copy: &RingCopy<'_>| {
+        let is_recent = |received_timestamp: i64| {
+            own_copy.heartbeat(&pod.name).is_none_or(|sent_timestamp| sent_timestamp - received_timestamp <= max_lag_secs)
         };
         copy.heartbeat(&pod.name).is_some_and(is_recent)
     };
@@ -69,7 +71,7 @@ fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec
     groups.iter().map(|group| group.iter().map(|(pod, _)| pod.index).collect::<Vec<_>>()).collect()
 }
 
-/// Groups the items that are linked, directly or through others.
+/// The connected components of the items in `remaining`, where `is_linked` defines the edges.
 fn connected_groups<T>(mut remaining: Vec<T>, is_linked: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
     let mut groups = Vec::new();
     // Each round removes at least one item from `remaining`, even if that item isn't linked to itself.

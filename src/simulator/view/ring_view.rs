@@ -26,7 +26,7 @@ pub struct RingViewBuilder {
     names: Vec<Arc<str>>,
     /// For each ring instance, its position in `names`.
     positions: Vec<u32>,
-    /// Every token with its owner's position.
+    /// Every token, paired with the position of its owner in `names`.
     tokens: Arc<[(u32, u32)]>,
     push_cache: PushOutcomeCache,
     cut_off_finder: CutOffFinder,
@@ -45,7 +45,7 @@ pub struct StreamSelection {
 pub struct RequestStatus {
     /// Pushes of the traced stream.
     pub push: RequestPrediction,
-    /// How many of all streams can't be pushed.
+    /// The share of all streams whose pushes fail.
     pub failing: AffectedStreams,
     /// Queries of recent logs.
     pub query: RequestPrediction,
@@ -55,7 +55,7 @@ pub struct RequestStatus {
 
 impl RequestStatus {
     /// Whether queries fail, or pushes of at least some streams.
-    pub fn fails(&self) -> bool {
+    pub fn has_failures(&self) -> bool {
         self.failing != AffectedStreams::None || self.query.service == Availability::Fails
     }
 }
@@ -71,12 +71,12 @@ impl RingViewBuilder {
         traced: &StreamSelection,
         view: &mut RingView,
     ) -> Option<RequestStatus> {
-        let has_changed = refresh_ring(simulation, observer, &mut self.ring);
-        self.fill(simulation, observer, traced, has_changed, view)
+        let has_membership_changed = refresh_ring(simulation, observer, &mut self.ring);
+        self.fill_view(simulation, observer, traced, has_membership_changed, view)
     }
 
     /// Like `update`, for a caller that already has `merged_ring`, the newest entry of every instance.
-    pub(crate) fn update_from(
+    pub(crate) fn update_from_merged_ring(
         &mut self,
         merged_ring: &Desc,
         simulation: &Simulation,
@@ -84,22 +84,22 @@ impl RingViewBuilder {
         traced: &StreamSelection,
         view: &mut RingView,
     ) -> Option<RequestStatus> {
-        let has_changed = refresh_ring_from(merged_ring, simulation, observer, &mut self.ring);
-        self.fill(simulation, observer, traced, has_changed, view)
+        let has_membership_changed = refresh_ring_from(merged_ring, simulation, observer, &mut self.ring);
+        self.fill_view(simulation, observer, traced, has_membership_changed, view)
     }
 
-    fn fill(
+    fn fill_view(
         &mut self,
         simulation: &Simulation,
         observer: Option<u32>,
         traced: &StreamSelection,
-        has_changed: bool,
+        has_membership_changed: bool,
         view: &mut RingView,
     ) -> Option<RequestStatus> {
         let now = observer_time(simulation, observer);
         let ordered = ordered_ingesters(simulation, self.ring.as_ref());
         let names: Vec<_> = ordered.iter().map(|(name, _)| Arc::clone(name)).collect();
-        if has_changed || names != self.names {
+        if has_membership_changed || names != self.names {
             self.names = names;
             self.update_token_positions();
         }
@@ -142,22 +142,23 @@ impl RingViewBuilder {
                     key,
                     copies: replicas.collect(),
                 });
-                let mut failing = self.push_cache.failing_streams(ring, now, instance_responds);
+                let mut failing_streams = self.push_cache.failing_streams(ring, now, instance_responds);
                 let mut query = service::predict_query(ring, now, instance_responds);
                 let [no_distributor, no_querier] = missing_entry_points(simulation);
                 if no_distributor {
-                    (push.service, failing) = (Availability::Fails, AffectedStreams::All);
+                    (push.service, failing_streams) = (Availability::Fails, AffectedStreams::All);
                 }
                 if no_querier {
                     query.service = Availability::Fails;
                 }
-                // In a partition, the observer sees its side from within, so no process counts as cut off.
+                // Skip cut links during a partition: the observer only evaluates its own side, so no process
+                // counts as cut off.
                 let cut_off = if simulation.world.network.is_partitioned() {
                     Vec::new()
                 } else {
                     self.cut_off_finder.find(simulation, ring, now, instance_responds)
                 };
-                (stream, Some(RequestStatus { push, failing, query, cut_off }))
+                (stream, Some(RequestStatus { push, failing: failing_streams, query, cut_off }))
             }
             None => (None, None),
         };
@@ -206,11 +207,11 @@ fn link_faults(simulation: &Simulation) -> impl Iterator<Item = (u32, u32, LinkF
 /// directions.
 fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<FaultyLink> {
     let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
-    let link = |(from, to, fault)| {
+    let to_faulty_link = |(from, to, fault)| {
         let (from, to) = position_of(from).zip(position_of(to))?;
         Some(FaultyLink { from: from.min(to), to: from.max(to), trouble: fault })
     };
-    let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
+    let mut links: Vec<_> = link_faults(simulation).filter_map(to_faulty_link).collect();
     sort::by_key(&mut links, |link| (link.from, link.to, link.trouble));
     links.dedup_by_key(|link| (link.from, link.to));
     links
@@ -220,12 +221,12 @@ fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec
 /// directions.
 fn non_ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<OtherProcess> {
     let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
-    let link = |(from, to, fault)| match (position_of(from), position_of(to)) {
+    let to_outsider_link = |(from, to, fault)| match (position_of(from), position_of(to)) {
         (None, Some(position)) => Some((from, position, fault)),
         (Some(position), None) => Some((to, position, fault)),
         _ => None,
     };
-    let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
+    let mut links: Vec<_> = link_faults(simulation).filter_map(to_outsider_link).collect();
     sort::by(&mut links, Ord::cmp);
     links.dedup_by_key(|(pod, position, _)| (*pod, *position));
     let to_other_process = |links: &[(u32, u32, LinkFaultKind)]| OtherProcess {
@@ -241,7 +242,7 @@ pub fn colour_indices(simulation: &Simulation) -> Vec<Option<u32>> {
     simulation.pods.iter().map(|pod| pod.is_ingester().then(|| indices.next()).flatten()).collect()
 }
 
-/// Everything shown around the ring, in order: ingester pods, and entries whose pod is gone.
+/// The ingesters shown around the ring, in display order: ingester pods, and entries whose pod is gone.
 fn ordered_ingesters<'s>(
     simulation: &'s Simulation,
     ring: Option<&Ring>,
@@ -258,9 +259,9 @@ fn ordered_ingesters<'s>(
         let others = ring.instances().iter().zip(has_pod).filter(|(_, has_pod)| !has_pod);
         ingesters.extend(others.map(|((id, _), _)| (Arc::clone(id), simulation.pod(id))));
     }
-    let zone = |pod: &Option<&Pod>| pod.map_or(0, |pod| usize::from(pod.zone_number));
+    let zone_of = |pod: &Option<&Pod>| pod.map_or(0, |pod| usize::from(pod.zone_number));
     sort::by(&mut ingesters, |(a_name, a_pod), (b_name, b_pod)| {
-        RingView::cmp_display_order((zone(a_pod), &**a_name), (zone(b_pod), &**b_name))
+        RingView::cmp_display_order((zone_of(a_pod), &**a_name), (zone_of(b_pod), &**b_name))
     });
     ingesters
 }
@@ -276,9 +277,9 @@ fn observed_state(simulation: &Simulation, observer: Option<u32>, pod: Option<&P
             let swim = observer_process.and_then(|process| process.swim.as_ref());
             let is_alive = swim.is_none_or(|swim| {
                 let members = swim.members();
-                let is_pod =
-                    |name| simulation.world.pod_of_name(name).is_some_and(|(owner, _)| owner == pod.index);
-                members.iter().any(|member| member.state == MemberState::Alive && is_pod(member.name))
+                let belongs_to_pod =
+                    |name| simulation.world.owner_of_node_name(name).is_some_and(|(owner, _)| owner == pod.index);
+                members.iter().any(|member| member.state == MemberState::Alive && belongs_to_pod(member.name))
             });
             if is_alive { ProcessState::Up } else { ProcessState::Unknown }
         }
@@ -304,8 +305,8 @@ fn responds_to(simulation: &Simulation, observer: Option<u32>, pod: &Pod) -> boo
 /// The next heartbeat of an ingester; `None` if it isn't running, or if its ring isn't stored in memberlist.
 pub fn next_heartbeat(pod: &Pod) -> Option<TracedHeartbeat> {
     let process = pod.process.as_deref().filter(|_| pod.target.has_ingester())?;
-    let key = process.slot(RingKind::Ingester)?.key;
-    let own_entry = process.kv.store.get(key)?.heartbeats().find(|(id, ..)| **id == pod.name);
+    let key = process.ring_slot(RingKind::Ingester)?.key;
+    let own_entry = process.kv.store.get(key)?.states_and_heartbeats().find(|(id, ..)| **id == pod.name);
     Some(TracedHeartbeat {
         key,
         id: Arc::clone(&pod.name),

@@ -55,10 +55,10 @@ impl Series {
     pub fn push(&mut self, sample: Sample) {
         self.samples.push(sample);
         if self.samples.len() > MAX_SAMPLES {
-            let mut count = 0;
+            let mut position = 0;
             self.samples.retain(|_| {
-                count += 1;
-                count % 2 == 1
+                position += 1;
+                position % 2 == 1
             });
             self.interval *= 2;
         }
@@ -93,8 +93,8 @@ impl Series {
 
     /// All samples as a JSON array of objects, whose keys are the CSV column names.
     pub fn to_json(&self) -> String {
-        let object = |sample: &Sample| Value::Object(sample.fields().into_iter().collect());
-        Value::Array(self.samples.iter().map(object).collect()).to_string()
+        let to_object = |sample: &Sample| Value::Object(sample.fields().into_iter().collect());
+        Value::Array(self.samples.iter().map(to_object).collect()).to_string()
     }
 }
 

@@ -1,7 +1,7 @@
 //! Takes snapshots of a simulation for the diagrams.
 //!
-//! The true state, which no single node can see, consists of the newest entry of every instance anywhere,
-//! evaluated with a correct clock, and the real state of every process.
+//! The true state, which no single node can see, consists of the newest entry of every instance in any
+//! process's copy of the ring, evaluated with a correct clock, and the real state of every process.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,7 +21,7 @@ use crate::sim::{JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulati
 #[derive(Debug, Default)]
 pub struct SnapshotBuilder {
     /// Pod names and indices, sorted by name. Among pods with the same name, the newest comes last.
-    by_name: Vec<(Arc<str>, u32)>,
+    pods_by_name: Vec<(Arc<str>, u32)>,
     /// The next row of the belief matrix to update. Each row holds one process's view of all pods.
     next_row: usize,
     /// The newest entry of every instance when the last snapshot was taken.
@@ -33,7 +33,7 @@ pub struct SnapshotBuilder {
 pub struct SnapshotRequest {
     /// The observer; `None` for the true state.
     pub observer: Option<u32>,
-    /// How far back messages are included; zero for none.
+    /// The time window of messages to include, counted back from now; zero for none.
     pub messages: Duration,
     /// Whether to update the belief matrix: each process's view of all pods.
     pub beliefs: bool,
@@ -45,9 +45,9 @@ const MAX_BELIEFS_PER_SNAPSHOT: usize = 60_000;
 /// The maximum number of messages in a snapshot. More can't be told apart on screen, so the oldest are left
 /// out.
 const MAX_MESSAGES: usize = 2_000;
-/// With this many pods, all messages are shown; with twice as many, every second message, and so on. Lost
-/// messages are always shown.
-const MESSAGE_SAMPLING_PODS: u64 = 100;
+/// The cluster size up to which all messages are shown. With twice as many pods, every second message is
+/// shown, and so on. Lost messages are always shown.
+const PODS_PER_SAMPLING_STEP: u64 = 100;
 /// Messages that take longer are drawn as if they took this long.
 const MAX_FLIGHT_TIME: Duration = Duration::from_secs(3);
 
@@ -77,11 +77,11 @@ impl SnapshotBuilder {
     }
 
     fn update_name_index(&mut self, pods: &[Pod]) {
-        let is_current = self.by_name.len() == pods.len()
-            && self.by_name.iter().all(|(name, pod)| Arc::ptr_eq(name, &pods[*pod as usize].name));
+        let is_current = self.pods_by_name.len() == pods.len()
+            && self.pods_by_name.iter().all(|(name, pod)| Arc::ptr_eq(name, &pods[*pod as usize].name));
         if !is_current {
-            self.by_name = pods.iter().map(|pod| (Arc::clone(&pod.name), pod.index)).collect();
-            self.by_name.sort_by(|(a, i), (b, j)| a.cmp(b).then(i.cmp(j)));
+            self.pods_by_name = pods.iter().map(|pod| (Arc::clone(&pod.name), pod.index)).collect();
+            self.pods_by_name.sort_by(|(a, i), (b, j)| a.cmp(b).then(i.cmp(j)));
         }
     }
 
@@ -93,14 +93,14 @@ impl SnapshotBuilder {
     ) {
         let mut index = 0;
         for (id, entry) in entries {
-            while self.by_name.get(index).is_some_and(|(name, _)| name < id) {
+            while self.pods_by_name.get(index).is_some_and(|(name, _)| name < id) {
                 index += 1;
             }
             // If several pods have the same name, the newest comes last.
-            while self.by_name.get(index + 1).is_some_and(|(name, _)| name == id) {
+            while self.pods_by_name.get(index + 1).is_some_and(|(name, _)| name == id) {
                 index += 1;
             }
-            if let Some((name, pod)) = self.by_name.get(index)
+            if let Some((name, pod)) = self.pods_by_name.get(index)
                 && name == id
             {
                 visit(*pod, entry);
@@ -122,13 +122,13 @@ impl SnapshotBuilder {
             member: None,
         }));
         snapshot.beliefs.resize(simulation.pods.len(), simulation.pods.len());
-        self.truth(simulation, snapshot.beliefs.true_states_mut());
+        self.fill_true_states(simulation, snapshot.beliefs.true_states_mut());
         let mut row = Vec::new();
         let beliefs = match observer.and_then(|pod| simulation.pods.get(pod as usize)) {
             None => snapshot.beliefs.true_states(),
             Some(Pod { process: Some(process), .. }) => {
                 row.resize(simulation.pods.len(), Belief::default());
-                self.belief_row(process, world, &mut row);
+                self.fill_belief_row(process, world, &mut row);
                 &row
             }
             Some(_) => return,
@@ -139,11 +139,11 @@ impl SnapshotBuilder {
         }
     }
 
-    /// Fills `belief_row` with one process's beliefs about all pods.
-    fn belief_row(&self, process: &Process, world: &World, row: &mut [Belief]) {
+    /// Fills `row` with one process's beliefs about all pods.
+    fn fill_belief_row(&self, process: &Process, world: &World, row: &mut [Belief]) {
         row.fill(Belief::default());
         let evaluator = HeartbeatEvaluator::new(process.wall_time(world), process.heartbeat_timeout);
-        let mut record = |pod: u32, (state, timestamp)| {
+        let mut record_entry = |pod: u32, (state, timestamp)| {
             let belief = &mut row[pod as usize];
             (belief.ring, belief.age) = evaluator.evaluate(state, timestamp);
         };
@@ -152,39 +152,39 @@ impl SnapshotBuilder {
                 let entries = desc.ingesters.iter();
                 self.for_each_pod_entry(
                     entries.map(|(id, entry)| (id, (entry.state, entry.timestamp))),
-                    &mut record,
+                    &mut record_entry,
                 );
             }
             Some(RingCopy::Gossiped(value)) => {
-                let entries = value.heartbeats();
+                let entries = value.states_and_heartbeats();
                 self.for_each_pod_entry(
                     entries.map(|(id, state, seconds)| (id, (state, seconds))),
-                    &mut record,
+                    &mut record_entry,
                 );
             }
             None => {}
         }
         let Some(swim) = &process.swim else { return };
         for member in swim.members() {
-            let Some((pod, _)) = world.pod_of_name(member.name) else { continue };
+            let Some((pod, _)) = world.owner_of_node_name(member.name) else { continue };
             let belief = &mut row[pod as usize].member;
             // A pod may have had other node names before. A name that is alive takes precedence.
             *belief = belief.map_or(Some(member.state), |current| Some(current.min(member.state)));
         }
     }
 
-    /// Fills `truth` with the true state of every pod.
-    fn truth(&mut self, simulation: &Simulation, truth: &mut [Belief]) {
+    /// Fills `true_states` with the true state of every pod, and updates `merged_ring`.
+    fn fill_true_states(&mut self, simulation: &Simulation, true_states: &mut [Belief]) {
         self.merged_ring = merge_newest_entries(simulation);
         let world = &simulation.world;
         let timeout = world.options.lifecycler.heartbeat_timeout.0;
-        let evaluator = HeartbeatEvaluator::new(world.clock(0).at(world.now), timeout);
-        truth.fill(Belief::default());
+        let evaluator = HeartbeatEvaluator::new(world.clock(0).wall_time_at(world.now), timeout);
+        true_states.fill(Belief::default());
         self.for_each_pod_entry(self.merged_ring.ingesters.iter(), |pod, entry| {
-            let belief = &mut truth[pod as usize];
+            let belief = &mut true_states[pod as usize];
             (belief.ring, belief.age) = evaluator.evaluate(entry.state, entry.timestamp);
         });
-        for (pod, belief) in simulation.pods.iter().zip(truth) {
+        for (pod, belief) in simulation.pods.iter().zip(true_states) {
             belief.member = match &pod.process {
                 Some(process) => process.swim.is_some().then_some(MemberState::Alive),
                 None => (pod.epoch > 0).then_some(MemberState::Dead),
@@ -194,13 +194,13 @@ impl SnapshotBuilder {
 
     fn update_beliefs(&mut self, simulation: &Simulation, snapshot: &mut Snapshot) {
         let pods = &simulation.pods;
-        let rows = (MAX_BELIEFS_PER_SNAPSHOT / pods.len().max(1)).clamp(1, pods.len().max(1));
-        for _ in 0..rows.min(pods.len()) {
+        let rows_per_snapshot = (MAX_BELIEFS_PER_SNAPSHOT / pods.len().max(1)).clamp(1, pods.len().max(1));
+        for _ in 0..rows_per_snapshot.min(pods.len()) {
             let index = self.next_row % pods.len();
             self.next_row = index + 1;
             match &pods[index].process {
                 Some(process) if !pods[index].foreign => {
-                    self.belief_row(process, &simulation.world, snapshot.beliefs.row_mut(index as u32));
+                    self.fill_belief_row(process, &simulation.world, snapshot.beliefs.row_mut(index as u32));
                 }
                 _ => snapshot.beliefs.clear_row(index as u32),
             }
@@ -217,7 +217,7 @@ pub fn collect_messages(simulation: &Simulation, window: Duration, messages: &mu
     }
     let now = simulation.world.now;
     let since = now.saturating_sub(window.max(MAX_FLIGHT_TIME));
-    let sample_step = (simulation.pods.len() as u64 / MESSAGE_SAMPLING_PODS).max(1);
+    let sample_step = (simulation.pods.len() as u64 / PODS_PER_SAMPLING_STEP).max(1);
     let is_shown = |message: &Message| {
         let flight_time = message.arrives.map_or(window, |at| at.since(message.sent)).max(window);
         let is_sampled = message.arrives.is_none() || message.id.is_multiple_of(sample_step);
@@ -234,13 +234,13 @@ pub fn collect_messages(simulation: &Simulation, window: Duration, messages: &mu
     messages.reverse();
 }
 
-/// The ingesters' ring as the observer's client sees it or, without an observer, the newest entries anywhere.
-/// `None` if there is no ring yet.
+/// The ingesters' ring as the observer's ring client sees it or, without an observer, the newest entries of
+/// all processes. `None` if there is no ring yet.
 pub fn ring_seen_by(simulation: &Simulation, observer: Option<u32>) -> Option<Desc> {
     match observer {
         None => true_ring(&merge_newest_entries(simulation)),
         Some(pod) => {
-            let desc = simulation.pods.get(pod as usize)?.process.as_ref()?.desc(RingKind::Ingester)?;
+            let desc = simulation.pods.get(pod as usize)?.process.as_ref()?.ring_desc(RingKind::Ingester)?;
             Some(DescView::new(desc).to_desc())
         }
     }
@@ -251,13 +251,13 @@ fn true_ring(merged_ring: &Desc) -> Option<Desc> {
     (!merged_ring.ingesters.is_empty()).then(|| DescView::new(merged_ring).to_desc())
 }
 
-/// Updates a lookup ring to the state that `observer` sees. Returns whether its members have changed; only
-/// then is it rebuilt.
+/// Updates `ring` to the state that `observer` sees. Returns whether the ring's members have changed; it is
+/// only rebuilt if they have.
 pub fn refresh_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut Option<Ring>) -> bool {
     apply_desc(simulation, observer, ring_seen_by(simulation, observer), ring)
 }
 
-/// Like [`refresh_ring`], for callers that already have the newest entries.
+/// Like [`refresh_ring`], for callers that have already merged the newest entries into `merged_ring`.
 pub(crate) fn refresh_ring_from(
     merged_ring: &Desc,
     simulation: &Simulation,
@@ -268,6 +268,8 @@ pub(crate) fn refresh_ring_from(
     apply_desc(simulation, observer, desc, ring)
 }
 
+/// Updates `ring` to match `observed`, with the observer's configuration. Returns whether its members have
+/// changed.
 fn apply_desc(
     simulation: &Simulation,
     observer: Option<u32>,
@@ -300,7 +302,7 @@ pub fn observe_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut O
     observer_time(simulation, observer)
 }
 
-/// Like `observe_ring`, for callers that already have the newest entries.
+/// Like `observe_ring`, for callers that have already merged the newest entries into `merged_ring`.
 pub fn observe_ring_from(
     merged_ring: &Desc,
     simulation: &Simulation,
@@ -315,11 +317,12 @@ pub fn observe_ring_from(
 pub fn observer_time(simulation: &Simulation, observer: Option<u32>) -> WallTime {
     let observer = observer.and_then(|pod| simulation.pods.get(pod as usize));
     let offset = observer.map_or(0, |pod| pod.clock_offset);
-    simulation.world.clock(offset).at(simulation.world.now)
+    simulation.world.clock(offset).wall_time_at(simulation.world.now)
 }
 
-/// The newest entry of every instance, by ID. An instance's own copy is used unless its process is gone. IDs
-/// without a pod are taken from the first running process.
+/// The newest entry of every instance, by ID. Each entry comes from the instance's own process if that is
+/// running, and otherwise from whichever copy has the newest one. IDs that belong to no pod are only found if
+/// the first running process has them.
 fn merge_newest_entries(simulation: &Simulation) -> Desc {
     let live_copies = || {
         let pods = simulation.pods.iter().filter(|pod| !pod.foreign);
@@ -327,9 +330,9 @@ fn merge_newest_entries(simulation: &Simulation) -> Desc {
     };
     let mut merged: Desc =
         live_copies().filter_map(|(name, copy)| Some((Arc::clone(name), copy.entry(name)?))).collect();
-    let pods = simulation.pods.iter().filter(|pod| !pod.foreign && pod.epoch > 0).map(|pod| &pod.name);
+    let pod_names = simulation.pods.iter().filter(|pod| !pod.foreign && pod.epoch > 0).map(|pod| &pod.name);
     let other_ids = live_copies().next().into_iter().flat_map(|(_, copy)| copy.ids());
-    for id in pods.chain(other_ids) {
+    for id in pod_names.chain(other_ids) {
         if merged.ingesters.contains_key(id) {
             continue;
         }
@@ -345,12 +348,13 @@ fn merge_newest_entries(simulation: &Simulation) -> Desc {
 pub(crate) enum RingCopy<'a> {
     /// Received from a central store.
     Watched(&'a Desc),
+    /// Held in the process's own memberlist KV store.
     Gossiped(&'a StoredRing),
 }
 
 impl<'a> RingCopy<'a> {
     pub(crate) fn from_process(process: &'a Process) -> Option<Self> {
-        let slot = process.slot(RingKind::Ingester)?;
+        let slot = process.ring_slot(RingKind::Ingester)?;
         match &slot.watched {
             Some(desc) => Some(Self::Watched(desc)),
             None => process.kv.store.get(slot.key).map(Self::Gossiped),
@@ -382,14 +386,14 @@ impl<'a> RingCopy<'a> {
     pub(crate) fn is_empty(&self) -> bool {
         match self {
             Self::Watched(desc) => desc.ingesters.is_empty(),
-            Self::Gossiped(value) => value.heartbeats().next().is_none(),
+            Self::Gossiped(value) => value.states_and_heartbeats().next().is_none(),
         }
     }
 
     pub(crate) fn ids(&self) -> Vec<&'a Arc<str>> {
         match self {
             Self::Watched(desc) => desc.ingesters.keys().collect(),
-            Self::Gossiped(value) => value.heartbeats().map(|(id, _, _)| id).collect(),
+            Self::Gossiped(value) => value.states_and_heartbeats().map(|(id, _, _)| id).collect(),
         }
     }
 }
@@ -443,7 +447,8 @@ impl HeartbeatEvaluator {
     }
 }
 
-/// Measures the run at this instant. The ownership range rarely changes, so it is passed in.
+/// Measures the run at this instant. The ownership range is passed in, because it rarely changes and the
+/// caller caches it.
 pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
     let world = &simulation.world;
     let totals = &world.ledger.tally;
@@ -452,8 +457,8 @@ pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) 
         at_nanos: world.now.nanos(),
         agreeing,
         observers,
-        messages: MessageKind::ALL.map(|kind| world.traffic.by_kind(kind).messages),
-        bytes: MessageKind::ALL.map(|kind| world.traffic.by_kind(kind).bytes),
+        messages: MessageKind::ALL.map(|kind| world.traffic.totals_for(kind).messages),
+        bytes: MessageKind::ALL.map(|kind| world.traffic.totals_for(kind).bytes),
         pushes_ok: totals.pushes_ok,
         pushes_failed: totals.pushes_failed,
         queries_ok: totals.queries_ok,
@@ -464,7 +469,7 @@ pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) 
 }
 
 /// Whether every process that has a ring has a correct copy of it.
-pub fn all_agree(simulation: &Simulation) -> bool {
+pub fn all_rings_correct(simulation: &Simulation) -> bool {
     let (agreeing, observers) = count_agreeing(simulation);
     agreeing == observers
 }
@@ -475,7 +480,7 @@ fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
     let true_view = DescView::new(&merged_ring);
     let live = simulation.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
     let processes = live.filter_map(|pod| pod.process.as_deref());
-    let observers = processes.filter(|process| process.slot(RingKind::Ingester).is_some());
+    let observers = processes.filter(|process| process.ring_slot(RingKind::Ingester).is_some());
     // Most copies share their entries with the previous process's copy, in which case the previous result is
     // reused.
     let mut previous: Option<(&StoredRing, bool)> = None;
@@ -487,7 +492,7 @@ fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
                 let cached =
                     previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
                 let agrees = cached
-                    .unwrap_or_else(|| DescView::from_value(value).first_difference(true_view).is_none());
+                    .unwrap_or_else(|| DescView::from_stored_ring(value).first_difference(true_view).is_none());
                 previous = Some((value, agrees));
                 agrees
             }
@@ -501,12 +506,12 @@ pub fn ownership_spread(simulation: &Simulation) -> (f64, f64) {
     let Some(desc) = ring_seen_by(simulation, None) else { return (0.0, 0.0) };
     let ring = Ring::new(&desc, RingConfig::default());
     let topology = ring.topology();
-    let owned = topology.owned_keys();
-    let share = |(instance, keys): (usize, &u64)| {
+    let owned = topology.owned_key_counts();
+    let share_percent = |(instance, key_count): (usize, &u64)| {
         let zone_size = topology.instances_per_zone()[topology.zone_of(instance as u32)];
-        *keys as f64 * f64::from(zone_size) / (1_u64 << 32) as f64 * 100.0
+        *key_count as f64 * f64::from(zone_size) / (1_u64 << 32) as f64 * 100.0
     };
-    let shares: Vec<_> = owned.iter().enumerate().map(share).collect();
+    let shares: Vec<_> = owned.iter().enumerate().map(share_percent).collect();
     if shares.is_empty() {
         (0.0, 0.0)
     } else {

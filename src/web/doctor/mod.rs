@@ -1,6 +1,6 @@
-//! The My cluster page. From the top: the verdict with the recommended next step, the input field for logs,
-//! configurations, ring pages and addresses, and the events that led to the verdict. The ring diagram is
-//! beside them, and all other sections are collapsed.
+//! The My cluster page. From top to bottom, it shows the verdict with the recommended next step; the input
+//! field for logs, configurations, `/ring` responses and addresses; and the events that led to the verdict.
+//! The ring diagram is beside them, and all other sections are collapsed.
 
 mod input;
 mod live;
@@ -38,7 +38,7 @@ use verdict::diagnosis::DiagnosisMemo;
 use verdict::{DiagnosisSummary, Reasons, ReportButtons};
 
 use super::browser;
-use super::page::listen;
+use super::page::listen_on_window;
 use crate::cluster::access::address;
 use crate::cluster::settings::RingSettings;
 
@@ -56,11 +56,11 @@ pub(super) fn ClusterPage() -> impl IntoView {
         set_interval_with_handle(move || session.tick.update(|tick| *tick += 1), Duration::from_secs(1));
     on_cleanup(move || {
         poll_timer.iter().chain(&tick_timer).for_each(IntervalHandle::clear);
-        session.abort_all();
+        session.abort_all_requests();
     });
-    listen(ev::visibilitychange, move |_| session.set_hidden(browser::is_hidden()));
+    listen_on_window(ev::visibilitychange, move |_| session.set_tab_hidden(browser::is_tab_hidden()));
     // The web UI's own changes to the URL use `replaceState`, which doesn't fire this event.
-    listen(ev::hashchange, move |_| apply_url(session, &browser::hash()));
+    listen_on_window(ev::hashchange, move |_| apply_url(session, &browser::hash()));
     let is_dragging = RwSignal::new(false);
     input::drops::accept_drops(session, is_dragging);
     input::drops::accept_pastes(session);
@@ -71,7 +71,7 @@ pub(super) fn ClusterPage() -> impl IntoView {
         let show_connect = session.show_connect.get() && session.is_empty();
         let hash = input::link::format_hash(
             &session.polled_addresses(),
-            session.interval.get(),
+            session.poll_interval.get(),
             &settings,
             show_connect,
         );
@@ -102,8 +102,8 @@ fn apply_url(session: ClusterSession, hash: &str) {
     if url_state.settings != RingSettings::default() {
         let current_example = session.settings.with_untracked(|settings| settings.sample.clone());
         let linked_example = &url_state.settings.sample;
-        let is_new = !linked_example.is_empty() && *linked_example != current_example;
-        if !is_new || !session.open_example(linked_example, Some(url_state.settings.clone())) {
+        let is_new_example = !linked_example.is_empty() && *linked_example != current_example;
+        if !is_new_example || !session.open_example(linked_example, Some(url_state.settings.clone())) {
             url_state.settings.sample = current_example;
         }
         session.settings.set(url_state.settings);
@@ -143,7 +143,7 @@ fn FullView() -> impl IntoView {
     let has_lanes = Memo::new(move |_| {
         session
             .log_report
-            .with(|report| report.as_ref().is_some_and(|report| logs::summary::has_lanes(report)))
+            .with(|report| report.as_ref().is_some_and(|report| logs::summary::has_compact_lanes(report)))
     });
     let has_diagram = move || has_ring.get() || has_lanes.get();
     view! {
@@ -187,8 +187,8 @@ fn FullView() -> impl IntoView {
 #[component]
 fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
     const STORAGE_KEY: &str = "closer";
-    // A link with a stream or other settings is about this section, so it opens.
-    let is_linked = expect_context::<ClusterSession>().settings.with_untracked(|settings| {
+    // Open the section if the URL has a stream or other ring settings, because they are shown here.
+    let has_url_settings = expect_context::<ClusterSession>().settings.with_untracked(|settings| {
         let defaults = RingSettings { sample: settings.sample.clone(), ..RingSettings::default() };
         *settings != RingSettings { zone_awareness: settings.zone_awareness, ..defaults }
     });
@@ -200,7 +200,7 @@ fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
     };
     view! {
             <details class="fold" id="closer" node_ref=node
-                open=is_linked || browser::local_storage_get(STORAGE_KEY).is_some_and(|stored| stored == "open")>
+                open=has_url_settings || browser::local_storage_get(STORAGE_KEY).is_some_and(|stored| stored == "open")>
                 <summary on:click=store_open_state>{move || if has_ring.get() {
     "Trace a stream, and see every instance, token, change and setting"
     } else {

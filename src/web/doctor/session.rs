@@ -1,8 +1,8 @@
-//! The state of My cluster: its inputs, the polled sources and the selection. It survives visits to other
-//! pages.
+//! `ClusterSession`, the state of My cluster: its inputs, the polled sources and the selection. It is kept
+//! while the user visits other pages.
 //!
-//! Its methods are in the modules that they belong to: [`super::input::dispatch`] adds texts and files,
-//! [`super::input::ring_pages`] adds pages of processes, [`super::logs::progress`] reads logs in the
+//! Most of its methods are in other modules: [`super::input::dispatch`] adds texts and files,
+//! [`super::input::ring_pages`] adds endpoint responses, [`super::logs::progress`] reads logs in the
 //! background, [`super::live::polling`] polls, [`super::verdict::diagnosis`] diagnoses, and [`super::ring`]
 //! draws the selected ring.
 
@@ -31,22 +31,24 @@ use crate::draw::RealRingFocus;
 use crate::dskit::lifecycle::RingKind;
 use crate::loki::trace::StreamTrace;
 use crate::simulator::setup::demo::DemoCluster;
-use crate::web::fetch::Headers;
+use crate::web::fetch::UserHeaders;
 use crate::web::page::PageContext;
 
-/// A process that is polled, or whose pages were pasted or dropped.
+/// A process that is polled, or whose endpoint responses were pasted or dropped.
 pub(super) struct TrackedSource {
     pub(super) id: u32,
     pub(super) source: Source,
     pub(super) is_example: bool,
     pub(super) poller: Option<Poller>,
-    pub(super) headers: Headers,
+    pub(super) headers: UserHeaders,
     /// Other endpoints to fetch from the same process. One that fails isn't requested again.
     pub(super) extra_paths: Vec<&'static str>,
-    pub(super) controller: Option<AbortController>,
+    /// Aborts the request that is in flight.
+    pub(super) abort_controller: Option<AbortController>,
+    /// The last request and why it failed; `None` if it succeeded.
     pub(super) failure: Option<(FailedRequest, FetchFailure)>,
     pub(super) last_latency: Option<Duration>,
-    /// The browser's monotonic clock at the last response.
+    /// When the last successful response arrived, by the browser's monotonic clock.
     pub(super) responded_at: Option<Instant>,
 }
 
@@ -89,13 +91,14 @@ pub(super) enum LogReadState {
 #[derive(Clone, Copy)]
 pub(crate) struct ClusterSession {
     pub(super) page: PageContext,
+    /// The last ID that was assigned. Sources and files share one sequence.
     last_id: StoredValue<u32>,
 
     pub(super) tracked_sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
     /// The simulated cluster behind the demo's sources.
     pub(super) demo: StoredValue<Option<DemoCluster>, LocalStorage>,
-    pub(super) interval: RwSignal<Duration>,
-    /// Incremented every second.
+    pub(super) poll_interval: RwSignal<Duration>,
+    /// Incremented every second, so that views that depend on the current time can track it.
     pub(super) tick: RwSignal<u32>,
 
     pub(super) files: RwSignal<Vec<InputFile>, LocalStorage>,
@@ -110,19 +113,20 @@ pub(crate) struct ClusterSession {
     pub(super) log_state: RwSignal<LogReadState>,
     pub(super) log_job: StoredValue<Option<LogJob>, LocalStorage>,
     /// The IDs of the logs last read, whether or not that succeeded.
-    pub(super) last_read_logs: StoredValue<Vec<u32>>,
+    pub(super) last_read_log_ids: StoredValue<Vec<u32>>,
     /// Why the log worker couldn't start, if it couldn't.
     pub(super) worker_error: RwSignal<Option<String>>,
+    /// The log report before it is linked to the configurations.
     pub(super) raw_log_report: RwSignal<Option<LogReport>>,
     /// The log report, with causes found in the configurations.
     pub(super) log_report: Memo<Option<Arc<LogReport>>>,
 
     /// Whether the page prompts for an address to connect to.
     pub(super) show_connect: RwSignal<bool>,
-    /// The settings that ring pages don't show, and the stream to trace.
+    /// The settings that `/ring` responses don't include, and the stream to trace.
     pub(super) settings: RwSignal<RingSettings>,
     /// The ID of the source whose ring is displayed.
-    pub(super) selected: RwSignal<Option<u32>>,
+    pub(super) selected_source_id: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
     pub(super) cursor: RwSignal<Option<WallTime>>,
     /// The instant that the user has marked, to be compared with `cursor`.
@@ -131,7 +135,7 @@ pub(crate) struct ClusterSession {
     /// whenever it is replaced.
     pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
     pub(super) ring_version: RwSignal<u32>,
-    /// What is selected in the ring.
+    /// The selected and the hovered element of the ring diagram.
     pub(super) focus: RwSignal<RealRingFocus>,
     /// The traced stream, or an error in its labels.
     pub(super) trace: RwSignal<Option<Result<Arc<StreamTrace>, String>>>,
@@ -140,7 +144,7 @@ pub(crate) struct ClusterSession {
 impl ClusterSession {
     pub(in crate::web) fn new(page: PageContext) -> Self {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
-        let configs = Memo::new(move |_| Arc::new(files.with(|files| configs_of(files))));
+        let configs = Memo::new(move |_| Arc::new(files.with(|files| parsed_configs(files))));
         let raw_log_report = RwSignal::new(None::<LogReport>);
         let log_report = Memo::new(move |_| {
             raw_log_report
@@ -152,7 +156,7 @@ impl ClusterSession {
             last_id: StoredValue::new(0),
             tracked_sources: RwSignal::new_local(Vec::new()),
             demo: StoredValue::new_local(None),
-            interval: RwSignal::new(Duration::from_secs(5)),
+            poll_interval: RwSignal::new(Duration::from_secs(5)),
             tick: RwSignal::new(0),
             files,
             opening_count: RwSignal::new(0),
@@ -161,13 +165,13 @@ impl ClusterSession {
             configs,
             log_state: RwSignal::new(LogReadState::Idle),
             log_job: StoredValue::new_local(None),
-            last_read_logs: StoredValue::new(Vec::new()),
+            last_read_log_ids: StoredValue::new(Vec::new()),
             worker_error: RwSignal::new(None),
             raw_log_report,
             log_report,
             show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
-            selected: RwSignal::new(None),
+            selected_source_id: RwSignal::new(None),
             cursor: RwSignal::new(None),
             marked_at: RwSignal::new(None),
             ring: StoredValue::new_local(None),
@@ -188,6 +192,7 @@ impl ClusterSession {
             .update_untracked(|sources| sources.iter_mut().find(|tracked| tracked.id == id).map(modify))
     }
 
+    /// Notifies the UI of changes made with `update_source` or `add_source`.
     pub(super) fn notify_sources(self) {
         self.tracked_sources.notify();
     }
@@ -201,7 +206,7 @@ impl ClusterSession {
     }
 
     pub(super) fn with_selected_source<T>(self, read: impl FnOnce(&Source) -> T) -> Option<T> {
-        self.with_source(self.selected.get()?, |tracked| read(&tracked.source))
+        self.with_source(self.selected_source_id.get()?, |tracked| read(&tracked.source))
     }
 
     pub(super) fn with_sources<T>(self, read: impl FnOnce(&[&Source]) -> T) -> T {
@@ -209,14 +214,14 @@ impl ClusterSession {
             .with(|sources| read(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>()))
     }
 
-    /// Reads the sources that hold copies of the selected ring. Sources of other rings can't be compared with
-    /// it.
+    /// Reads the sources that hold copies of the selected ring. Sources of other rings are left out, because
+    /// they can't be compared with it.
     pub(super) fn with_ring_copies<T>(self, read: impl FnOnce(&[&Source]) -> T) -> Option<T> {
         let ring_kind =
             |source: &Source| ring_kind::from_address(&source.address).unwrap_or(RingKind::Ingester);
-        let selected = self.with_selected_source(ring_kind)?;
+        let selected_kind = self.with_selected_source(ring_kind)?;
         Some(self.with_sources(|sources| {
-            let same_ring = sources.iter().copied().filter(|source| ring_kind(source) == selected);
+            let same_ring = sources.iter().copied().filter(|source| ring_kind(source) == selected_kind);
             read(&same_ring.into_iter().collect::<Vec<_>>())
         }))
     }
@@ -224,14 +229,14 @@ impl ClusterSession {
     /// Whether any source has returned a ring.
     pub(super) fn has_ring(self) -> bool {
         self.tracked_sources
-            .with(|sources| sources.iter().any(|tracked| tracked.source.history.latest().is_some()))
+            .with(|sources| sources.iter().any(|tracked| tracked.source.history.latest_frame().is_some()))
     }
 
     /// The selected source's recorded ring at the cursor.
     pub(super) fn current_frame(self) -> Option<RingFrame> {
         let cursor = self.cursor.get();
         self.with_selected_source(|source| match cursor {
-            None => source.history.latest().cloned(),
+            None => source.history.latest_frame().cloned(),
             Some(at) => source.history.frame_at(at).cloned(),
         })?
     }
@@ -241,7 +246,7 @@ impl ClusterSession {
         self.with_sources(time_range)
     }
 
-    /// How long without a heartbeat makes an instance UNHEALTHY.
+    /// The heartbeat age after which an instance is UNHEALTHY.
     pub(super) fn heartbeat_timeout(self) -> Duration {
         self.settings.with(|settings| settings.to_config().0.heartbeat_timeout)
     }
@@ -261,6 +266,7 @@ impl ClusterSession {
         untrack(|| self.example_flags().contains(&false))
     }
 
+    /// For each input (files, then sources), whether it is an example.
     fn example_flags(self) -> Vec<bool> {
         let mut flags = self.files.with(|files| files.iter().map(|file| file.is_example).collect::<Vec<_>>());
         self.tracked_sources.with(|sources| flags.extend(sources.iter().map(|tracked| tracked.is_example)));
@@ -268,12 +274,12 @@ impl ClusterSession {
     }
 }
 
-fn configs_of(files: &[InputFile]) -> Vec<NamedConfigReport> {
-    let config = |file: &InputFile| match &file.content {
+fn parsed_configs(files: &[InputFile]) -> Vec<NamedConfigReport> {
+    let to_config_report = |file: &InputFile| match &file.content {
         FileContent::Config(report) => {
             Some(NamedConfigReport { name: file.name.clone(), examined: (**report).clone() })
         }
         _ => None,
     };
-    files.iter().filter_map(config).collect()
+    files.iter().filter_map(to_config_report).collect()
 }

@@ -8,8 +8,8 @@ use crate::drill::{Action, Assessment};
 #[component]
 pub(super) fn DecisionPanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let call_button = move |assessment: Assessment, meaning: &'static str| {
-        let decide = move |_| match assessment {
+    let assessment_button = move |assessment: Assessment, explanation: &'static str| {
+        let on_click = move |_| match assessment {
             // A second click closes the action form, which covers the evidence on a phone.
             Assessment::Act => session.stage.update(|stage| {
                 *stage = if *stage == DrillStage::ChoosingAction {
@@ -24,23 +24,23 @@ pub(super) fn DecisionPanel() -> impl IntoView {
             assessment == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
         };
         view! {
-            <button type="button" on:click=decide data-call=assessment.label()
+            <button type="button" on:click=on_click data-call=assessment.label()
                 aria-expanded=move || (assessment == Assessment::Act).then(|| is_expanded().to_string())>
-                <strong>{assessment.label()}</strong><span class="note">{meaning}</span>
+                <strong>{assessment.label()}</strong><span class="note">{explanation}</span>
             </button>
         }
     };
-    let is_open = move || {
+    let is_deciding = move || {
         session.stage.with(|stage| matches!(stage, DrillStage::Deciding | DrillStage::ChoosingAction))
     };
     view! {
-        <Show when=is_open>
+        <Show when=is_deciding>
             <section class="drill-decision" aria-label="Your decision">
                 <h2>"What do you do?"</h2>
                 <div class="drill-calls">
-                    {call_button(Assessment::Harmless, "nothing fails")}
-                    {call_button(Assessment::Wait, "it needs no help now")}
-                    {call_button(Assessment::Act, "it needs you")}
+                    {assessment_button(Assessment::Harmless, "nothing fails")}
+                    {assessment_button(Assessment::Wait, "it needs no help now")}
+                    {assessment_button(Assessment::Act, "it needs you")}
                 </div>
                 <Show when=move || session.stage.with(|stage| *stage == DrillStage::ChoosingAction)><ActionForm /></Show>
             </section>
@@ -81,8 +81,7 @@ impl ActionKind {
         }
     }
 
-    /// The label and the explanation.
-    const fn labels(self) -> (&'static str, &'static str) {
+    const fn label_and_explanation(self) -> (&'static str, &'static str) {
         match self {
             Self::Restart => ("Restart a pod", "kubectl delete pod"),
             Self::Forget => ("Forget an entry", "Forget on /ring"),
@@ -98,23 +97,23 @@ impl ActionKind {
 fn ActionForm() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     let kind = RwSignal::new(None::<ActionKind>);
-    // `None` until the user picks one: the first pod in the list isn't preselected.
-    let target = RwSignal::new(None::<usize>);
+    // The index of the chosen pod or ring entry. It starts as `None`, so that no target is preselected.
+    let target_index = RwSignal::new(None::<usize>);
     let actions = session.snapshot.with_untracked(|snapshot| {
         snapshot.as_ref().map(|snapshot| snapshot.actions.clone()).unwrap_or_default()
     });
-    let collect_kind = move |kind: ActionKind| {
+    let collect_actions = move |kind: ActionKind| {
         actions.iter().filter(|action| ActionKind::from_action(action) == kind).cloned().collect::<Vec<_>>()
     };
-    let by_kind = StoredValue::new(ActionKind::ALL.map(collect_kind));
-    let actions_of = move |kind: ActionKind| by_kind.with_value(|lists| lists[kind as usize].clone());
+    let actions_by_kind = StoredValue::new(ActionKind::ALL.map(collect_actions));
+    let actions_of = move |kind: ActionKind| actions_by_kind.with_value(|lists| lists[kind as usize].clone());
     let radio_option = move |option_kind: ActionKind| {
-        let (name, meaning) = option_kind.labels();
-        let choose = move |_| {
+        let (name, explanation) = option_kind.label_and_explanation();
+        let select_kind = move |_| {
             kind.set(Some(option_kind));
-            target.set(None);
+            target_index.set(None);
         };
-        let targets = move || {
+        let target_names = move || {
             let names = actions_of(option_kind).into_iter().filter_map(|action| match action {
                 Action::Restart(name) | Action::Forget { id: name, .. } => Some(name),
                 _ => None,
@@ -124,36 +123,36 @@ fn ActionForm() -> impl IntoView {
         let is_selected = move || kind.get() == Some(option_kind);
         view! {
             <label>
-                <input type="radio" name="deed" on:change=choose prop:checked=is_selected />
-                <span><strong>{name}</strong><span class="note">{meaning}</span></span>
+                <input type="radio" name="deed" on:change=select_kind prop:checked=is_selected />
+                <span><strong>{name}</strong><span class="note">{explanation}</span></span>
             </label>
             {move || (is_selected() && matches!(option_kind, ActionKind::Restart | ActionKind::Forget)).then(|| view! {
                 <select aria-label=format!("{name}: which one")
-                    on:change=move |event| target.set(event_target_value(&event).parse().ok())>
+                    on:change=move |event| target_index.set(event_target_value(&event).parse().ok())>
                     <option value="">"Which one?"</option>
-                    {targets().into_iter().enumerate().map(|(index, name)| view! {
+                    {target_names().into_iter().enumerate().map(|(index, name)| view! {
                         <option value=index.to_string()>{name}</option>
                     }).collect_view()}
                 </select>
             })}
         }
     };
-    let chosen = move || {
+    let chosen_action = move || {
         let kind = kind.get()?;
         let has_target = matches!(kind, ActionKind::Restart | ActionKind::Forget);
-        actions_of(kind).into_iter().nth(if has_target { target.get()? } else { 0 })
+        actions_of(kind).into_iter().nth(if has_target { target_index.get()? } else { 0 })
     };
     let submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        if let Some(action) = chosen() {
+        if let Some(action) = chosen_action() {
             session.decide(Assessment::Act, action);
         }
     };
-    let kinds = ActionKind::ALL.into_iter().filter(|kind| !actions_of(*kind).is_empty());
+    let available_kinds = ActionKind::ALL.into_iter().filter(|kind| !actions_of(*kind).is_empty());
     view! {
         <form class="drill-deeds" on:submit=submit>
-            <fieldset><legend>"Your first step"</legend>{kinds.map(radio_option).collect_view()}</fieldset>
-            <button type="submit" class="primary" disabled=move || chosen().is_none()>"Do it, and see"</button>
+            <fieldset><legend>"Your first step"</legend>{available_kinds.map(radio_option).collect_view()}</fieldset>
+            <button type="submit" class="primary" disabled=move || chosen_action().is_none()>"Do it, and see"</button>
         </form>
     }
 }

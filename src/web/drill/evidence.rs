@@ -1,4 +1,5 @@
-//! The evidence in a drill: log lines and pods up front, and a pod's ring page and log on request.
+//! The evidence in a drill. Recent log lines and the pod list are always visible; a pod's `/ring` response,
+//! port check and log appear when the user selects the pod.
 
 use leptos::prelude::*;
 
@@ -19,35 +20,35 @@ pub(super) fn EvidencePanel() -> impl IntoView {
     view! {
         <section class="drill-seen" aria-label="What you can see">
             <h2>"Warnings and errors of the last 5 minutes"</h2>
-            {move || errors.get().map(log_lines)}
+            {move || errors.get().map(render_log_groups)}
             <h2><code>"kubectl get pods"</code></h2>
-            {move || pods.get().map(pod_table)}
+            {move || pods.get().map(render_pod_table)}
             <PodDetails />
         </section>
     }
 }
 
-fn log_lines(groups: Vec<LogGroup>) -> AnyView {
+fn render_log_groups(groups: Vec<LogGroup>) -> AnyView {
     if groups.is_empty() {
         return view! { <p class="soft">"None"</p> }.into_any();
     }
-    let render_line = |group: LogGroup| {
+    let render_group = |group: LogGroup| {
         let (time, level) = (group.time_of_day(), group.level.name());
-        let repeats = (group.times > 1).then(|| format!(" · the last of {}", group.times));
+        let repeat_note = (group.times > 1).then(|| format!(" · the last of {}", group.times));
         view! {
             <li>
                 <p class="soft">
-                    <time>{time}</time>" "{level}" · "<bdi>{format_short_list(&group.pods, 3)}</bdi>{repeats}
+                    <time>{time}</time>" "{level}" · "<bdi>{format_short_list(&group.pods, 3)}</bdi>{repeat_note}
                 </p>
                 <p><bdi>{group.text}</bdi></p>
             </li>
         }
     };
-    view! { <ol class="drill-log">{groups.into_iter().map(render_line).collect_view()}</ol> }.into_any()
+    view! { <ol class="drill-log">{groups.into_iter().map(render_group).collect_view()}</ol> }.into_any()
 }
 
-fn pod_table(pods: Vec<PodRow>) -> impl IntoView {
-    let row = |pod: PodRow| {
+fn render_pod_table(pods: Vec<PodRow>) -> impl IntoView {
+    let render_row = |pod: PodRow| {
         let restarts = match pod.restarted {
             Some(elapsed) => format!("{} ({} ago)", pod.restarts, DurationStyle::Kubernetes.format(elapsed)),
             None => pod.restarts.to_string(),
@@ -63,25 +64,25 @@ fn pod_table(pods: Vec<PodRow>) -> impl IntoView {
     view! {
         <div class="drill-table"><table id="drill-pods">
             <thead><tr><th>"NAME"</th><th>"READY"</th><th>"STATUS"</th><th>"RESTARTS"</th><th>"AGE"</th></tr></thead>
-            <tbody>{pods.into_iter().map(row).collect_view()}</tbody>
+            <tbody>{pods.into_iter().map(render_row).collect_view()}</tbody>
         </table></div>
     }
 }
 
-/// The ring page, the connections and the log of one pod.
+/// A button for each pod, and the selected pod's `/ring` response, port check and log.
 #[component]
 fn PodDetails() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let names = Memo::new(move |_| {
-        let name = |pod: &PodRow| (pod.index, pod.name.clone());
+    let pod_choices = Memo::new(move |_| {
+        let index_and_name = |pod: &PodRow| (pod.index, pod.name.clone());
         let pods = session.snapshot.with(|snapshot| {
-            snapshot.as_ref().map(|snapshot| snapshot.pods.iter().map(name).collect::<Vec<_>>())
+            snapshot.as_ref().map(|snapshot| snapshot.pods.iter().map(index_and_name).collect::<Vec<_>>())
         });
         pods.unwrap_or_default()
     });
-    let pod_button = move |(pod, name): (u32, String)| {
-        let is_selected = move || session.inspected_pod.get() == Some(pod);
-        let toggle = move |_| session.inspected_pod.set((!is_selected()).then_some(pod));
+    let pod_button = move |(pod_index, name): (u32, String)| {
+        let is_selected = move || session.inspected_pod.get() == Some(pod_index);
+        let toggle = move |_| session.inspected_pod.set((!is_selected()).then_some(pod_index));
         view! {
             <button type="button" class="chip" aria-pressed=move || is_selected().to_string() on:click=toggle>{name}</button>
         }
@@ -89,13 +90,13 @@ fn PodDetails() -> impl IntoView {
     view! {
         <h2 id="drill-closer">"Look closer: ring page, connections and log of a pod"</h2>
         <div class="chips" role="group" aria-labelledby="drill-closer">
-            {move || names.get().into_iter().map(pod_button).collect_view()}
+            {move || pod_choices.get().into_iter().map(pod_button).collect_view()}
         </div>
         {move || session.inspected_pod.get().and_then(|pod| session.inspect_pod(pod)).map(|(ring, port_check, log)| view! {
             <div class="drill-closer" aria-live="polite">
                 <h3><code>"/ring"</code></h3>
                 {match ring {
-                    Ok(entries) => ring_table(entries).into_any(),
+                    Ok(entries) => render_ring_table(entries).into_any(),
                     Err(reason) => view! { <p class="bad">{reason}</p> }.into_any(),
                 }}
                 {port_check.map(|PortCheck { open, refused, silent }| view! {
@@ -107,14 +108,14 @@ fn PodDetails() -> impl IntoView {
                     </p>
                 })}
                 <h3>"Log"</h3>
-                {log_lines(log)}
+                {render_log_groups(log)}
             </div>
         })}
     }
 }
 
-fn ring_table(entries: Vec<RingRow>) -> impl IntoView {
-    let row = |entry: RingRow| {
+fn render_ring_table(entries: Vec<RingRow>) -> impl IntoView {
+    let render_row = |entry: RingRow| {
         let (last_heartbeat, is_unhealthy) = (entry.format_last_heartbeat(), entry.state == "UNHEALTHY");
         view! {
             <tr>
@@ -126,7 +127,7 @@ fn ring_table(entries: Vec<RingRow>) -> impl IntoView {
     view! {
         <div class="drill-table"><table id="drill-ring">
             <thead><tr><th>"Instance"</th><th>"State"</th><th>"Last heartbeat"</th></tr></thead>
-            <tbody>{entries.into_iter().map(row).collect_view()}</tbody>
+            <tbody>{entries.into_iter().map(render_row).collect_view()}</tbody>
         </table></div>
     }
 }

@@ -13,7 +13,7 @@ use outcome::OutcomePanel;
 use session::{DrillSession, DrillStage};
 
 use super::browser;
-use super::page::{PageContext, listen};
+use super::page::{PageContext, listen_on_window};
 use crate::drill::{Difficulty, DrillSet};
 
 /// The page at `#/drill`.
@@ -22,7 +22,7 @@ pub(super) fn DrillPage() -> impl IntoView {
     let session = DrillSession::new(expect_context::<PageContext>());
     provide_context(session);
     session.open_from_url();
-    listen(ev::hashchange, move |_| session.open_from_url());
+    listen_on_window(ev::hashchange, move |_| session.open_from_url());
     view! {
         <div class="drill">
             <DrillHeader />
@@ -48,20 +48,20 @@ pub(super) fn DrillPage() -> impl IntoView {
 fn DrillHeader() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     let level_link = move |level: Difficulty| {
-        let link = format!("#/drill?{}", DrillSet::first(level).to_link());
+        let href = format!("#/drill?{}", DrillSet::first(level).to_query_string());
         let aria_current =
             move || session.drill_set.with(|drill_set| drill_set.level == level).then_some("page");
-        view! { <a href=link aria-current=aria_current>"Level "{level.number()}</a> }
+        view! { <a href=href aria-current=aria_current>"Level "{level.number()}</a> }
     };
     let seeds = Memo::new(move |_| session.drill_set.with(|drill_set| drill_set.seeds.clone()));
     let progress_dot = move |(index, seed): (usize, u64)| {
         let is_current = move || session.drill_index.get() == index;
-        let result = Memo::new(move |_| {
+        let was_handled_well = Memo::new(move |_| {
             let level = session.drill_set.with(|drill_set| drill_set.level);
-            session.progress.with(|progress| progress.result(level, seed))
+            session.progress.with(|progress| progress.was_handled_well(level, seed))
         });
-        let name = move || {
-            let suffix = match result.get() {
+        let aria_label = move || {
+            let suffix = match was_handled_well.get() {
                 Some(true) => ", handled well",
                 Some(false) => ", done",
                 None => "",
@@ -69,9 +69,9 @@ fn DrillHeader() -> impl IntoView {
             format!("Drill {}{suffix}", index + 1)
         };
         view! {
-            <li><button type="button" aria-label=name aria-current=move || is_current().then_some("step")
-                class:well=move || result.get() == Some(true) class:done=move || result.get().is_some()
-                on:click=move |_| session.open(index)>{index + 1}</button></li>
+            <li><button type="button" aria-label=aria_label aria-current=move || is_current().then_some("step")
+                class:well=move || was_handled_well.get() == Some(true) class:done=move || was_handled_well.get().is_some()
+                on:click=move |_| session.open_at(index)>{index + 1}</button></li>
         }
     };
     view! {
@@ -89,9 +89,9 @@ fn DrillHeader() -> impl IntoView {
 #[component]
 fn AlertBanner() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let text_memo = move |read: fn(&session::DrillSnapshot) -> String| {
+    let text_memo = move |selector: fn(&session::DrillSnapshot) -> String| {
         Memo::new(move |_| {
-            session.snapshot.with(|snapshot| snapshot.as_deref().map(read)).unwrap_or_default()
+            session.snapshot.with(|snapshot| snapshot.as_deref().map(selector)).unwrap_or_default()
         })
     };
     let (time, name, text) = (
@@ -99,11 +99,11 @@ fn AlertBanner() -> impl IntoView {
         text_memo(|snapshot| snapshot.alert.name.to_owned()),
         text_memo(|snapshot| snapshot.alert.text.clone()),
     );
-    let is_over = move || session.stage.with(|stage| matches!(stage, DrillStage::Finished { .. }));
+    let is_finished = move || session.stage.with(|stage| matches!(stage, DrillStage::Finished { .. }));
     view! {
         <p class="drill-alert"><time>{move || time.get()}</time>" "<code>{move || name.get()}</code>
-            <Show when=is_over>" "{move || text.get()}</Show></p>
-        <Show when=move || !is_over()>
+            <Show when=is_finished>" "{move || text.get()}</Show></p>
+        <Show when=move || !is_finished()>
             <h1 id="drill-title" tabindex="-1">{move || text.get()}</h1>
         </Show>
     }
@@ -111,5 +111,5 @@ fn AlertBanner() -> impl IntoView {
 
 /// The shareable URL of a set of drills.
 fn share_url(drill_set: &DrillSet) -> String {
-    format!("{}#/drill?{}", browser::base_url(), drill_set.to_link())
+    format!("{}#/drill?{}", browser::base_url(), drill_set.to_query_string())
 }

@@ -1,5 +1,6 @@
-//! The state of the drills page. While the user studies the evidence, copies of the run try every possible
-//! action, a few milliseconds at a time.
+//! The state of the drills page. While the user studies the evidence, each possible action is tried on its
+//! own copy of the simulation. These trials run for a few milliseconds at a time, so that the page stays
+//! responsive.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,9 +16,9 @@ use crate::web::page::PageContext;
 /// The local storage key of the user's progress.
 const PROGRESS_KEY: &str = "ringside-drills";
 /// How long the trials may block the main thread at a time.
-const SLICE_MILLIS: f64 = 8.0;
+const TIME_SLICE_MILLIS: f64 = 8.0;
 
-/// The entries of a pod's `/ring` response, or the reason why there is none.
+/// The entries of a pod's `/ring` response, or the reason why the request failed.
 type RingRowsResult = Result<Vec<RingRow>, String>;
 
 #[derive(Clone, Copy)]
@@ -26,19 +27,20 @@ pub(super) struct DrillSession {
     pub(super) drill_set: RwSignal<DrillSet>,
     /// The index of the open drill in `drill_set`.
     pub(super) drill_index: RwSignal<usize>,
-    /// The error message if the link is invalid.
+    /// The error to show if the URL doesn't describe a valid drill.
     pub(super) link_error: RwSignal<Option<String>>,
     pub(super) progress: RwSignal<DrillProgress>,
     /// The evidence that is visible from the start.
     pub(super) snapshot: RwSignal<Option<Arc<DrillSnapshot>>>,
+    /// The index of the pod whose details are shown.
     pub(super) inspected_pod: RwSignal<Option<u32>>,
     pub(super) stage: RwSignal<DrillStage>,
     /// The number of actions tried so far, and their total.
     pub(super) trial_progress: RwSignal<(usize, usize)>,
-    current: StoredValue<Option<OpenDrill>, LocalStorage>,
+    open_drill: StoredValue<Option<OpenDrill>, LocalStorage>,
 }
 
-/// How far the user is in the drill.
+/// The user's current step in the drill.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum DrillStage {
     /// The user is choosing between harmless, wait and act.
@@ -60,18 +62,20 @@ pub(super) enum DrillStage {
 /// What an on-call engineer sees when the alert fires.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DrillSnapshot {
+    /// The time of day at which the alert fires.
     pub(super) time: String,
     pub(super) alert: Alert,
     pub(super) pods: Vec<PodRow>,
     pub(super) errors: Vec<LogGroup>,
+    /// The actions that the user can choose from.
     pub(super) actions: Vec<Action>,
 }
 
-/// A drill, and the actions that are still to be tried.
+/// The drill that is on screen, and the state of its trials.
 struct OpenDrill {
     drill: Drill,
-    pending: Vec<Action>,
-    trial: Option<Trial>,
+    untried_actions: Vec<Action>,
+    current_trial: Option<Trial>,
     outcomes: Vec<TrialOutcome>,
     /// Incremented for each drill that is opened, so that the trials of an earlier drill stop.
     generation: u32,
@@ -80,20 +84,20 @@ struct OpenDrill {
 impl OpenDrill {
     /// Advances the current trial by one second. Returns whether all trials are finished.
     fn step(&mut self) -> bool {
-        if self.trial.is_none() {
-            let Some(action) = self.pending.pop() else { return true };
+        if self.current_trial.is_none() {
+            let Some(action) = self.untried_actions.pop() else { return true };
             // An action that can't be applied gets no trial and no outcome.
-            self.trial = Trial::new(&self.drill, action).ok();
+            self.current_trial = Trial::new(&self.drill, action).ok();
         }
-        if let Some(outcome) = self.trial.as_mut().and_then(Trial::step).cloned() {
+        if let Some(outcome) = self.current_trial.as_mut().and_then(Trial::step).cloned() {
             self.outcomes.push(outcome);
-            self.trial = None;
+            self.current_trial = None;
         }
         false
     }
 }
 
-/// Moves the focus to the title, because the focused button has been removed.
+/// Moves the keyboard focus to the drill's title. Call this after a change that removes the focused button.
 fn focus_title() {
     request_animation_frame(|| {
         browser::scroll_up_to("drill-title");
@@ -103,40 +107,41 @@ fn focus_title() {
 
 impl DrillSession {
     pub(super) fn new(page: PageContext) -> Self {
-        let progress = browser::local_storage_get(PROGRESS_KEY).unwrap_or_default();
+        let saved_progress = browser::local_storage_get(PROGRESS_KEY).unwrap_or_default();
         Self {
             page,
             drill_set: RwSignal::new(DrillSet::first(Default::default())),
             drill_index: RwSignal::new(0),
             link_error: RwSignal::new(None),
-            progress: RwSignal::new(DrillProgress::from_text(&progress)),
+            progress: RwSignal::new(DrillProgress::from_text(&saved_progress)),
             snapshot: RwSignal::new(None),
             inspected_pod: RwSignal::new(None),
             stage: RwSignal::new(DrillStage::Deciding),
             trial_progress: RwSignal::new((0, 0)),
-            current: StoredValue::new_local(None),
+            open_drill: StoredValue::new_local(None),
         }
     }
 
-    /// Opens the drills in the URL: where the user left off, or else at the first one that isn't done.
+    /// Loads the drill set that the URL describes. Resumes where the user left off, or else opens the first
+    /// unfinished drill.
     pub(super) fn open_from_url(self) {
         let hash = browser::hash();
-        let (route, link) = hash.split_once('?').unwrap_or((&hash, ""));
+        let (route, query) = hash.split_once('?').unwrap_or((&hash, ""));
         if route.trim_matches('/') != "drill" {
             return;
         }
-        match DrillSet::from_link(link) {
+        match DrillSet::from_query_string(query) {
             Ok(drill_set) => {
                 let level = drill_set.level;
-                let is_new = |seed: &u64| {
-                    self.progress.with_untracked(|progress| progress.result(level, *seed).is_none())
+                let is_unfinished = |seed: &u64| {
+                    self.progress.with_untracked(|progress| progress.was_handled_well(level, *seed).is_none())
                 };
-                let first_unfinished = drill_set.seeds.iter().position(is_new).unwrap_or_default();
+                let first_unfinished = drill_set.seeds.iter().position(is_unfinished).unwrap_or_default();
                 let bookmark = browser::history_state().and_then(|text| Bookmark::from_text(&text));
                 let bookmark = bookmark.filter(|bookmark| bookmark.place < drill_set.seeds.len());
                 self.link_error.set(None);
                 self.drill_set.set(drill_set);
-                self.open(bookmark.map_or(first_unfinished, |bookmark| bookmark.place));
+                self.open_at(bookmark.map_or(first_unfinished, |bookmark| bookmark.place));
                 let action_at = |index| {
                     self.snapshot.with_untracked(|snapshot| snapshot.as_ref()?.actions.get(index).cloned())
                 };
@@ -152,13 +157,13 @@ impl DrillSession {
     }
 
     fn show_error(self, message: String) {
-        self.current.set_value(None);
+        self.open_drill.set_value(None);
         self.snapshot.set(None);
         self.link_error.set(Some(message));
     }
 
     /// Opens the drill at `index` in the current set.
-    pub(super) fn open(self, index: usize) {
+    pub(super) fn open_at(self, index: usize) {
         let level_and_seed =
             self.drill_set.with_untracked(|drill_set| Some((drill_set.level, *drill_set.seeds.get(index)?)));
         let Some((level, seed)) = level_and_seed else { return };
@@ -168,19 +173,19 @@ impl DrillSession {
         };
         let actions = drill.actions();
         let snapshot = DrillSnapshot {
-            time: drill.time().time_of_day(),
+            time: drill.wall_time().format_time_of_day(),
             alert: drill.alert(),
             pods: drill.pods(),
-            errors: drill.errors(),
+            errors: drill.recent_errors(),
             actions: actions.clone(),
         };
-        let generation = self.current.with_value(|open| open.as_ref().map_or(0, |open| open.generation + 1));
-        let pending = actions.into_iter().rev().collect();
+        let generation = self.open_drill.with_value(|open_drill| open_drill.as_ref().map_or(0, |open_drill| open_drill.generation + 1));
+        let untried_actions = actions.into_iter().rev().collect();
         self.trial_progress.set((0, snapshot.actions.len()));
-        self.current.set_value(Some(OpenDrill {
+        self.open_drill.set_value(Some(OpenDrill {
             drill,
-            pending,
-            trial: None,
+            untried_actions,
+            current_trial: None,
             outcomes: Vec::new(),
             generation,
         }));
@@ -197,25 +202,25 @@ impl DrillSession {
         set_timeout(move || self.run_trials(generation), Duration::from_millis(100));
     }
 
-    /// Runs trials for one slice, and schedules the next. Stops once `generation` is no longer the open
-    /// drill's.
+    /// Runs trials for one time slice, and schedules the next slice. Stops if another drill has been opened,
+    /// which changes the generation.
     fn run_trials(self, generation: u32) {
         let started_at = browser::performance_now();
-        let run_slice = |open: &mut Option<OpenDrill>| {
-            let open = open.as_mut().filter(|open| open.generation == generation)?;
-            while browser::performance_now() - started_at < SLICE_MILLIS {
-                if open.step() {
-                    return Some((true, open.outcomes.len()));
+        let run_slice = |open_drill: &mut Option<OpenDrill>| {
+            let open_drill = open_drill.as_mut().filter(|open| open.generation == generation)?;
+            while browser::performance_now() - started_at < TIME_SLICE_MILLIS {
+                if open_drill.step() {
+                    return Some((true, open_drill.outcomes.len()));
                 }
             }
-            Some((false, open.outcomes.len()))
+            Some((false, open_drill.outcomes.len()))
         };
         // `None` means that the page or this drill has been closed.
-        let Some((is_over, count)) = self.current.try_update_value(run_slice).flatten() else { return };
-        if self.trial_progress.get_untracked().0 != count {
-            self.trial_progress.update(|progress| progress.0 = count);
+        let Some((is_finished, finished_count)) = self.open_drill.try_update_value(run_slice).flatten() else { return };
+        if self.trial_progress.get_untracked().0 != finished_count {
+            self.trial_progress.update(|progress| progress.0 = finished_count);
         }
-        if is_over {
+        if is_finished {
             self.show_outcome_if_ready()
         } else {
             set_timeout(move || self.run_trials(generation), Duration::ZERO)
@@ -241,10 +246,10 @@ impl DrillSession {
     /// Shows the outcome, once the user has decided and all trials have finished.
     fn show_outcome_if_ready(self) {
         let DrillStage::Running { assessment, action } = self.stage.get_untracked() else { return };
-        let review = self.current.with_value(|open| {
-            let open = open.as_ref().filter(|open| open.pending.is_empty() && open.trial.is_none())?;
-            let review = DrillReview::new(open.outcomes.clone(), open.drill.is_healthy());
-            Some((review, open.drill.level, open.drill.seed))
+        let review = self.open_drill.with_value(|open_drill| {
+            let open_drill = open_drill.as_ref().filter(|open| open.untried_actions.is_empty() && open.current_trial.is_none())?;
+            let review = DrillReview::new(open_drill.outcomes.clone(), open_drill.drill.is_healthy());
+            Some((review, open_drill.drill.level, open_drill.drill.seed))
         });
         let Some((review, level, seed)) = review else { return };
         self.progress
@@ -254,17 +259,17 @@ impl DrillSession {
         focus_title();
     }
 
-    /// A pod's ring page, connections and log.
-    pub(super) fn inspect_pod(self, pod: u32) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
-        let read = |open: &mut Option<OpenDrill>| {
-            open.as_mut().map(|open| {
-                (open.drill.ring_rows(pod), open.drill.check_ports(pod), open.drill.log_tail(pod))
+    /// Returns a pod's `/ring` entries, port check and latest log lines; `None` if no drill is open.
+    pub(super) fn inspect_pod(self, pod_index: u32) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
+        let inspect = |open_drill: &mut Option<OpenDrill>| {
+            open_drill.as_mut().map(|open_drill| {
+                (open_drill.drill.ring_rows(pod_index), open_drill.drill.check_ports(pod_index), open_drill.drill.log_tail(pod_index))
             })
         };
-        self.current.try_update_value(read).flatten()
+        self.open_drill.try_update_value(inspect).flatten()
     }
 
     pub(super) fn with_drill<T>(self, read: impl FnOnce(&Drill) -> T) -> Option<T> {
-        self.current.with_value(|open| open.as_ref().map(|open| read(&open.drill)))
+        self.open_drill.with_value(|open_drill| open_drill.as_ref().map(|open_drill| read(&open_drill.drill)))
     }
 }

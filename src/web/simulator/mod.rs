@@ -17,7 +17,7 @@ use drawer::{DrawerButtons, DrawerPanel};
 use inspector::Inspector;
 use leptos::ev;
 use leptos::prelude::*;
-use playback::transport::Transport;
+use playback::transport::PlaybackBar;
 use session::SimulatorSession;
 use share::{MismatchWarning, SharePanel, WrongFileHint};
 use shortcuts::palette::{CommandPalette, HelpSheet};
@@ -28,7 +28,7 @@ use toolbar::{SidePanel, Toolbar};
 use wasm_bindgen::JsCast;
 
 use super::browser;
-use super::page::{PageContext, listen};
+use super::page::{PageContext, listen_on_window};
 
 /// The page at `#/simulate`.
 #[component]
@@ -42,7 +42,7 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     if !page.is_embedded {
         session::preferences::persist_changes(session);
     }
-    listen(ev::keydown, move |event| {
+    listen_on_window(ev::keydown, move |event| {
         let is_typing = event
             .target()
             .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
@@ -53,7 +53,7 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
             return;
         }
         // If a control has the focus, Space activates it instead of running the shortcut.
-        let is_space_on_control = event.key() == " " && targets_control(&event);
+        let is_space_on_control = event.key() == " " && is_target_a_control(&event);
         if !is_space_on_control {
             event.prevent_default();
             session.run_action(action);
@@ -63,15 +63,16 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     if page.is_embedded {
         return view! { <EmbeddedFigure /> }.into_any();
     }
-    // With several diagrams, there are no free corners for the overlays.
+    // With several diagrams, no corner is free for the status badges, narration and buttons that overlay the
+    // stage.
     let is_crowded = Memo::new(move |_| {
-        let is_crowded = |state: &mut session::SimulatorState| {
+        let has_several_diagrams = |state: &mut session::SimulatorState| {
             let cluster_panes =
                 state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
             cluster_panes.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
         };
         session.edit_count.track();
-        session.read(is_crowded) == Some(true)
+        session.with_tracked(has_several_diagrams) == Some(true)
     });
     view! {
         <h1 class="unseen">"Simulate"</h1>
@@ -92,7 +93,7 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
             <aside class="lab-inspector" aria-label="Inspector">
                 <Inspector />
             </aside>
-            <Transport />
+            <PlaybackBar />
         </div>
         <CommandPalette />
         <SharePanel />
@@ -116,7 +117,7 @@ fn EmbeddedFigure() -> impl IntoView {
             <MismatchWarning />
             <Stage />
             <VerdictBar />
-            <Transport />
+            <PlaybackBar />
             <p class="note">
                 {title}" · "
                 <a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a>
@@ -125,7 +126,7 @@ fn EmbeddedFigure() -> impl IntoView {
     }
 }
 
-/// Shows the last error, with a button for its remedy if there is one.
+/// Shows the last error, with a button that applies the suggested fix if there is one.
 #[component]
 fn ErrorBanner() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -150,7 +151,7 @@ fn ErrorBanner() -> impl IntoView {
     }
 }
 
-/// Whether keys pressed in an element are text input.
+/// Whether the element uses key presses as text input.
 fn accepts_text(element: &web_sys::Element) -> bool {
     match element.tag_name().as_str() {
         "TEXTAREA" | "SELECT" => true,
@@ -161,7 +162,8 @@ fn accepts_text(element: &web_sys::Element) -> bool {
     }
 }
 
-fn targets_control(event: &web_sys::KeyboardEvent) -> bool {
+/// Whether the event's target is a button, link, input or `<summary>`.
+fn is_target_a_control(event: &web_sys::KeyboardEvent) -> bool {
     let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
     element.is_some_and(|element| matches!(element.tag_name().as_str(), "BUTTON" | "SUMMARY" | "A" | "INPUT"))
 }

@@ -6,8 +6,9 @@ use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::whatif::{DataPoint as Cell, SecondAxis, WhatIfAnswer};
 
-/// A heat map of an answer with two axes. The last field holds all answers being compared, including this
-/// one, so that equal values get the same shade in every chart.
+/// A heat map of an answer with two axes. The fields are the answer, its second axis (the rows), and all
+/// answers being compared, including this one. The last is needed so that equal values get the same shade in
+/// every chart.
 #[derive(Debug)]
 pub(crate) struct HeatMap<'a>(pub &'a WhatIfAnswer, pub &'a SecondAxis, pub &'a [&'a WhatIfAnswer]);
 
@@ -17,14 +18,14 @@ const BOTTOM_MARGIN: f64 = 46.0;
 const CELL_GAP: f64 = 2.0;
 
 impl HeatMap<'_> {
-    /// If several metrics are charted, each cell shows their mean.
+    /// Draws the heat map. If several metrics are charted, each cell shows their mean.
     pub(crate) fn paint(&self, size: Size, scene: &mut Scene) {
         let Self(answer, row_axis, compared) = self;
         scene.clear();
         scene.ground = Role::Ground;
-        let columns = answer.points.len() / row_axis.rows.len().max(1);
+        let column_count = answer.points.len() / row_axis.rows.len().max(1);
         let cell_size = (
-            (size.width - LEFT_MARGIN) / columns.max(1) as f64,
+            (size.width - LEFT_MARGIN) / column_count.max(1) as f64,
             (size.height - TOP_MARGIN - BOTTOM_MARGIN) / row_axis.rows.len().max(1) as f64,
         );
         let mean = |answer: &WhatIfAnswer, point: &Cell| -> f64 {
@@ -35,12 +36,12 @@ impl HeatMap<'_> {
         let values = comparable.flat_map(|other| other.points.iter().map(move |point| mean(other, point)));
         let max_value = values.fold(f64::MIN_POSITIVE, f64::max);
         for (index, point) in answer.points.iter().enumerate() {
-            let (column, row) = (index % columns, index / columns);
+            let (column, row) = (index % column_count, index / column_count);
             let top_left =
                 Point::new(LEFT_MARGIN + column as f64 * cell_size.0, TOP_MARGIN + row as f64 * cell_size.1);
             let centre = Point::new(top_left.x + cell_size.0 / 2.0, top_left.y + cell_size.1 / 2.0);
             let value = mean(answer, point);
-            scene.layer(Role::Bad, Style::Fill).with_opacity(0.06 + 0.44 * value / max_value).rect(
+            scene.add_layer(Role::Bad, Style::Fill).with_opacity(0.06 + 0.44 * value / max_value).rect(
                 top_left,
                 cell_size.0 - CELL_GAP,
                 cell_size.1 - CELL_GAP,
@@ -52,21 +53,21 @@ impl HeatMap<'_> {
                     Point::new(top_left.x + cell_size.0 - CELL_GAP, top_left.y + cell_size.1 - CELL_GAP),
                     Point::new(top_left.x, top_left.y + cell_size.1 - CELL_GAP),
                 ];
-                scene.layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
+                scene.add_layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
             }
             let label =
-                scene.label(centre, Role::Ink, Anchor::Middle, format_args!("{}", answer.unit.format(value)));
+                scene.add_label(centre, Role::Ink, Anchor::Middle, format_args!("{}", answer.unit.format(value)));
             (label.size, label.strong) = (14.0, index == answer.marked);
             if row == 0 {
                 let column_label_position = Point::new(centre.x, size.height - BOTTOM_MARGIN + 16.0);
                 scene
-                    .label(column_label_position, Role::InkSoft, Anchor::Middle, format_args!("{}", point.at))
+                    .add_label(column_label_position, Role::InkSoft, Anchor::Middle, format_args!("{}", point.at))
                     .size = 13.0;
             }
             if column == 0 {
                 let row_label_position = Point::new(LEFT_MARGIN - 10.0, centre.y);
                 scene
-                    .label(
+                    .add_label(
                         row_label_position,
                         Role::InkSoft,
                         Anchor::End,
@@ -78,15 +79,15 @@ impl HeatMap<'_> {
         let axis_title_position =
             Point::new(LEFT_MARGIN + (size.width - LEFT_MARGIN) / 2.0, size.height - BOTTOM_MARGIN + 36.0);
         scene
-            .label(axis_title_position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
+            .add_label(axis_title_position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
             .size = 13.0;
         let title = answer.charted.iter().map(|(_, title)| *title).collect::<Vec<_>>().join(" and ");
         let mean_suffix = if answer.charted.len() > 1 { ", the mean of both" } else { "" };
         scene
-            .label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))
+            .add_label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))
             .size = 13.0;
         scene
-            .label(
+            .add_label(
                 Point::new(0.0, 38.0),
                 Role::InkSoft,
                 Anchor::Start,

@@ -26,14 +26,14 @@ pub(super) struct ComparisonChart<'a> {
 
 /// Space below the bars for the tick labels and the axis title.
 const BOTTOM_MARGIN: f64 = 46.0;
-/// Narrower charts have their legend above the bars.
+/// A chart that is narrower than this has its legend above the bars.
 const MIN_WIDTH_FOR_SIDE_LEGEND: f64 = 600.0;
 /// The largest share of the width that a side legend may take, since the bars need the rest.
 const MAX_SIDE_LEGEND_SHARE: f64 = 0.2;
-/// Bold text at 13 pixels is as wide as regular text at this size.
+/// The font size to pass to `text_width` for bold 13 px text, which is as wide as regular text of this size.
 const BOLD_EQUIVALENT_SIZE: f64 = 15.0;
 const LINE_HEIGHT: f64 = 18.0;
-/// The first metric gets the colour for failures.
+/// The colours of the metrics, in order. The first metric gets the colour for failures.
 const METRIC_COLOURS: [Role; 4] =
     [Role::Bad, Role::Owner { hue: 0 }, Role::Owner { hue: 2 }, Role::Owner { hue: 4 }];
 
@@ -47,12 +47,12 @@ struct PlotArea {
 }
 
 impl PlotArea {
-    fn y(&self, value: f64) -> f64 {
-        self.bottom - self.scale.height(value) * (self.bottom - self.top)
+    fn y_for_value(&self, value: f64) -> f64 {
+        self.bottom - self.scale.relative_height(value) * (self.bottom - self.top)
     }
 }
 
-/// A group's estimate for each charted metric.
+/// A data point's estimate for each charted metric.
 fn charted_estimates<'a>(
     answer: &WhatIfAnswer,
     group: &'a Group,
@@ -115,20 +115,20 @@ impl ComparisonChart<'_> {
                 let is_marked = index == answer.marked;
                 let role = if is_marked { Role::Ink } else { Role::InkSoft };
                 let position = Point::new(group_centre(index), plot.bottom + 16.0);
-                let label = scene.label(position, role, Anchor::Middle, format_args!("{}", group.at));
+                let label = scene.add_label(position, role, Anchor::Middle, format_args!("{}", group.at));
                 (label.size, label.strong) = (13.0, is_marked);
             }
         }
         let half_width = text_width(answer.axis_words, 13.0) / 2.0;
         let position =
             Point::new(f64::midpoint(plot.left, plot.right).min(size.width - half_width), plot.bottom + 36.0);
-        scene.label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words)).size =
+        scene.add_label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words)).size =
             13.0;
         self.paint_legend(size, &plot, scene);
         // The web UI uses these invisible rectangles to find and tint the group under the pointer.
         for index in 0..answer.points.len() {
             let position = Point::new(group_centre(index) - slot_width / 2.0, plot.top);
-            scene.layer(Role::Ink, Style::Fill).with_opacity(0.0).rect(
+            scene.add_layer(Role::Ink, Style::Fill).with_opacity(0.0).rect(
                 position,
                 slot_width,
                 plot.bottom - plot.top,
@@ -159,13 +159,13 @@ impl ComparisonChart<'_> {
         let scale = AxisScale::for_values(answer.unit, &values);
         let tick_widths = scale.ticks.iter().map(|tick| text_width(&answer.unit.format(*tick), 12.0));
         let legend_width = self.side_legend_width(size);
-        let header_lines =
+        let header_line_count =
             u8::from(legend_width.is_none()) + u8::from(!answer.unit.axis_caption().is_empty());
         PlotArea {
             left: tick_widths.fold(0.0, f64::max) + 16.0,
             right: size.width - legend_width.unwrap_or(2.0),
             // Leave space for the value label above the highest bar.
-            top: 24.0 + LINE_HEIGHT * f64::from(header_lines),
+            top: 24.0 + LINE_HEIGHT * f64::from(header_line_count),
             bottom: size.height - BOTTOM_MARGIN,
             scale,
         }
@@ -174,22 +174,22 @@ impl ComparisonChart<'_> {
     fn paint_axis(&self, plot: &PlotArea, scene: &mut Scene) {
         let unit = self.answer.unit;
         for (index, tick) in plot.scale.ticks.iter().enumerate() {
-            let y = plot.y(*tick);
+            let y = plot.y_for_value(*tick);
             scene
-                .layer(Role::Line, Style::Stroke(1.0))
+                .add_layer(Role::Line, Style::Stroke(1.0))
                 .line(Point::new(plot.left, y), Point::new(plot.right, y));
             // On a log scale, the lowest tick also stands for all smaller values.
             let prefix = if plot.scale.is_log && index == 0 { "≤" } else { "" };
             let position = Point::new(plot.left - 8.0, y);
             scene
-                .label(position, Role::InkSoft, Anchor::End, format_args!("{prefix}{}", unit.format(*tick)))
+                .add_label(position, Role::InkSoft, Anchor::End, format_args!("{prefix}{}", unit.format(*tick)))
                 .size = 12.0;
         }
         let log_suffix = if plot.scale.is_log { ", log scale" } else { "" };
         let position = Point::new(0.0, plot.top - 24.0 - LINE_HEIGHT / 2.0);
         if !unit.axis_caption().is_empty() {
             scene
-                .label(
+                .add_label(
                     position,
                     Role::InkSoft,
                     Anchor::Start,
@@ -199,16 +199,18 @@ impl ComparisonChart<'_> {
         }
     }
 
-    fn metric_colour(&self, metric: usize) -> Role {
+    /// The colour of the metric at `metric_index`. A metric with the same label has the same colour in all
+    /// compared charts.
+    fn metric_colour(&self, metric_index: usize) -> Role {
         let mut labels = Vec::new();
         for (_, label) in self.compared.iter().flat_map(|answer| answer.charted) {
             if !labels.contains(label) {
                 labels.push(*label);
             }
         }
-        let own_label = self.answer.charted[metric].1;
+        let own_label = self.answer.charted[metric_index].1;
         METRIC_COLOURS
-            [labels.iter().position(|label| *label == own_label).unwrap_or(metric) % METRIC_COLOURS.len()]
+            [labels.iter().position(|label| *label == own_label).unwrap_or(metric_index) % METRIC_COLOURS.len()]
     }
 
     fn paint_bar_group(
@@ -223,11 +225,11 @@ impl ComparisonChart<'_> {
         let metric_count = self.answer.charted.len();
         let bar_width = (slot_width * 0.8 / metric_count.max(1) as f64).min(44.0);
         let mut value_labels = Vec::new();
-        for (metric, estimate) in charted_estimates(self.answer, group).enumerate() {
-            let left = centre_x + (metric as f64 - metric_count as f64 / 2.0) * bar_width;
-            // Zero is drawn as a line, to show that it was measured.
-            let top = plot.y(estimate.value).min(plot.bottom - 2.0);
-            let layer = scene.layer(self.metric_colour(metric), Style::Fill).with_opacity(if is_marked {
+        for (metric_index, estimate) in charted_estimates(self.answer, group).enumerate() {
+            let left = centre_x + (metric_index as f64 - metric_count as f64 / 2.0) * bar_width;
+            // Give each bar a height of at least 2 px, so that a measured zero is still visible.
+            let top = plot.y_for_value(estimate.value).min(plot.bottom - 2.0);
+            let layer = scene.add_layer(self.metric_colour(metric_index), Style::Fill).with_opacity(if is_marked {
                 1.0
             } else {
                 0.5
@@ -235,21 +237,22 @@ impl ComparisonChart<'_> {
             layer.rect(Point::new(left + 1.0, top), bar_width - 2.0, plot.bottom - top);
             if estimate.high > estimate.low {
                 let ends = [estimate.low, estimate.high]
-                    .map(|value| Point::new(left + bar_width / 2.0, plot.y(value)));
-                scene.layer(Role::Ink, Style::Stroke(1.5)).line(ends[0], ends[1]);
+                    .map(|value| Point::new(left + bar_width / 2.0, plot.y_for_value(value)));
+                scene.add_layer(Role::Ink, Style::Stroke(1.5)).line(ends[0], ends[1]);
             }
             let text = self.answer.unit.format(estimate.rounded(estimate.value));
-            // Move the labels apart, because two at the same height would overlap.
+            // Put the value labels on either side of the group's centre, because two at the same height would
+            // overlap.
             let half_width = text_width(&text, 13.0) / 2.0;
-            let x = match (metric_count, metric) {
+            let x = match (metric_count, metric_index) {
                 (1, _) => centre_x,
                 (_, 0) => centre_x - half_width - 3.0,
                 _ => centre_x + half_width + 3.0,
             };
-            value_labels.push((x, half_width, plot.y(estimate.value.max(estimate.high)) - 12.0, text));
+            value_labels.push((x, half_width, plot.y_for_value(estimate.value.max(estimate.high)) - 12.0, text));
         }
-        // A label that overlaps a neighbouring group would seem to belong to that group, so it is omitted.
-        // The text below the chart also shows the value.
+        // Only the marked group gets value labels. They are omitted if one would overlap a neighbouring
+        // group, to which it would seem to belong. The text below the chart also shows the values.
         let max_label_extent = slot_width - metric_count as f64 / 2.0 * bar_width + 4.0;
         if !is_marked
             || value_labels
@@ -268,10 +271,10 @@ impl ComparisonChart<'_> {
             .iter()
             .map(|(x, half_width, ..)| overhang(x + half_width - plot.right))
             .fold(0.0, f64::max);
-        for (metric, (x, _, y, text)) in value_labels.iter().enumerate() {
+        for (metric_index, (x, _, y, text)) in value_labels.iter().enumerate() {
             let position = Point::new(x + left_overhang - right_overhang, *y);
             let label =
-                scene.label(position, self.metric_colour(metric), Anchor::Middle, format_args!("{text}"));
+                scene.add_label(position, self.metric_colour(metric_index), Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong, label.halo) = (13.0, true, true);
         }
     }
@@ -286,7 +289,7 @@ impl ComparisonChart<'_> {
             .flat_map(|group| charted_estimates(self.answer, group))
             .collect();
         let mut entries: Vec<_> =
-            last_estimates.iter().map(|estimate| plot.y(estimate.value)).enumerate().collect();
+            last_estimates.iter().map(|estimate| plot.y_for_value(estimate.value)).enumerate().collect();
         let is_side_legend = self.side_legend_width(size).is_some();
         if is_side_legend {
             entries.sort_by(|a, b| a.1.total_cmp(&b.1));
@@ -294,8 +297,8 @@ impl ComparisonChart<'_> {
         let mut x = 0.0;
         // Each label leaves space for the labels below it.
         let mut next_free_y = plot.top;
-        for (index, (metric, y)) in entries.iter().copied().enumerate() {
-            let name = answer.charted[metric].1;
+        for (index, (metric_index, y)) in entries.iter().copied().enumerate() {
+            let name = answer.charted[metric_index].1;
             let space_below = (entries.len() - 1 - index) as f64 * LINE_HEIGHT;
             let position = if is_side_legend {
                 Point::new(plot.right + 8.0, y.max(next_free_y).min(plot.bottom - 6.0 - space_below))
@@ -305,7 +308,7 @@ impl ComparisonChart<'_> {
             next_free_y = position.y + LINE_HEIGHT;
             x += text_width(name, BOLD_EQUIVALENT_SIZE) + 12.0;
             let label =
-                scene.label(position, self.metric_colour(metric), Anchor::Start, format_args!("{name}"));
+                scene.add_label(position, self.metric_colour(metric_index), Anchor::Start, format_args!("{name}"));
             (label.size, label.strong) = (13.0, true);
         }
     }

@@ -1,7 +1,7 @@
 //! The vertical axis of a chart: its ticks, and the height of a value on it.
 
 use crate::dskit::memberlist::formula::log10;
-use crate::simulator::view::chart::round_number;
+use crate::simulator::view::chart::smallest_round_number;
 use crate::whatif::unit::{ChartUnit, MINUTES_PER_MONTH};
 
 /// An axis that spans from its first tick to its last.
@@ -23,8 +23,8 @@ const MINUTE_TICKS: [f64; 10] =
     [1.0 / 6000.0, 1.0 / 600.0, 1.0 / 60.0, 1.0 / 6.0, 1.0, 10.0, 120.0, 1200.0, 7200.0, MINUTES_PER_MONTH];
 
 impl AxisScale {
-    /// Chooses an axis on which all `values` are readable. Shares are parts of a whole, so their axis is
-    /// always linear and starts at 0.
+    /// Chooses an axis on which all `values` are readable. For `ChartUnit::Share`, whose values are fractions
+    /// of a whole, the axis is always linear and starts at 0.
     pub(crate) fn for_values(unit: ChartUnit, values: &[f64]) -> Self {
         let highest = values.iter().copied().fold(0.0, f64::max);
         let lowest = values.iter().copied().filter(|value| *value > 0.0).fold(highest, f64::min);
@@ -32,19 +32,19 @@ impl AxisScale {
             ChartUnit::Minutes => &MINUTE_TICKS,
             _ => &SECOND_TICKS,
         };
-        let last = log_ticks.iter().position(|tick| *tick >= highest);
-        if let Some(last) = last.filter(|_| unit != ChartUnit::Share && lowest < highest * MIN_READABLE_RATIO)
+        let top_index = log_ticks.iter().position(|tick| *tick >= highest);
+        if let Some(top_index) = top_index.filter(|_| unit != ChartUnit::Share && lowest < highest * MIN_READABLE_RATIO)
         {
-            let first = log_ticks.iter().rposition(|tick| *tick <= lowest).unwrap_or_default();
-            let first = first.max((last + 1).saturating_sub(MAX_LOG_TICKS));
-            return Self { ticks: log_ticks[first..=last].to_vec(), is_log: true };
+            let bottom_index = log_ticks.iter().rposition(|tick| *tick <= lowest).unwrap_or_default();
+            let bottom_index = bottom_index.max((top_index + 1).saturating_sub(MAX_LOG_TICKS));
+            return Self { ticks: log_ticks[bottom_index..=top_index].to_vec(), is_log: true };
         }
-        let top = linear_top(unit, highest);
+        let top = linear_axis_max(unit, highest);
         Self { ticks: vec![0.0, top / 2.0, top], is_log: false }
     }
 
     /// The relative height of `value`, from 0 at the bottom to 1 at the top.
-    pub(crate) fn height(&self, value: f64) -> f64 {
+    pub(crate) fn relative_height(&self, value: f64) -> f64 {
         let (bottom, top) = (self.ticks[0], self.ticks[self.ticks.len() - 1]);
         let fraction = if self.is_log {
             if value <= bottom { 0.0 } else { log10(value / bottom) / log10(top / bottom) }
@@ -56,7 +56,7 @@ impl AxisScale {
 }
 
 /// A round number for the top of a linear scale. Returns 1 for shares above 40 %, and if all values are 0.
-fn linear_top(unit: ChartUnit, highest: f64) -> f64 {
+fn linear_axis_max(unit: ChartUnit, highest: f64) -> f64 {
     if unit == ChartUnit::Share && highest > 0.4 || highest == 0.0 {
         return 1.0;
     }
@@ -69,7 +69,7 @@ fn linear_top(unit: ChartUnit, highest: f64) -> f64 {
         (ChartUnit::Minutes, 60.0..) => 60.0,
         _ => 1.0,
     };
-    granularity * round_number(1e-4, [1.0, 2.0, 4.0, 5.0], |top| granularity * top >= highest)
+    granularity * smallest_round_number(1e-4, [1.0, 2.0, 4.0, 5.0], |top| granularity * top >= highest)
 }
 
 #[cfg(test)]
@@ -79,8 +79,8 @@ mod tests {
     #[test]
     fn widely_spread_values_get_a_log_scale() {
         let scale = AxisScale::for_values(ChartUnit::Minutes, &[0.0, 1.0 / 600.0, 60.0]);
-        assert!(scale.is_log && scale.height(0.0) == 0.0 && scale.height(120.0) == 1.0);
-        assert!(scale.height(1.0) > 0.5 && scale.height(60.0) > 0.9, "{scale:?}");
+        assert!(scale.is_log && scale.relative_height(0.0) == 0.0 && scale.relative_height(120.0) == 1.0);
+        assert!(scale.relative_height(1.0) > 0.5 && scale.relative_height(60.0) > 0.9, "{scale:?}");
         assert!(
             !AxisScale::for_values(ChartUnit::Seconds, &[8.0, 40.0]).is_log,
             "these can be compared by their length"
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn long_times_have_ticks_of_whole_hours_and_days() {
+    fn long_durations_get_ticks_at_whole_hours_and_days() {
         let ticks = |highest| AxisScale::for_values(ChartUnit::Minutes, &[highest]).ticks;
         assert_eq!(ticks(2173.0), [0.0, 20.0 * 60.0, 40.0 * 60.0]);
         assert_eq!(ticks(20_000.0), [0.0, 10.0 * 1440.0, 20.0 * 1440.0]);
@@ -104,6 +104,6 @@ mod tests {
     #[test]
     fn tiny_values_are_clamped_to_the_bottom() {
         let scale = AxisScale::for_values(ChartUnit::Minutes, &[1e-9, 600.0]);
-        assert_eq!((scale.ticks.len(), scale.height(1e-9)), (MAX_LOG_TICKS, 0.0));
+        assert_eq!((scale.ticks.len(), scale.relative_height(1e-9)), (MAX_LOG_TICKS, 0.0));
     }
 }

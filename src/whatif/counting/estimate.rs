@@ -8,13 +8,15 @@ pub struct Estimate {
     /// The lower bound of the 95 % confidence interval for a mean or a share, or the 5th percentile for a
     /// median.
     pub low: f64,
-    /// The corresponding upper bound.
+    /// The upper bound of the 95 % confidence interval for a mean or a share, or the 95th percentile for a
+    /// median.
     pub high: f64,
     /// The number of runs that the estimate is based on; 0 if the value is exact.
     pub runs: u32,
 }
 
-/// The 97.5th percentile of the normal distribution.
+/// The z-score of a two-sided 95 % confidence interval: the 97.5th percentile of the standard normal
+/// distribution.
 const Z_95: f64 = 1.96;
 
 impl Estimate {
@@ -36,8 +38,8 @@ impl Estimate {
         }
     }
 
-    /// The median of `samples`, with the range of the middle 90 %.
-    pub fn spread(samples: impl Iterator<Item = f64>) -> Self {
+    /// The median of `samples`, with the range from the 5th to the 95th percentile.
+    pub fn median(samples: impl Iterator<Item = f64>) -> Self {
         let mut sorted: Vec<_> = samples.into_iter().collect();
         sorted.sort_by(f64::total_cmp);
         let quantile = |fraction: f64| {
@@ -54,23 +56,23 @@ impl Estimate {
         if self.runs == 0 || self.value <= 0.0 {
             return number;
         }
-        let first_digit = magnitude(self.value);
-        let last_digit = (first_digit / 10.0).max(magnitude(half_width)).min(first_digit);
-        (number / last_digit).round() * last_digit
+        let leading_place = magnitude(self.value);
+        let rounding_step = (leading_place / 10.0).max(magnitude(half_width)).min(leading_place);
+        (number / rounding_step).round() * rounding_step
     }
 
-    /// The share of runs in which an event occurred, with its Wilson score interval.
-    pub fn share(hits: usize, runs: usize) -> Self {
-        let count = runs.max(1) as f64;
-        let value = hits as f64 / count;
-        let middle = (value + Z_95 * Z_95 / (2.0 * count)) / (1.0 + Z_95 * Z_95 / count);
+    /// The proportion of runs in which an event occurred, with its 95 % Wilson score interval.
+    pub fn proportion(hit_count: usize, run_count: usize) -> Self {
+        let count = run_count.max(1) as f64;
+        let value = hit_count as f64 / count;
+        let centre = (value + Z_95 * Z_95 / (2.0 * count)) / (1.0 + Z_95 * Z_95 / count);
         let half_width = Z_95 / (1.0 + Z_95 * Z_95 / count)
             * (value * (1.0 - value) / count + Z_95 * Z_95 / (4.0 * count * count)).sqrt();
         Self {
             value,
-            low: (middle - half_width).max(0.0),
-            high: (middle + half_width).min(1.0),
-            runs: runs as u32,
+            low: (centre - half_width).max(0.0),
+            high: (centre + half_width).min(1.0),
+            runs: run_count as u32,
         }
     }
 }
@@ -97,7 +99,7 @@ mod tests {
         let mut prng = Prng::stream(1, "coverage", 0);
         for _ in 0..REPETITIONS {
             let draws: Vec<_> = (0..200).map(|_| f64::from(u8::from(prng.below(10) < 3))).collect();
-            let share = Estimate::share(draws.iter().filter(|draw| **draw > 0.0).count(), draws.len());
+            let share = Estimate::proportion(draws.iter().filter(|draw| **draw > 0.0).count(), draws.len());
             let mean = Estimate::mean(&draws);
             share_hits += u32::from((share.low..=share.high).contains(&0.3));
             mean_hits += u32::from((mean.low..=mean.high).contains(&0.3));
@@ -119,9 +121,9 @@ mod tests {
     }
 
     #[test]
-    fn spread_covers_the_middle_90_percent() {
-        let spread = Estimate::spread((0..=100).rev().map(f64::from));
-        assert_eq!((spread.low, spread.value, spread.high, spread.runs), (5.0, 50.0, 95.0, 101));
-        assert_eq!(Estimate::spread(std::iter::empty()).value, 0.0);
+    fn the_median_range_covers_the_middle_90_percent() {
+        let estimate = Estimate::median((0..=100).rev().map(f64::from));
+        assert_eq!((estimate.low, estimate.value, estimate.high, estimate.runs), (5.0, 50.0, 95.0, 101));
+        assert_eq!(Estimate::median(std::iter::empty()).value, 0.0);
     }
 }

@@ -34,33 +34,33 @@ pub(crate) fn group_into_cases(
     // Losses that take the same number of ingesters from each zone differ only because tokens are random.
     let mut by_zone_counts = BTreeMap::<(bool, Vec<u32>), (f64, usize)>::new();
     for (lost, failed_share) in losses {
-        let missing = lost | replica_map.down | replica_map.query_only;
+        let missing = lost | replica_map.already_down | replica_map.query_only;
         let missing_per_zone = replica_map.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
         let (sum, count) =
             by_zone_counts.entry((replica_map.queries_fail(lost), missing_per_zone)).or_default();
         *sum += failed_share;
         *count += 1;
     }
-    let total = by_zone_counts.values().map(|(_, count)| count).sum::<usize>() as f64;
+    let loss_count = by_zone_counts.values().map(|(_, count)| count).sum::<usize>() as f64;
     let mut cases = BTreeMap::<(bool, bool), LossCase>::new();
     for ((queries_fail, missing_per_zone), (sum, count)) in by_zone_counts {
-        let (probability, failed_share) = (count as f64 / total, sum / count as f64);
-        let zones = missing_per_zone.iter().filter(|missing| **missing > 0).count();
-        let pushes = Estimate::exact(failed_share);
+        let (probability, failed_share) = (count as f64 / loss_count, sum / count as f64);
+        let zone_count = missing_per_zone.iter().filter(|missing| **missing > 0).count();
+        let initial_estimate = Estimate::exact(failed_share);
         let empty_case = LossCase {
             probability: 0.0,
-            zones_hit: (zones, zones),
+            zones_hit: (zone_count, zone_count),
             queries_fail,
-            failed_pushes: pushes,
+            failed_pushes: initial_estimate,
             is_mean: false,
         };
         let case = cases.entry((queries_fail, failed_share > 0.0)).or_insert(empty_case);
-        let pushes = &mut case.failed_pushes;
-        pushes.value =
-            (pushes.value * case.probability + failed_share * probability) / (case.probability + probability);
-        (pushes.low, pushes.high) = (pushes.low.min(failed_share), pushes.high.max(failed_share));
+        let failed_pushes = &mut case.failed_pushes;
+        failed_pushes.value =
+            (failed_pushes.value * case.probability + failed_share * probability) / (case.probability + probability);
+        (failed_pushes.low, failed_pushes.high) = (failed_pushes.low.min(failed_share), failed_pushes.high.max(failed_share));
         case.probability += probability;
-        case.zones_hit = (case.zones_hit.0.min(zones), case.zones_hit.1.max(zones));
+        case.zones_hit = (case.zones_hit.0.min(zone_count), case.zones_hit.1.max(zone_count));
     }
     cases.into_values().collect()
 }
@@ -71,9 +71,9 @@ impl LossCase {
     }
 
     /// Returns a clause about what fails, and an optional second clause about the other kind of request.
-    fn clauses(&self, streams: usize) -> (String, Option<String>) {
+    fn clauses(&self, stream_count: usize) -> (String, Option<String>) {
         let on_average = if self.is_mean && self.failed_pushes.value < 0.995 { " on average" } else { "" };
-        let push_clause = || format!("{}{on_average}", describe_push_failures(self.failed_pushes, streams));
+        let push_clause = || format!("{}{on_average}", describe_push_failures(self.failed_pushes, stream_count));
         match (self.failed_pushes.value > 0.0, self.queries_fail) {
             (false, false) => ("nothing fails".to_owned(), None),
             (false, true) => ("every query for recent logs fails".to_owned(), None),
@@ -83,16 +83,16 @@ impl LossCase {
     }
 
     /// Describes what fails, as the end of a sentence. A second sentence may follow.
-    pub(crate) fn describe(&self, streams: usize) -> String {
-        match self.clauses(streams) {
+    pub(crate) fn describe(&self, stream_count: usize) -> String {
+        match self.clauses(stream_count) {
             (first_clause, None) => format!("{first_clause}."),
             (first_clause, Some(second_clause)) => format!("{first_clause}. {}.", capitalize(&second_clause)),
         }
     }
 
     /// Describes what fails within a single sentence, for a text that lists several cases.
-    fn describe_in_one_sentence(&self, streams: usize) -> String {
-        match self.clauses(streams) {
+    fn describe_in_one_sentence(&self, stream_count: usize) -> String {
+        match self.clauses(stream_count) {
             (first_clause, None) => format!("{first_clause}."),
             (first_clause, Some(second_clause)) if self.queries_fail => {
                 format!("{first_clause}, and {second_clause}.")
@@ -102,51 +102,51 @@ impl LossCase {
     }
 }
 
-/// Describes the outcome of losing `lost` ingesters: `Lose 2 of 6 ingesters in the same zone, and nothing
-/// fails. If they’re in different zones, …`
-pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, streams: usize) -> String {
+/// Describes the outcome of losing `lost_count` ingesters, in a text that starts with `opening`: `Lose 2 of 6
+/// ingesters in the same zone, and nothing fails. If they’re in different zones, …`
+pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost_count: usize, stream_count: usize) -> String {
     if let [case] = cases {
-        return format!("{opening}, and {}", case.describe(streams));
+        return format!("{opening}, and {}", case.describe(stream_count));
     }
-    let subject = if lost == 1 { "it’s" } else { "they’re" };
+    let subject = if lost_count == 1 { "it’s" } else { "they’re" };
     let describe_case = |(index, case): (usize, &LossCase)| {
         let (scope, outcome) =
-            (case_scope(cases, index, lost).unwrap_or_default(), case.describe_in_one_sentence(streams));
+            (case_scope(cases, index, lost_count).unwrap_or_default(), case.describe_in_one_sentence(stream_count));
         match index {
             0 if differ_by_zone_count(cases) => format!("{opening} {scope}, and {outcome}"),
             0 => format!("{opening}, and {scope} {outcome}"),
             _ => format!(
                 "{}, {outcome}",
-                capitalize(&case_condition(cases, index, lost, subject).unwrap_or_default())
+                capitalize(&case_condition(cases, index, lost_count, subject).unwrap_or_default())
             ),
         }
     };
     cases.iter().enumerate().map(describe_case).collect::<Vec<_>>().join(" ")
 }
 
-/// Whether the number of zones that are hit is enough to tell the cases apart.
+/// Whether the number of affected zones is enough to tell the cases apart.
 fn differ_by_zone_count(cases: &[LossCase]) -> bool {
     cases.windows(2).all(|pair| pair[0].zones_hit.1 < pair[1].zones_hit.0)
 }
 
 /// The condition under which a case applies, as the start of a sentence: `if they’re in different zones`.
 /// `None` if there is only one case.
-pub(crate) fn case_condition(cases: &[LossCase], index: usize, lost: usize, subject: &str) -> Option<String> {
-    let scope = case_scope(cases, index, lost)?;
+pub(crate) fn case_condition(cases: &[LossCase], index: usize, lost_count: usize, subject: &str) -> Option<String> {
+    let scope = case_scope(cases, index, lost_count)?;
     Some(if differ_by_zone_count(cases) { format!("if {subject} {scope}") } else { scope })
 }
 
 /// A phrase that says which losses a case covers: `in different zones`. `None` if there is only one case.
-fn case_scope(cases: &[LossCase], index: usize, lost: usize) -> Option<String> {
+fn case_scope(cases: &[LossCase], index: usize, lost_count: usize) -> Option<String> {
     let case = cases.get(index).filter(|_| cases.len() > 1)?;
     Some(match case.zones_hit {
         _ if !differ_by_zone_count(cases) => {
             format!("in {} of the cases", ChartUnit::Share.format(case.probability))
         }
         (1, 1) => "in the same zone".to_owned(),
-        // The other missing ingesters are already down.
-        _ if lost == 1 && index == 0 => "in one of the same zones".to_owned(),
-        _ if lost == 1 => "in another zone".to_owned(),
+        // A single loss can affect several zones only if other ingesters are already down.
+        _ if lost_count == 1 && index == 0 => "in one of the same zones".to_owned(),
+        _ if lost_count == 1 => "in another zone".to_owned(),
         (2, _) if index == 1 && cases.len() == 2 => "in different zones".to_owned(),
         (min, max) if min == max => format!("in {max} zones"),
         (min, max) if max == min + 1 => format!("in {min} or {max} zones"),
@@ -155,8 +155,8 @@ fn case_scope(cases: &[LossCase], index: usize, lost: usize) -> Option<String> {
 }
 
 /// Describes a share of failed pushes: `pushes fail for 1 stream in 15`, `73.5 % of all pushes fail`.
-pub(crate) fn describe_push_failures(share: Estimate, streams: usize) -> String {
-    let (singular, plural) = if streams == 1 { ("stream", "streams") } else { ("push", "pushes") };
+pub(crate) fn describe_push_failures(share: Estimate, stream_count: usize) -> String {
+    let (singular, plural) = if stream_count == 1 { ("stream", "streams") } else { ("push", "pushes") };
     let is_wide_range = share.high > share.low * 1.5;
     let portion = if is_wide_range {
         format!(
@@ -167,7 +167,7 @@ pub(crate) fn describe_push_failures(share: Estimate, streams: usize) -> String 
     } else {
         describe_share(share.value, singular, plural)
     };
-    match streams {
+    match stream_count {
         _ if share.value >= 0.995 => "every push fails".to_owned(),
         1 => format!("pushes fail for {portion}"),
         _ if !is_wide_range && portion.starts_with("1 ") => format!("{portion} fails"),
@@ -183,19 +183,19 @@ mod tests {
 
     #[test]
     fn every_loss_has_the_outcome_of_its_case() {
-        for (ingesters, zones, replication_factor) in
+        for (ingester_count, zone_count, replication_factor) in
             [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
         {
             let replica_map = ReplicaMap::random(
-                ingesters,
+                ingester_count,
                 replication_factor,
-                &even_zone_sizes(ingesters, zones),
-                zones > 1,
+                &even_zone_sizes(ingester_count, zone_count),
+                zone_count > 1,
                 3,
             );
-            for lost in 0..=ingesters {
+            for lost_count in 0..=ingester_count {
                 let (combinations, _) =
-                    loss_combinations(&(0..ingesters).collect::<Vec<_>>(), lost, usize::MAX, 0, 1);
+                    loss_combinations(&(0..ingester_count).collect::<Vec<_>>(), lost_count, usize::MAX, 0, 1);
                 let losses = combinations.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
                 let cases = group_into_cases(&replica_map, losses);
                 assert!((cases.iter().map(|case| case.probability).sum::<f64>() - 1.0).abs() < 1e-9);
@@ -213,7 +213,7 @@ mod tests {
                     };
                     assert!(
                         cases.iter().any(matches_loss),
-                        "{ingesters} {zones} {replication_factor} {lost:b}"
+                        "{ingester_count} {zone_count} {replication_factor} {lost:b}"
                     );
                 }
             }

@@ -10,37 +10,39 @@ pub(crate) const STREAMS_PER_PUSH: Parameter =
 
 /// The number of streams that agents typically send in one push. Answers about single-stream pushes also
 /// report on pushes of this size.
-pub(crate) const TYPICAL_STREAMS: usize = 20;
+pub(crate) const TYPICAL_STREAM_COUNT: usize = 20;
 
-/// A sentence about pushes with `TYPICAL_STREAMS` streams, given their failure share and that of
-/// single-stream pushes. `condition` limits the sentence to some losses: `if they’re in different zones`.
+/// A sentence, with a leading space, about how many pushes with `TYPICAL_STREAM_COUNT` streams fail. It is
+/// empty if none of them fail, or if all single-stream pushes already do. `condition` limits the sentence to
+/// some losses: `if they’re in different zones`.
 pub(crate) fn typical_push_note(
-    typical_share: f64,
-    single_stream_share: f64,
+    typical_failure_rate: f64,
+    single_stream_failure_rate: f64,
     condition: Option<String>,
 ) -> String {
     let condition = condition.map_or_else(String::new, |condition| format!("{condition}, "));
-    let sentence = match typical_share {
-        _ if typical_share == 0.0 || single_stream_share >= 0.995 => return String::new(),
-        0.995.. => format!("{condition}all pushes with {TYPICAL_STREAMS} streams fail."),
+    let sentence = match typical_failure_rate {
+        _ if typical_failure_rate == 0.0 || single_stream_failure_rate >= 0.995 => return String::new(),
+        0.995.. => format!("{condition}all pushes with {TYPICAL_STREAM_COUNT} streams fail."),
         _ => format!(
-            "{condition}{} of pushes with {TYPICAL_STREAMS} streams fail.",
-            ChartUnit::Share.format(typical_share)
+            "{condition}{} of pushes with {TYPICAL_STREAM_COUNT} streams fail.",
+            ChartUnit::Share.format(typical_failure_rate)
         ),
     };
     format!(" {}", capitalize(&sentence))
 }
 
-/// The probability that at least one of `streams` streams fails, if each fails with probability `share`.
-pub(crate) fn probability_of_any(mut streams: usize, share: f64) -> f64 {
-    // Exponentiation by squaring, because floating-point powers differ between browsers.
-    let (mut none_fail, mut power) = (1.0, 1.0 - share);
-    while streams > 0 {
-        if streams % 2 == 1 {
-            none_fail *= power;
+/// The probability that at least one of `event_count` independent events occurs, if each has the given
+/// probability.
+pub(crate) fn probability_of_any(mut event_count: usize, probability: f64) -> f64 {
+    // Use exponentiation by squaring, because the results of floating-point powers differ between browsers.
+    let (mut none_occur, mut power) = (1.0, 1.0 - probability);
+    while event_count > 0 {
+        if event_count % 2 == 1 {
+            none_occur *= power;
         }
         power *= power;
-        streams /= 2;
+        event_count /= 2;
     }
-    1.0 - none_fail
+    1.0 - none_occur
 }

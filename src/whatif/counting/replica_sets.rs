@@ -8,13 +8,13 @@ use crate::dskit::ring::{
     DisplayedState, Operation, Ring, RingConfig, push_quorum, query_quorum, query_spare_zones, token_distance,
 };
 
-/// Loki's default.
+/// Loki's default for `num_tokens`.
 pub(crate) const TOKENS_PER_INGESTER: usize = 128;
 
 /// The share of streams whose replicas are all on lost ingesters, averaged over all rings.
-pub(crate) fn share_without_replicas(ingesters: usize, lost: usize, replica_count: usize) -> f64 {
+pub(crate) fn share_without_replicas(ingester_count: usize, lost_count: usize, replica_count: usize) -> f64 {
     let multiply_by_loss_chance = |share: f64, replica: usize| {
-        share * lost.saturating_sub(replica) as f64 / ingesters.saturating_sub(replica).max(1) as f64
+        share * lost_count.saturating_sub(replica) as f64 / ingester_count.saturating_sub(replica).max(1) as f64
     };
     (0..replica_count).fold(1.0, multiply_by_loss_chance)
 }
@@ -25,11 +25,11 @@ pub(crate) fn share_without_replicas(ingesters: usize, lost: usize, replica_coun
 pub(crate) struct ReplicaMap {
     /// Each replica set, with the share of the hash space that it holds.
     pub(crate) replica_sets: Vec<(u128, f64)>,
-    /// The ingesters of each zone; empty without zone awareness.
+    /// The ingesters of each zone as a bit set; empty without zone awareness.
     pub(crate) zones: Vec<u128>,
-    pub(crate) ingesters: usize,
-    /// Ingesters that are already excluded from all requests, before any further loss.
-    pub(crate) down: u128,
+    pub(crate) ingester_count: usize,
+    /// The bit set of ingesters that are already excluded from all requests, before any further loss.
+    pub(crate) already_down: u128,
     /// Ingesters that answer queries but don't accept pushes, because they are leaving or haven't joined yet.
     pub(crate) query_only: u128,
     pub(crate) replication_factor: usize,
@@ -38,15 +38,15 @@ pub(crate) struct ReplicaMap {
 impl ReplicaMap {
     /// Builds the map for a ring with random tokens and the given number of ingesters in each zone.
     pub(crate) fn random(
-        ingesters: usize,
+        ingester_count: usize,
         replication_factor: usize,
         zone_sizes: &[usize],
         is_zone_aware: bool,
         seed: u64,
     ) -> Self {
-        let mut prng = Prng::stream(seed, "what if", ingesters as u64);
+        let mut prng = Prng::stream(seed, "what if", ingester_count as u64);
         let tokens =
-            (0..ingesters).map(|_| (0..TOKENS_PER_INGESTER).map(|_| prng.next_u64() as u32).collect());
+            (0..ingester_count).map(|_| (0..TOKENS_PER_INGESTER).map(|_| prng.next_u64() as u32).collect());
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
         Self::new(&random_ring::build_ring(tokens, &zone_sizes::assign_zones(zone_sizes), config), 0, 0)
@@ -54,7 +54,7 @@ impl ReplicaMap {
 
     /// Builds the map from a `/ring` response. States and heartbeats decide which ingesters take part in
     /// requests, as they do for distributors and queriers.
-    pub(crate) fn from_page(page: &RingPage, replication_factor: usize, is_zone_aware: bool) -> Self {
+    pub(crate) fn from_ring_response(page: &RingPage, replication_factor: usize, is_zone_aware: bool) -> Self {
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
         let excluded_from = |operation: Operation| {
@@ -87,21 +87,21 @@ impl ReplicaMap {
             is_same
         });
         let topology = ring.topology();
-        let ingesters = ring.instances().len();
+        let ingester_count = ring.instances().len();
         let zone_count = if ring.config().zone_awareness_enabled { topology.zones().len() } else { 0 };
         let mut zones = vec![0; zone_count];
-        for ingester in 0..ingesters as u32 {
+        for ingester in 0..ingester_count as u32 {
             if let Some(zone) = zones.get_mut(topology.zone_of(ingester)) {
                 *zone |= 1 << ingester;
             }
         }
         let replication_factor = ring.config().replication_factor;
-        Self { replica_sets, zones, ingesters, down, query_only, replication_factor }
+        Self { replica_sets, zones, ingester_count, already_down: down, query_only, replication_factor }
     }
 
     /// The indices of the ingesters that aren't down, and so can still be lost.
     pub(crate) fn live_ingesters(&self) -> Vec<usize> {
-        (0..self.ingesters).filter(|ingester| self.down >> ingester & 1 == 0).collect()
+        (0..self.ingester_count).filter(|ingester| self.already_down >> ingester & 1 == 0).collect()
     }
 
     pub(crate) fn replicas_per_stream(&self) -> usize {
@@ -116,7 +116,7 @@ impl ReplicaMap {
     /// Returns the share of streams that can't be written without the `lost` ingesters, and the share that
     /// has no replica left.
     pub(crate) fn loss_impact(&self, lost: u128) -> (f64, f64) {
-        let (quorum, surviving) = (self.write_quorum() as u32, !(lost | self.down));
+        let (quorum, surviving) = (self.write_quorum() as u32, !(lost | self.already_down));
         self.replica_sets.iter().fold((0.0, 0.0), |(unwritable, without_replicas), (replicas, share)| {
             match replicas & surviving {
                 0 => (unwritable + share, without_replicas + share),
@@ -135,12 +135,12 @@ impl ReplicaMap {
 
     /// Whether queries of recent logs fail without the `lost` ingesters.
     pub(crate) fn queries_fail(&self, lost: u128) -> bool {
-        let lost = lost | self.down;
+        let lost = lost | self.already_down;
         if !self.zones.is_empty() {
             let zones_hit = self.zones.iter().filter(|zone| *zone & lost != 0).count();
             return zones_hit > query_spare_zones(self.zones.len(), self.replication_factor);
         }
-        let alive = self.ingesters - lost.count_ones() as usize;
-        alive < query_quorum(self.ingesters, self.replication_factor)
+        let alive_count = self.ingester_count - lost.count_ones() as usize;
+        alive_count < query_quorum(self.ingester_count, self.replication_factor)
     }
 }

@@ -3,38 +3,38 @@
 use crate::base::text::format_list;
 use crate::whatif::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
 
-/// The number of zones that replicas are spread over.
+/// The parameter for the number of zones that replicas are spread over.
 pub(crate) const ZONES: Parameter =
     Parameter::new("zones", "zones", AllowedValues::Number(0, 7), "0").with_suggestions(&["0", "2", "3"]);
-/// The number of ingesters in each zone; empty for zones of equal size.
+/// The parameter for the number of ingesters in each zone; an empty value means zones of equal size.
 pub(crate) const ZONE_SIZES: Parameter =
     Parameter::new("zone_sizes", "ingesters in each zone", AllowedValues::Text { offers: Vec::new }, "");
 
-/// Divides `ingesters` among `zones` as evenly as possible, and omits empty zones.
-pub(crate) fn even_zone_sizes(ingesters: usize, zones: usize) -> Vec<usize> {
-    (0..zones).map(|zone| (ingesters + zones - 1 - zone) / zones).filter(|size| *size > 0).collect()
+/// Divides the ingesters among the zones as evenly as possible, and omits empty zones.
+pub(crate) fn even_zone_sizes(ingester_count: usize, zone_count: usize) -> Vec<usize> {
+    (0..zone_count).map(|zone| (ingester_count + zone_count - 1 - zone) / zone_count).filter(|size| *size > 0).collect()
 }
 
-/// The number of ingesters in each zone; empty without zones.
+/// Reads the number of ingesters in each zone from the query's parameters; empty without zones.
 pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
-    let (ingesters, zones) = (query.number("ingesters"), query.number(ZONES.name));
-    let text = query.text(ZONE_SIZES.name);
+    let (ingester_count, zone_count) = (query.number_value("ingesters"), query.number_value(ZONES.name));
+    let text = query.text_value(ZONE_SIZES.name);
     if text.is_empty() {
-        return Ok(even_zone_sizes(ingesters, zones));
+        return Ok(even_zone_sizes(ingester_count, zone_count));
     }
-    let size = |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingesters).contains(size));
+    let size = |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingester_count).contains(size));
     let sizes = text.split(',').map(size).collect::<Option<Vec<_>>>();
-    let expected = match (&query.ring, zones) {
+    let expected = match (&query.ring, zone_count) {
         (Some(_), _) => "nothing, because the ring of the page has its own zones".to_owned(),
-        (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zones}"),
-        (None, zones) => {
+        (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zone_count}"),
+        (None, zone_count) => {
             if let Some(sizes) =
-                sizes.filter(|parsed| parsed.len() == zones && parsed.iter().sum::<usize>() == ingesters)
+                sizes.filter(|parsed| parsed.len() == zone_count && parsed.iter().sum::<usize>() == ingester_count)
             {
                 return Ok(sizes);
             }
-            let example: Vec<_> = even_zone_sizes(ingesters, zones).iter().map(ToString::to_string).collect();
-            format!("{zones} numbers that add up to {ingesters} ingesters, such as {}", example.join(","))
+            let example: Vec<_> = even_zone_sizes(ingester_count, zone_count).iter().map(ToString::to_string).collect();
+            format!("{zone_count} numbers that add up to {ingester_count} ingesters, such as {}", example.join(","))
         }
     };
     let value = text.chars().take(40).collect();

@@ -33,11 +33,12 @@ const MAX_VALUES: usize = 12;
 
 /// The metrics by which the runs are compared, and their unit.
 struct MetricChoice {
+    /// Each metric's name and display label.
     metrics: &'static [(&'static str, &'static str)],
     unit: ChartUnit,
 }
 
-/// In the same order as the values of the `metric` parameter.
+/// The choices for the `metric` parameter, in the same order as its allowed values.
 const METRIC_CHOICES: &[MetricChoice] = &[
     MetricChoice { metrics: store_outage::FAILURE_SHARE_METRICS, unit: ChartUnit::Share },
     MetricChoice { metrics: &[("seconds_outdated", "outdated ring")], unit: ChartUnit::Seconds },
@@ -115,9 +116,9 @@ fn create_jobs(query: &WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError> {
     Ok(point_scenarios(query)?.into_iter().map(ScenarioJob::with_ring_check).collect())
 }
 
-/// One scenario for each point of the answer.
+/// One scenario for each data point of the answer, in row-major order.
 fn point_scenarios(query: &WhatIfQuery) -> Result<Vec<Scenario>, WhatifError> {
-    let Permalink { mut scenario, .. } = base_scenario(query)?;
+    let Permalink { mut scenario, .. } = base_permalink(query)?;
     // The scenario's description, hints and expectations may be wrong under other settings.
     scenario.about.clear();
     scenario.watch.clear();
@@ -126,29 +127,30 @@ fn point_scenarios(query: &WhatIfQuery) -> Result<Vec<Scenario>, WhatifError> {
     let workload = &mut scenario.options.workload;
     workload.pushes_per_second = workload.pushes_per_second.max(1);
     workload.queries_per_second = workload.queries_per_second.max(1);
-    let rows = if query.text("vary_too").is_empty() {
+    let row_scenarios = if query.text_value("vary_too").is_empty() {
         vec![scenario]
     } else {
         scenario_variants(&scenario, query, "vary_too", "values_too")?
     };
     let mut scenarios = Vec::new();
-    for row in rows {
-        scenarios.extend(scenario_variants(&row, query, "vary", "values")?);
+    for row_scenario in row_scenarios {
+        scenarios.extend(scenario_variants(&row_scenario, query, "vary", "values")?);
     }
     Ok(scenarios)
 }
 
-/// Returns one copy of `scenario` for each value of a varied setting.
+/// Returns one copy of `scenario` for each value of a varied setting. `setting_param` and `values_param` name
+/// the query parameters that hold the setting's path and its values.
 fn scenario_variants(
     scenario: &Scenario,
     query: &WhatIfQuery,
     setting_param: &str,
     values_param: &str,
 ) -> Result<Vec<Scenario>, WhatifError> {
-    let path = query.text(setting_param);
+    let path = query.text_value(setting_param);
     let invalid_value = |allowed: String| WhatifError::Value {
         name: values_param.into(),
-        value: query.text(values_param).chars().take(40).collect(),
+        value: query.text_value(values_param).chars().take(40).collect(),
         allowed,
     };
     match listed_values(query, values_param).count() {
@@ -165,12 +167,13 @@ fn scenario_variants(
 }
 
 fn listed_values<'a>(query: &'a WhatIfQuery, values_param: &str) -> impl Iterator<Item = &'a str> {
-    query.text(values_param).split(',').map(str::trim).filter(|value| !value.is_empty())
+    query.text_value(values_param).split(',').map(str::trim).filter(|value| !value.is_empty())
 }
 
-/// The scenario to vary: a built-in one given by name, or the one in a link to the simulator.
-fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
-    let text = query.text("scenario");
+/// The permalink of the scenario to vary. The `scenario` parameter is either the name of a built-in scenario
+/// or a simulator link.
+fn base_permalink(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
+    let text = query.text_value("scenario");
     if let Some(scenario) = catalog::find(text) {
         return Ok(Permalink {
             at: Instant::START + FIRST_STEP_AT + Duration::from_secs(10),
@@ -178,7 +181,7 @@ fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
         });
     }
     let query_string = text.split_once('?').map_or(text, |(_, query_string)| query_string);
-    Permalink::from_link(query_string)?.ok_or_else(|| WhatifError::Value {
+    Permalink::from_query_string(query_string)?.ok_or_else(|| WhatifError::Value {
         name: "scenario".into(),
         value: text.chars().take(40).collect(),
         allowed: "the name of a built-in scenario, or a link from Simulate".into(),
@@ -188,17 +191,17 @@ fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metric_choice = &METRIC_CHOICES[query.choice_index("metric")];
     let columns: Vec<_> = listed_values(query, "values").collect();
-    let is_grid = !query.text("vary_too").is_empty();
+    let is_grid = !query.text_value("vary_too").is_empty();
     let rows: Vec<_> = listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned).collect();
     let labels = columns.iter().copied().cycle();
     let points =
-        crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::metrics_with_rings);
-    let total =
+        crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::all_metrics);
+    let metric_sum =
         |point: &DataPoint| -> f64 { metric_choice.metrics.iter().map(|(name, _)| point.value(name)).sum() };
-    let best_index = (0..points.len()).min_by(|a, b| total(&points[*a]).total_cmp(&total(&points[*b])));
+    let best_index = (0..points.len()).min_by(|a, b| metric_sum(&points[*a]).total_cmp(&metric_sum(&points[*b])));
     let best_index = best_index.unwrap_or_default();
-    // Two points differ if the intervals of a metric don't overlap.
-    let differ = |a: &DataPoint, b: &DataPoint| {
+    // Two points differ significantly if, for at least one metric, their intervals don't overlap.
+    let differ_significantly = |a: &DataPoint, b: &DataPoint| {
         metric_choice.metrics.iter().any(|(name, _)| {
             let (a, b) = (a.estimate(name), b.estimate(name));
             a.low > b.high || b.low > a.high
@@ -217,25 +220,25 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         }
     };
     let describe_settings = |index: usize| {
-        let column = format!("{} {}", setting_label(query.text("vary")), points[index].at);
+        let column_text = format!("{} {}", setting_label(query.text_value("vary")), points[index].at);
         match rows.get(index / columns.len().max(1)) {
             Some(row) => {
-                format!("{column}, with {row} for “{}”,", setting_label(query.text("vary_too")))
+                format!("{column_text}, with {row} for “{}”,", setting_label(query.text_value("vary_too")))
             }
-            None => column,
+            None => column_text,
         }
     };
     // `create_jobs` has already rejected a query without a valid scenario.
-    let permalink = base_scenario(query).ok();
+    let permalink = base_permalink(query).ok();
     let title = permalink.as_ref().map(|permalink| permalink.scenario.title.clone()).unwrap_or_default();
     let headline = match points.get(best_index) {
         None => String::new(),
-        Some(best) if !points.iter().any(|point| differ(best, point)) => {
-            let setting = setting_label(query.text("vary"));
+        Some(best) if !points.iter().any(|point| differ_significantly(best, point)) => {
+            let setting = setting_label(query.text_value("vary"));
             if is_grid {
                 format!(
                     "Neither “{setting}” nor “{}” makes a difference: {}.",
-                    setting_label(query.text("vary_too")),
+                    setting_label(query.text_value("vary_too")),
                     describe_result(best)
                 )
             } else {
@@ -254,10 +257,10 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         detail: format!("The scenario is “{title}”, run with {} different settings.", points.len()),
         method: store_outage::describe_method(query),
         axis: "value",
-        axis_words: settings::find(query.text("vary"))
+        axis_words: settings::find(query.text_value("vary"))
             .map_or("value of the setting", |setting| setting.label),
         grid: is_grid
-            .then(|| SecondAxis { axis_words: setting_label(query.text("vary_too")).to_owned(), rows }),
+            .then(|| SecondAxis { axis_words: setting_label(query.text_value("vary_too")).to_owned(), rows }),
         points,
         marked: best_index,
         charted: metric_choice.metrics,

@@ -39,19 +39,19 @@ pub(crate) static HOT_STREAM: Question = Question {
     ],
     runs: 40,
     create_jobs: |query| {
-        let ingesters = query.number("ingesters");
-        let tokens = match query.text("tokens") {
+        let ingester_count = query.number_value("ingesters");
+        let tokens = match query.text_value("tokens") {
             SPREAD_MINIMIZING => {
-                TokenStrategy::SpreadMinimizing(Arc::new(spread_minimizing_ring(ingesters)?))
+                TokenStrategy::SpreadMinimizing(Arc::new(spread_minimizing_ring(ingester_count)?))
             }
-            _ => TokenStrategy::Random(query.number("tokens")),
+            _ => TokenStrategy::Random(query.number_value("tokens")),
         };
         let job = |shards: &String| WhatIfJob {
             kind: JobKind::Load(LoadModel {
-                ingesters,
+                ingester_count,
                 tokens: tokens.clone(),
-                shards: shards.parse().unwrap_or(1),
-                splits_all: query.text("split") == SPLIT_ALL_LARGE,
+                shard_count: shards.parse().unwrap_or(1),
+                splits_all_large: query.text_value("split") == SPLIT_ALL_LARGE,
             }),
         };
         Ok(query.axis_values("shards").0.iter().map(job).collect())
@@ -61,18 +61,19 @@ pub(crate) static HOT_STREAM: Question = Question {
 
 /// The value of the `split` parameter that shards every large stream, as Loki's `shard_streams` does.
 const SPLIT_ALL_LARGE: &str = "all_large_ones";
-/// dskit always gives each ingester 512 spread-minimizing tokens, so there is no count to choose.
+/// The value of the `tokens` parameter that selects spread-minimizing tokens. dskit always gives each
+/// ingester 512 of them, so there is no count to choose.
 const SPREAD_MINIMIZING: &str = "spread-minimizing";
 
 /// A ring with one zone per replica, loaded with streams whose sizes follow Zipf's law.
 #[derive(Debug)]
 pub(crate) struct LoadModel {
-    ingesters: usize,
+    ingester_count: usize,
     tokens: TokenStrategy,
     /// The number of shards of the largest stream.
-    shards: usize,
+    shard_count: usize,
     /// Whether the other large streams are also split.
-    splits_all: bool,
+    splits_all_large: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -94,10 +95,10 @@ fn zone_aware_ring(tokens: impl IntoIterator<Item = Vec<u32>>) -> Ring {
     random_ring::build_ring(tokens, &zones, config)
 }
 
-fn spread_minimizing_ring(ingesters: usize) -> Result<Ring, SpreadMinimizingError> {
+fn spread_minimizing_ring(ingester_count: usize) -> Result<Ring, SpreadMinimizingError> {
     const ZONES: [&str; DEFAULT_REPLICATION_FACTOR] = ["zone-0", "zone-1", "zone-2"];
 
-    let tokens = |index: usize| {
+    let tokens_for = |index: usize| {
         let name = format!("ingester-{}", index / DEFAULT_REPLICATION_FACTOR);
         let generator = SpreadMinimizingTokenGenerator::new(
             &name,
@@ -107,40 +108,40 @@ fn spread_minimizing_ring(ingesters: usize) -> Result<Ring, SpreadMinimizingErro
         )?;
         Ok(generator.generate_tokens(usize::MAX, &BTreeSet::new())?.to_vec())
     };
-    Ok(zone_aware_ring((0..ingesters).map(tokens).collect::<Result<Vec<_>, _>>()?))
+    Ok(zone_aware_ring((0..ingester_count).map(tokens_for).collect::<Result<Vec<_>, _>>()?))
 }
 
 impl LoadModel {
     /// Returns two ratios for one run: the largest share of the ring to the mean share, and the highest load
     /// to the mean load.
-    pub(crate) fn sample(&self, seed: u64, run: u32) -> Vec<f64> {
-        const STREAMS: usize = 1000;
+    pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Vec<f64> {
+        const STREAM_COUNT: usize = 1000;
 
         let ring = match &self.tokens {
             TokenStrategy::SpreadMinimizing(ring) => ring.clone(),
             TokenStrategy::Random(count) => {
-                let mut prng = Prng::stream(seed, "tokens", u64::from(run));
+                let mut prng = Prng::stream(seed, "tokens", u64::from(run_index));
                 let tokens =
-                    (0..self.ingesters).map(|_| (0..*count).map(|_| prng.next_u64() as u32).collect());
+                    (0..self.ingester_count).map(|_| (0..*count).map(|_| prng.next_u64() as u32).collect());
                 Arc::new(zone_aware_ring(tokens))
             }
         };
-        let owned_keys = ring.topology().owned_keys().into_iter().map(|keys| keys as f64);
-        let mut load = vec![0.0; self.ingesters];
+        let owned_keys = ring.topology().owned_key_counts().into_iter().map(|keys| keys as f64);
+        let mut load = vec![0.0; self.ingester_count];
         let mut buffer = LookupBuffer::default();
-        for stream in 0..STREAMS {
+        for stream in 0..STREAM_COUNT {
             // Each stream has its own random generator, so its first shards keep their keys when the shard
             // count changes.
-            let mut key_prng = Prng::stream(seed, "stream", u64::from(run) << 16 | stream as u64);
-            // Loki creates one shard for each desired_rate of a stream's traffic, so the second stream gets
-            // half as many.
-            let shards = match stream {
-                0 => self.shards,
-                _ if self.splits_all => self.shards.div_ceil(stream + 1),
+            let mut key_prng = Prng::stream(seed, "stream", u64::from(run_index) << 16 | stream as u64);
+            // Loki creates one shard for each `desired_rate` of a stream's traffic. The second stream has
+            // half the traffic of the first, so it gets half as many shards, and so on.
+            let shard_count = match stream {
+                0 => self.shard_count,
+                _ if self.splits_all_large => self.shard_count.div_ceil(stream + 1),
                 _ => 1,
             };
-            let weight = 1.0 / ((stream + 1) * shards) as f64;
-            for _ in 0..shards {
+            let weight = 1.0 / ((stream + 1) * shard_count) as f64;
+            for _ in 0..shard_count {
                 let replicas =
                     ring.trace(key_prng.next_u64() as u32, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
                 replicas.iter().for_each(|owner| load[*owner as usize] += weight);
@@ -148,43 +149,43 @@ impl LoadModel {
         }
         let peak_to_mean = |values: &[f64]| {
             let sum: f64 = values.iter().sum();
-            values.iter().copied().fold(0.0, f64::max) * self.ingesters as f64 / sum.max(1e-12)
+            values.iter().copied().fold(0.0, f64::max) * self.ingester_count as f64 / sum.max(1e-12)
         };
         vec![peak_to_mean(&owned_keys.into_iter().collect::<Vec<_>>()), peak_to_mean(&load)]
     }
 }
 
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
-    let bytes_per_second = query.number(INGEST_RATE_MB.name) as f64 * 1e6;
+    let bytes_per_second = query.number_value(INGEST_RATE_MB.name) as f64 * 1e6;
     // The load of each ingester if the load were spread evenly.
-    let mean_load = bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number("ingesters") as f64;
+    let mean_load = bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number_value("ingesters") as f64;
     let metrics = |runs: &Samples| {
-        let spread = |metric: usize| Estimate::spread(runs.iter().map(|run| run[metric]));
-        let Estimate { value, low, high, runs } = spread(1);
+        let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
+        let Estimate { value, low, high, runs } = median_of(1);
         let busiest =
             Estimate { value: value * mean_load, low: low * mean_load, high: high * mean_load, runs };
-        vec![("ownership_peak", spread(0)), ("load_peak", spread(1)), ("busiest_bytes_per_second", busiest)]
+        vec![("ownership_peak", median_of(0)), ("load_peak", median_of(1)), ("busiest_bytes_per_second", busiest)]
     };
-    let (shards, selected_index) = query.axis_values("shards");
-    let points = build_points(shards.iter().map(String::as_str), samples, metrics);
-    let load = |index: usize| points[index].value("load_peak");
-    let last = points.len() - 1;
+    let (shard_counts, selected_index) = query.axis_values("shards");
+    let points = build_points(shard_counts.iter().map(String::as_str), samples, metrics);
+    let load_peak = |index: usize| points[index].value("load_peak");
+    let last_index = points.len() - 1;
     let headline = match selected_index {
         0 => format!(
             "With one hot stream, the busiest ingester gets {:.1} times the mean load. Split that stream into {} shards, and the busiest gets {:.1} times the mean load.",
-            load(0),
-            shards[last],
-            load(last)
+            load_peak(0),
+            shard_counts[last_index],
+            load_peak(last_index)
         ),
         _ => format!(
             "Split the hot stream into {} shards, and the busiest ingester gets {:.1} times the mean load instead of {:.1} times.",
-            shards[selected_index],
-            load(selected_index),
-            load(0)
+            shard_counts[selected_index],
+            load_peak(selected_index),
+            load_peak(0)
         ),
     };
     let ownership_peak = points[selected_index].value("ownership_peak");
-    let tokens_note = match query.text("tokens") {
+    let tokens_note = match query.text_value("tokens") {
         SPREAD_MINIMIZING => format!(
             "With spread-minimizing tokens, 512 per ingester, the ingester with the largest share of the ring has \
              {ownership_peak:.2} times the mean share. Loki only has them for partitions, not for ingesters."
@@ -195,7 +196,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         ),
     };
     let format_rate = |value| ChartUnit::BytesPerSecond.format(value);
-    let split_note = match query.text("split") {
+    let split_note = match query.text_value("split") {
         SPLIT_ALL_LARGE => {
             "This assumes that other large streams are also split, as shard_streams does. If they aren’t, the busiest ingester gets \
              more."

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use super::store_outage::FAILURE_SHARE_METRICS;
-use crate::base::text::{format_short_list, is_or_are, plain_plural};
+use crate::base::text::{format_short_list, is_or_are, plural_without_separators};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::dskit::ring::{DisplayedState, query_quorum, query_spare_zones};
 use crate::loki::odds::failed_fraction_with_replicas;
 use crate::whatif::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, case_condition, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
-    STREAMS_PER_PUSH, TYPICAL_STREAMS, probability_of_any, typical_push_note,
+    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, typical_push_note,
 };
 use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
@@ -22,14 +22,15 @@ use crate::whatif::{
 };
 
 /// The maximum number of lost ingesters on the chart's axis.
-const MAX_LOST: usize = 10;
-/// If the number of possible losses times the number of replica sets exceeds this, losses are sampled.
-const MAX_WORK: usize = 8_000_000;
+const MAX_LOST_INGESTERS: usize = 10;
+/// The budget for replica set evaluations. If the number of possible losses times the number of replica sets
+/// exceeds it, losses are sampled.
+const MAX_EVALUATIONS: usize = 8_000_000;
 /// For a real ring, the search for the worst loss is exhaustive up to this many combinations. The limit keeps
 /// the user's wait short.
 const MAX_COMBINATIONS: usize = 1_000_000;
 /// The maximum number of ingester names in a sentence.
-const MAX_NAMES: usize = 4;
+const MAX_LISTED_NAMES: usize = 4;
 /// The charted metrics with zone awareness. Several losses in one zone are no worse than one, so the chart
 /// shows losses in different zones.
 const CROSS_ZONE_METRICS: &[(&str, &str)] =
@@ -40,7 +41,7 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
     title: "I lose ingesters?",
     knobs: &[
         Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "10"),
-        Parameter::new("lost", "lost", AllowedValues::Number(0, MAX_LOST), "2"),
+        Parameter::new("lost", "lost", AllowedValues::Number(0, MAX_LOST_INGESTERS), "2"),
         Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
             .with_suggestions(&["1", "3", "5"]),
         ZONES,
@@ -55,12 +56,12 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
     build_answer: |query, _| build_answer(query),
 };
 
-/// The names from the `/ring` response if there is one, and otherwise the names that the linked simulation
-/// uses.
+/// The ingesters' names: those in the real ring if the query has one, and otherwise those that the linked
+/// simulation uses.
 fn ingester_names(query: &WhatIfQuery) -> Vec<String> {
     match &query.ring {
         Some(page) => page.desc.ingesters.keys().map(ToString::to_string).collect(),
-        None => (0..query.number("ingesters")).map(|index| format!("loki-{index}")).collect(),
+        None => (0..query.number_value("ingesters")).map(|index| format!("loki-{index}")).collect(),
     }
 }
 
@@ -68,7 +69,7 @@ fn ingester_names(query: &WhatIfQuery) -> Vec<String> {
 fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
     let names = ingester_names(query);
     let mut chosen = Vec::new();
-    for requested_name in query.text("which").split(',').map(str::trim).filter(|wanted| !wanted.is_empty()) {
+    for requested_name in query.text_value("which").split(',').map(str::trim).filter(|name| !name.is_empty()) {
         let suffix = format!("-{requested_name}");
         let mut suffix_matches = (0..names.len()).filter(|index| names[*index].ends_with(&suffix));
         let unique_match = suffix_matches.next().filter(|_| suffix_matches.next().is_none());
@@ -78,7 +79,7 @@ fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
                     name: requested_name.chars().take(40).collect(),
                     known: match (&query.ring, names.len() - 1) {
                         (None, last @ 1..) => format!("0–{last} or loki-0…loki-{last}"),
-                        _ => format_short_list(&names, 2 * MAX_NAMES),
+                        _ => format_short_list(&names, 2 * MAX_LISTED_NAMES),
                     },
                 }
             })?;
@@ -93,9 +94,9 @@ fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
 struct LossOutcome {
     point: DataPoint,
     cases: Vec<LossCase>,
-    /// The worst-case share of failed pushes with `TYPICAL_STREAMS` streams. Only computed for the loss that
-    /// the headline describes.
-    typical_push_failures: f64,
+    /// The worst-case share of failed pushes with `TYPICAL_STREAM_COUNT` streams. Only computed for the loss
+    /// that the headline describes.
+    typical_push_failure_rate: f64,
     /// The worst case without zone awareness. Only set for a real ring, whose `/ring` response doesn't show
     /// whether zone awareness is on.
     zone_unaware_case: Option<LossCase>,
@@ -108,70 +109,71 @@ struct LossOutcome {
 fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let model = LossModel::new(query);
     let LossModel {
-        ingesters,
+        ingester_count,
         replication_factor,
-        streams,
+        stream_count,
         is_zone_aware,
         is_generic_loss,
-        marked,
+        selected_lost_count,
         ref replica_map,
         ref chosen,
         ..
     } = model;
-    let outcomes: Vec<_> = (0..=model.max_lost).map(|lost| model.evaluate(lost)).collect();
-    let selected_outcome = &outcomes[marked];
+    let outcomes: Vec<_> = (0..=model.max_lost).map(|lost_count| model.evaluate(lost_count)).collect();
+    let selected_outcome = &outcomes[selected_lost_count];
     let names = ingester_names(query);
     let mut headline =
-        loss_headline(replica_map, &selected_outcome.cases, marked, streams, &format_names(&names, chosen));
+        loss_headline(replica_map, &selected_outcome.cases, selected_lost_count, stream_count, &format_names(&names, chosen));
     let mut detail = describe_tolerance(replica_map);
     let single_stream_failures =
         selected_outcome.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
-    let condition_subject = if marked == 1 { "the lost ingester is" } else { "the lost ingesters are" };
+    let condition_subject = if selected_lost_count == 1 { "the lost ingester is" } else { "the lost ingesters are" };
     detail += &typical_push_note(
-        selected_outcome.typical_push_failures,
+        selected_outcome.typical_push_failure_rate,
         single_stream_failures,
-        case_condition(&selected_outcome.cases, selected_outcome.cases.len() - 1, marked, condition_subject),
+        case_condition(&selected_outcome.cases, selected_outcome.cases.len() - 1, selected_lost_count, condition_subject),
     );
     if let Some(page) = &query.ring {
-        headline = real_ring_headline(page, replica_map, &outcomes[0].cases, marked, streams, &headline);
+        headline = real_ring_headline(page, replica_map, &outcomes[0].cases, selected_lost_count, stream_count, &headline);
         headline += &model.critical_ingester_note(&outcomes[0], &names);
         detail += &model.worst_loss_note(selected_outcome, &names);
-        detail += &zone_awareness_note(selected_outcome, streams);
+        detail += &zone_awareness_note(selected_outcome, stream_count);
         detail += &leaving_note(page, chosen);
     }
     let is_exact = outcomes.iter().all(|outcome| outcome.is_exhaustive)
-        || is_generic_loss && streams == 1 && !is_zone_aware;
+        || is_generic_loss && stream_count == 1 && !is_zone_aware;
     let coverage = match (chosen.is_empty(), is_exact) {
         (false, _) => "exactly this loss",
         (true, true) => "every way to lose them",
         (true, false) => "thousands of ways to lose them",
     };
-    let ring = match &query.ring {
+    let ring_description = match &query.ring {
         Some(_) => "the ring of the page".to_owned(),
         None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
     };
-    // The first pods are in different zones, which is the loss that the headline warns about.
-    let pods = if chosen.is_empty() { (0..marked).collect::<Vec<_>>() } else { chosen.clone() };
+    // Without chosen ingesters, the link kills the first pods. They are in different zones, which is the loss
+    // that the headline warns about.
+    let pods = if chosen.is_empty() { (0..selected_lost_count).collect::<Vec<_>>() } else { chosen.clone() };
     let pods: Vec<_> = pods.iter().map(|pod| format!("loki-{pod}")).collect();
     let cluster = LinkedCluster {
-        ingesters,
+        ingester_count,
         replication_factor,
-        zones: query.number(ZONES.name),
+        zone_count: query.number_value(ZONES.name),
         is_zone_aware,
-        streams_per_push: streams,
+        streams_per_push: stream_count,
     };
-    let title = format!("Losing {marked} of {ingesters} ingesters");
+    let title = format!("Losing {selected_lost_count} of {ingester_count} ingesters");
     // The simulator spreads ingesters evenly over zones, so it can't reproduce a real ring or custom zone
     // sizes.
-    let can_simulate = query.ring.is_none() && query.text(ZONE_SIZES.name).is_empty();
+    let can_simulate = query.ring.is_none() && query.text_value(ZONE_SIZES.name).is_empty();
     WhatIfAnswer {
         headline,
         detail,
-        method: format!("{}: {coverage}, on {ring}", if is_exact { "Exact" } else { "Sampled" }),
+        method: format!("{}: {coverage}, on {ring_description}", if is_exact { "Exact" } else { "Sampled" }),
         axis: "lost",
         axis_words: if is_zone_aware { "ingesters lost, in different zones" } else { "ingesters lost" },
         points: outcomes.into_iter().map(|outcome| outcome.point).collect(),
-        marked,
+        marked: selected_lost_count,
         charted: if is_zone_aware { CROSS_ZONE_METRICS } else { FAILURE_SHARE_METRICS },
         grid: None,
         unit: ChartUnit::Share,
@@ -179,73 +181,74 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     }
 }
 
-/// The ring of a query, and the losses to try on it.
+/// The ring that a query describes, and the losses to evaluate on it.
 struct LossModel {
-    ingesters: usize,
+    ingester_count: usize,
     replication_factor: usize,
-    streams: usize,
+    stream_count: usize,
     is_zone_aware: bool,
     seed: u64,
     replica_map: ReplicaMap,
-    /// Only set for a real ring with zones.
+    /// The replica map without zone awareness. Only set for a real ring with zones.
     zone_unaware_map: Option<ReplicaMap>,
-    live: Vec<usize>,
+    /// The indices of the ingesters that can still be lost.
+    live_ingesters: Vec<usize>,
+    /// The indices of the ingesters that the `which` parameter names; empty if it names none.
     chosen: Vec<usize>,
     max_lost: usize,
     /// The number of lost ingesters that the headline describes.
-    marked: usize,
-    /// Whether neither the ring nor the lost ingesters are given.
+    selected_lost_count: usize,
+    /// Whether the query gives neither a real ring nor specific ingesters to lose.
     is_generic_loss: bool,
 }
 
 impl LossModel {
     fn new(query: &WhatIfQuery) -> Self {
-        let (replication_factor, ingesters) = (query.number("replication_factor"), query.number("ingesters"));
-        let (streams, is_zone_aware) = (query.number(STREAMS_PER_PUSH.name), query.number(ZONES.name) > 1);
+        let (replication_factor, ingester_count) = (query.number_value("replication_factor"), query.number_value("ingesters"));
+        let (stream_count, is_zone_aware) = (query.number_value(STREAMS_PER_PUSH.name), query.number_value(ZONES.name) > 1);
         // `create_jobs` has already rejected invalid zone sizes and unknown names.
         let (zone_sizes, chosen) = (
             zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
             chosen_ingesters(query).unwrap_or_default(),
         );
         let replica_map = match &query.ring {
-            Some(page) => ReplicaMap::from_page(page, replication_factor, is_zone_aware),
-            None => ReplicaMap::random(ingesters, replication_factor, &zone_sizes, is_zone_aware, query.seed),
+            Some(page) => ReplicaMap::from_ring_response(page, replication_factor, is_zone_aware),
+            None => ReplicaMap::random(ingester_count, replication_factor, &zone_sizes, is_zone_aware, query.seed),
         };
         let zone_unaware_map = query
             .ring
             .as_ref()
             .filter(|_| is_zone_aware)
-            .map(|page| ReplicaMap::from_page(page, replication_factor, false));
-        let live = replica_map.live_ingesters();
-        let max_lost = if chosen.is_empty() { MAX_LOST.min(live.len()) } else { chosen.len() };
-        let selected_count = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
-        // True if neither a real ring nor specific ingesters were given.
+            .map(|page| ReplicaMap::from_ring_response(page, replication_factor, false));
+        let live_ingesters = replica_map.live_ingesters();
+        let max_lost = if chosen.is_empty() { MAX_LOST_INGESTERS.min(live_ingesters.len()) } else { chosen.len() };
+        let selected_count = if chosen.is_empty() { query.number_value("lost").min(max_lost) } else { max_lost };
         let is_generic_loss = query.ring.is_none() && chosen.is_empty();
         Self {
-            ingesters,
+            ingester_count,
             replication_factor,
-            streams,
+            stream_count,
             is_zone_aware,
             seed: query.seed,
             replica_map,
             zone_unaware_map,
-            live,
+            live_ingesters,
             chosen,
             max_lost,
-            marked: selected_count,
+            selected_lost_count: selected_count,
             is_generic_loss,
         }
     }
 
-    /// Returns the sets of `lost` ingesters to try, and whether there are no others.
-    fn loss_sets(&self, lost: usize) -> (Vec<u128>, bool) {
-        let Self { is_generic_loss, seed, ref replica_map, ref live, ref chosen, .. } = *self;
-        let sample_size = (MAX_WORK / replica_map.replica_sets.len().max(1)).max(200);
-        match chosen.get(..lost) {
+    /// Returns the bit sets of `lost_count` ingesters to evaluate, and whether the list is exhaustive.
+    fn loss_sets(&self, lost_count: usize) -> (Vec<u128>, bool) {
+        let Self { is_generic_loss, seed, ref replica_map, ref live_ingesters, ref chosen, .. } = *self;
+        let sample_size = (MAX_EVALUATIONS / replica_map.replica_sets.len().max(1)).max(200);
+        match chosen.get(..lost_count) {
             Some(lost_indices) if !chosen.is_empty() => (vec![to_bit_set(lost_indices)], true),
             _ => loss_combinations(
-                live,
-                lost,
+                live_ingesters,
+                lost_count,
                 if is_generic_loss { sample_size } else { MAX_COMBINATIONS },
                 sample_size,
                 seed,
@@ -253,45 +256,46 @@ impl LossModel {
         }
     }
 
-    /// Returns the share of streams that can’t be written, and the share that has no copy left.
+    /// Returns the share of streams that can’t be written, and the share that has no replica left. `impacts`
+    /// holds those two shares for each evaluated loss.
     fn stream_shares(
         &self,
-        lost: usize,
+        lost_count: usize,
         impacts: &[(f64, f64)],
         is_exhaustive: bool,
     ) -> (Estimate, Estimate) {
-        let Self { ingesters, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
+        let Self { ingester_count, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
         if is_generic_loss {
             // The mean over all losses is the same for every ring, so no sampling is needed.
-            let without_replicas = share_without_replicas(ingesters, lost, replica_map.replicas_per_stream());
+            let without_replicas = share_without_replicas(ingester_count, lost_count, replica_map.replicas_per_stream());
             let unwritable = failed_fraction_with_replicas(
-                ingesters,
-                lost,
+                ingester_count,
+                lost_count,
                 replica_map.replicas_per_stream(),
                 replication_factor,
             );
             (Estimate::exact(unwritable), Estimate::exact(without_replicas))
         } else {
-            let unwritable = estimate(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
-            (unwritable, estimate(is_exhaustive, impacts.iter().map(|(_, without_copies)| *without_copies)))
+            let unwritable = estimate_mean(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
+            (unwritable, estimate_mean(is_exhaustive, impacts.iter().map(|(_, without_replicas)| *without_replicas)))
         }
     }
 
-    fn evaluate(&self, lost: usize) -> LossOutcome {
-        let Self { streams, marked, is_generic_loss, ref replica_map, ref live, .. } = *self;
-        let (loss_sets, is_exhaustive) = self.loss_sets(lost);
+    fn evaluate(&self, lost_count: usize) -> LossOutcome {
+        let Self { stream_count, selected_lost_count, is_generic_loss, ref replica_map, ref live_ingesters, .. } = *self;
+        let (loss_sets, is_exhaustive) = self.loss_sets(lost_count);
         let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
-        let (failed_streams, without_copies) = self.stream_shares(lost, &impacts, is_exhaustive);
-        let failed_pushes = match streams {
+        let (failed_streams, without_replicas) = self.stream_shares(lost_count, &impacts, is_exhaustive);
+        let failed_pushes = match stream_count {
             1 => failed_streams,
-            _ => estimate(
+            _ => estimate_mean(
                 is_exhaustive,
-                impacts.iter().map(|(unwritable, _)| probability_of_any(streams, *unwritable)),
+                impacts.iter().map(|(unwritable, _)| probability_of_any(stream_count, *unwritable)),
             ),
         };
         let rare_losses =
-            if is_exhaustive { Vec::new() } else { losses_by_zone_count(live, lost, &replica_map.zones) };
-        let cases_for = |streams: usize| {
+            if is_exhaustive { Vec::new() } else { losses_by_zone_count(live_ingesters, lost_count, &replica_map.zones) };
+        let cases_for = |stream_count: usize| {
             let evaluated_losses =
                 loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
             let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
@@ -299,10 +303,10 @@ impl LossModel {
                 replica_map,
                 evaluated_losses
                     .chain(rare_losses)
-                    .map(|(lost, unwritable)| (lost, push_failure_share(streams, unwritable))),
+                    .map(|(lost, unwritable)| (lost, push_failure_share(stream_count, unwritable))),
             )
         };
-        let mut loss_cases = cases_for(streams);
+        let mut loss_cases = cases_for(stream_count);
         if let [only_case] = &mut loss_cases[..]
             && replica_map.zones.is_empty()
         {
@@ -317,9 +321,9 @@ impl LossModel {
         let mut metrics = vec![
             ("streams_failed", failed_streams),
             ("pushes_failed", failed_pushes),
-            ("queries_failed", estimate(is_exhaustive, query_failures)),
+            ("queries_failed", estimate_mean(is_exhaustive, query_failures)),
             ("streams_failed_worst", Estimate::exact(impacts[worst_index].0)),
-            ("streams_without_any_copy", without_copies),
+            ("streams_without_any_copy", without_replicas),
         ];
         if let Some(worst_case) = loss_cases.last().filter(|_| !replica_map.zones.is_empty()) {
             let query_failures = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
@@ -328,51 +332,52 @@ impl LossModel {
                 ("pushes_failed_apart", worst_case.failed_pushes),
             ]);
         }
-        let needs_typical_push_note = streams == 1 && lost == marked;
-        let typical_push_failures = if needs_typical_push_note {
-            cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
+        let needs_typical_push_note = stream_count == 1 && lost_count == selected_lost_count;
+        let typical_push_failure_rate = if needs_typical_push_note {
+            cases_for(TYPICAL_STREAM_COUNT).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
         } else {
             0.0
         };
-        let zone_unaware =
-            self.zone_unaware_map.as_ref().filter(|_| lost == marked).and_then(|zone_unaware| {
+        let zone_unaware_case =
+            self.zone_unaware_map.as_ref().filter(|_| lost_count == selected_lost_count).and_then(|unaware_map| {
                 let with_failure_share =
-                    |lost: &u128| (*lost, push_failure_share(streams, zone_unaware.unwritable_share(*lost)));
-                group_into_cases(zone_unaware, loss_sets.iter().map(with_failure_share)).pop()
+                    |lost: &u128| (*lost, push_failure_share(stream_count, unaware_map.unwritable_share(*lost)));
+                group_into_cases(unaware_map, loss_sets.iter().map(with_failure_share)).pop()
             });
         LossOutcome {
-            point: DataPoint { at: lost.to_string(), metrics },
+            point: DataPoint { at: lost_count.to_string(), metrics },
             cases: loss_cases,
-            typical_push_failures,
-            zone_unaware_case: zone_unaware,
+            typical_push_failure_rate,
+            zone_unaware_case: zone_unaware_case,
             worst_loss: loss_sets[worst_index],
             is_exhaustive,
         }
     }
 
-    /// Names an ingester whose loss alone makes more requests fail than in `current`.
-    fn critical_ingester_note(&self, current: &LossOutcome, names: &[String]) -> String {
-        let Self { replica_map, live, chosen, .. } = self;
-        let critical_ingester = live.iter().find(|ingester| {
+    /// A sentence that names an ingester whose loss alone makes more requests fail than already do; empty if
+    /// there is none. `baseline` is the outcome without any loss.
+    fn critical_ingester_note(&self, baseline: &LossOutcome, names: &[String]) -> String {
+        let Self { replica_map, live_ingesters, chosen, .. } = self;
+        let critical_ingester = live_ingesters.iter().find(|ingester| {
             let lost = 1 << **ingester;
             replica_map.unwritable_share(lost) > replica_map.unwritable_share(0)
                 || replica_map.queries_fail(lost) && !replica_map.queries_fail(0)
         });
         let Some(critical) = critical_ingester.filter(|_| chosen.is_empty()) else { return String::new() };
-        let more = if current.cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
+        let more = if baseline.cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
         format!(" Losing {} alone is enough to make {more}requests fail.", names[*critical])
     }
 
-    fn worst_loss_note(&self, marked_loss: &LossOutcome, names: &[String]) -> String {
-        let share = marked_loss.point.value("streams_failed_worst");
-        if self.chosen.is_empty() && self.marked > 0 && share > 0.0 {
+    fn worst_loss_note(&self, selected_outcome: &LossOutcome, names: &[String]) -> String {
+        let share = selected_outcome.point.value("streams_failed_worst");
+        if self.chosen.is_empty() && self.selected_lost_count > 0 && share > 0.0 {
             let lost: Vec<_> = self
-                .live
+                .live_ingesters
                 .iter()
                 .copied()
-                .filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1)
+                .filter(|ingester| selected_outcome.worst_loss >> ingester & 1 == 1)
                 .collect();
-            let subject = if marked_loss.is_exhaustive { "The worst loss" } else { "The worst loss found" };
+            let subject = if selected_outcome.is_exhaustive { "The worst loss" } else { "The worst loss found" };
             let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
             format!(" {subject} is {}: {failures}.", format_names(names, &lost))
         } else {
@@ -381,10 +386,10 @@ impl LossModel {
     }
 }
 
-fn zone_awareness_note(marked_loss: &LossOutcome, streams: usize) -> String {
-    let Some(unaware_case) = marked_loss.zone_unaware_case else { return String::new() };
-    let unaware_text = unaware_case.describe(streams);
-    if matches!(&marked_loss.cases[..], [only] if only.describe(streams) == unaware_text) {
+fn zone_awareness_note(selected_outcome: &LossOutcome, stream_count: usize) -> String {
+    let Some(unaware_case) = selected_outcome.zone_unaware_case else { return String::new() };
+    let unaware_text = unaware_case.describe(stream_count);
+    if matches!(&selected_outcome.cases[..], [only] if only.describe(stream_count) == unaware_text) {
         return String::new();
     }
     format!(
@@ -392,64 +397,65 @@ fn zone_awareness_note(marked_loss: &LossOutcome, streams: usize) -> String {
     )
 }
 
-fn estimate(is_exhaustive: bool, samples: impl Iterator<Item = f64>) -> Estimate {
+/// The mean of `samples`: exact if they cover all losses, and otherwise with a confidence interval.
+fn estimate_mean(is_exhaustive: bool, samples: impl Iterator<Item = f64>) -> Estimate {
     let mean = Estimate::mean(&samples.collect::<Vec<_>>());
     if is_exhaustive { Estimate::exact(mean.value) } else { mean }
 }
 
-fn push_failure_share(streams: usize, unwritable: f64) -> f64 {
-    if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) }
+fn push_failure_share(stream_count: usize, unwritable: f64) -> f64 {
+    if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) }
 }
 
 fn format_names(names: &[String], indices: &[usize]) -> String {
-    format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_NAMES)
+    format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_LISTED_NAMES)
 }
 
 fn loss_headline(
     replica_map: &ReplicaMap,
     cases: &[LossCase],
-    lost: usize,
-    streams: usize,
-    names: &str,
+    lost_count: usize,
+    stream_count: usize,
+    lost_names: &str,
 ) -> String {
-    let (copies, write_quorum, ingesters) =
-        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingesters);
-    if copies < write_quorum {
-        let capacity = match replica_map.zones.len() {
-            0 => plain_plural(ingesters, "ingester"),
-            zones => plain_plural(zones, "zone"),
+    let (replica_count, write_quorum, ingester_count) =
+        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingester_count);
+    if replica_count < write_quorum {
+        let failure_domains = match replica_map.zones.len() {
+            0 => plural_without_separators(ingester_count, "ingester"),
+            zone_count => plural_without_separators(zone_count, "zone"),
         };
         return format!(
-            "Every push fails, even if no ingester is lost: replication factor {} needs {write_quorum} copies, and {capacity} \
-             can only hold {copies}.",
+            "Every push fails, even if no ingester is lost: replication factor {} needs {write_quorum} copies, and {failure_domains} \
+             can only hold {replica_count}.",
             replica_map.replication_factor
         );
     }
-    let opening = match (lost, ingesters) {
+    let opening = match (lost_count, ingester_count) {
         (0, _) => return "If no ingester is lost, nothing fails.".to_owned(),
-        _ if !names.is_empty() => format!("Lose {names}"),
-        _ if replica_map.down | replica_map.query_only > 0 => format!("Lose {lost} more"),
+        _ if !lost_names.is_empty() => format!("Lose {lost_names}"),
+        _ if replica_map.already_down | replica_map.query_only > 0 => format!("Lose {lost_count} more"),
         (1, 1) => "Lose the only ingester".to_owned(),
         (2, 2) => "Lose both ingesters".to_owned(),
-        (lost, total) if lost == total => format!("Lose all {total} ingesters"),
-        _ => format!("Lose {lost} of {ingesters} ingesters"),
+        (lost_count, total) if lost_count == total => format!("Lose all {total} ingesters"),
+        _ => format!("Lose {lost_count} of {ingester_count} ingesters"),
     };
-    loss_cases::describe_cases(&opening, cases, lost, streams)
+    loss_cases::describe_cases(&opening, cases, lost_count, stream_count)
 }
 
 /// Explains how many losses queries and pushes tolerate.
 fn describe_tolerance(replica_map: &ReplicaMap) -> String {
-    let (copies, write_quorum, ingesters) =
-        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingesters);
-    let read_quorum = query_quorum(ingesters, replica_map.replication_factor);
+    let (replica_count, write_quorum, ingester_count) =
+        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingester_count);
+    let read_quorum = query_quorum(ingester_count, replica_map.replication_factor);
     let (noun, qualifier, tolerated) = match replica_map.zones.len() {
-        0 => ("ingester", "only ", ingesters.checked_sub(read_quorum)),
-        zones => ("zone", "", Some(query_spare_zones(zones, replica_map.replication_factor))),
+        0 => ("ingester", "only ", ingester_count.checked_sub(read_quorum)),
+        zone_count => ("zone", "", Some(query_spare_zones(zone_count, replica_map.replication_factor))),
     };
     let query_rule = match tolerated {
         None => format!(
-            "A query for recent logs needs {read_quorum} ingesters, but there {} only {ingesters}.",
-            is_or_are(ingesters)
+            "A query for recent logs needs {read_quorum} ingesters, but there {} only {ingester_count}.",
+            is_or_are(ingester_count)
         ),
         Some(0) => format!("A query for recent logs asks every {noun}, and needs them all."),
         Some(tolerated) => {
@@ -458,7 +464,7 @@ fn describe_tolerance(replica_map: &ReplicaMap) -> String {
             )
         }
     };
-    match copies.checked_sub(write_quorum) {
+    match replica_count.checked_sub(write_quorum) {
         // The headline already says that every push fails.
         None => query_rule,
         Some(0) => {
@@ -467,7 +473,7 @@ fn describe_tolerance(replica_map: &ReplicaMap) -> String {
             )
         }
         Some(tolerated) => format!(
-            "{query_rule} Pushes to a stream fail when more than {tolerated} of its {copies} copies are on lost ingesters."
+            "{query_rule} Pushes to a stream fail when more than {tolerated} of its {replica_count} copies are on lost ingesters."
         ),
     }
 }
@@ -477,8 +483,8 @@ fn real_ring_headline(
     page: &RingPage,
     replica_map: &ReplicaMap,
     current_cases: &[LossCase],
-    lost: usize,
-    streams: usize,
+    lost_count: usize,
+    stream_count: usize,
     headline: &str,
 ) -> String {
     let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
@@ -491,12 +497,12 @@ fn real_ring_headline(
     };
     let failing_case = current_cases.iter().find(|case| !case.is_harmless());
     let failure_clause =
-        failing_case.map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(streams)));
-    let headline_suffix = if lost > 0 { format!(" {headline}") } else { String::new() };
+        failing_case.map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(stream_count)));
+    let headline_suffix = if lost_count > 0 { format!(" {headline}") } else { String::new() };
     format!(
         "{} of your {} ingesters {state_clause}{failure_clause}{headline_suffix}",
         states.len(),
-        replica_map.ingesters
+        replica_map.ingester_count
     )
 }
 
@@ -515,7 +521,7 @@ fn leaving_note(page: &RingPage, chosen: &[usize]) -> String {
         ids => format!(
             " {} are LEAVING: this assumes that they still flush their logs and answer queries. If `kubectl get pods` shows that \
              they have stopped, they are lost as well: run this again with which={}.",
-            format_short_list(ids, MAX_NAMES),
+            format_short_list(ids, MAX_LISTED_NAMES),
             ids.iter().map(|id| &***id).collect::<Vec<_>>().join(",")
         ),
     }

@@ -1,11 +1,11 @@
 //! The `replication-factor` question: how many losses each replication factor tolerates, and what it costs.
 
-use crate::base::text::{is_or_are, plain_plural};
+use crate::base::text::{is_or_are, plural_without_separators};
 use crate::whatif::counting::independent_failures::DowntimeModel;
-use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAMS};
+use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::unit::{MINUTES_PER_MONTH, format_long_duration};
+use crate::whatif::unit::{MINUTES_PER_MONTH, format_duration_prose};
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
 };
@@ -32,27 +32,27 @@ pub(crate) static REPLICATION_FACTOR: Question = Question {
 };
 
 fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (ingesters, zones) = (query.number("ingesters"), query.number(ZONES.name));
-    let (replication_factor, streams) =
-        (query.number("replication_factor"), query.number(STREAMS_PER_PUSH.name));
-    let zone_sizes = if zones > 1 { even_zone_sizes(ingesters, zones) } else { Vec::new() };
+    let (ingester_count, zone_count) = (query.number_value("ingesters"), query.number_value(ZONES.name));
+    let (replication_factor, stream_count) =
+        (query.number_value("replication_factor"), query.number_value(STREAMS_PER_PUSH.name));
+    let zone_sizes = if zone_count > 1 { even_zone_sizes(ingester_count, zone_count) } else { Vec::new() };
     let model_for = |replication_factor: usize| DowntimeModel {
-        ingesters,
+        ingester_count,
         zone_sizes: &zone_sizes,
         replication_factor,
-        down_probability: query.number("down_minutes") as f64 / MINUTES_PER_MONTH,
+        down_probability: query.number_value("down_minutes") as f64 / MINUTES_PER_MONTH,
     };
     let point = |replication_factor: usize| {
         let model = model_for(replication_factor);
-        let exact = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
+        let exact_or_zero = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
         DataPoint {
             at: replication_factor.to_string(),
             metrics: vec![
-                ("pushes_may_lose", exact(model.push_tolerance())),
-                ("queries_may_lose", exact(model.query_tolerance())),
-                ("push_minutes", Estimate::exact(model.push_failure_rate(streams) * MINUTES_PER_MONTH)),
+                ("pushes_may_lose", exact_or_zero(model.push_tolerance())),
+                ("queries_may_lose", exact_or_zero(model.query_tolerance())),
+                ("push_minutes", Estimate::exact(model.push_failure_rate(stream_count) * MINUTES_PER_MONTH)),
                 ("query_minutes", Estimate::exact(model.query_failure_rate() * MINUTES_PER_MONTH)),
-                ("bytes_stored", exact(Some(model.replicas_per_stream()))),
+                ("bytes_stored", exact_or_zero(Some(model.replicas_per_stream()))),
             ],
         }
     };
@@ -62,35 +62,35 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let tolerated = model.query_tolerance().min(model.push_tolerance()).unwrap_or(0);
     let tolerance_clause = match (tolerated, zone_sizes.len()) {
         (_, 0) if is_too_small => {
-            format!("{} {} too few", plain_plural(ingesters, "ingester"), is_or_are(ingesters))
+            format!("{} {} too few", plural_without_separators(ingester_count, "ingester"), is_or_are(ingester_count))
         }
-        (_, zones) if is_too_small => format!("{} {} too few", plain_plural(zones, "zone"), is_or_are(zones)),
+        (_, zone_count) if is_too_small => format!("{} {} too few", plural_without_separators(zone_count, "zone"), is_or_are(zone_count)),
         // Every ingester replicates every stream.
-        (0, _) if model.replicas_per_stream() == ingesters => {
+        (0, _) if model.replicas_per_stream() == ingester_count => {
             "losing 1 ingester makes every push fail".to_owned()
         }
         (0, _) => "losing 1 ingester makes some pushes fail".to_owned(),
-        (tolerated, 0) => format!("you can lose {} and nothing fails", plain_plural(tolerated, "ingester")),
+        (tolerated, 0) => format!("you can lose {} and nothing fails", plural_without_separators(tolerated, "ingester")),
         (1, _) => "you can lose a whole zone and nothing fails".to_owned(),
         (tolerated, _) => format!("you can lose {tolerated} whole zones and nothing fails"),
     };
     let query_sentence = describe_query_failures(&model, selected_point);
-    let push_sentence = describe_push_failures(&model, selected_point, streams);
+    let push_sentence = describe_push_failures(&model, selected_point, stream_count);
     let linked_cluster = LinkedCluster {
-        ingesters,
+        ingester_count,
         replication_factor,
-        zones,
-        is_zone_aware: zones > 1,
-        streams_per_push: streams,
+        zone_count,
+        is_zone_aware: zone_count > 1,
+        streams_per_push: stream_count,
     };
     // Lose as many ingesters or zones as the cluster tolerates, or one if it tolerates none.
-    let lost = (0..if is_too_small { 0 } else { tolerated.max(1) }).map(|index| {
+    let lost_targets = (0..if is_too_small { 0 } else { tolerated.max(1) }).map(|index| {
         match (tolerated, zone_sizes.len()) {
             (0, _) | (_, 0) => format!("loki-{index}"),
             _ => format!("zone:zone-{index}"),
         }
     });
-    let lost: Vec<_> = lost.into_iter().collect();
+    let lost_targets: Vec<_> = lost_targets.into_iter().collect();
     WhatIfAnswer {
         headline: format!(
             "With replication factor {replication_factor}, {tolerance_clause}. {query_sentence}"
@@ -109,45 +109,45 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         grid: None,
         unit: ChartUnit::Minutes,
         link: linked_cluster
-            .loss_link(&format!("{} lost with replication factor {replication_factor}", lost.len()), &lost),
+            .loss_link(&format!("{} lost with replication factor {replication_factor}", lost_targets.len()), &lost_targets),
     }
 }
 
-fn describe_query_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint) -> String {
-    let min_failing = cluster.query_tolerance().map_or(0, |tolerated| tolerated + 1);
-    match (marked_point.value("query_minutes"), cluster.zone_sizes.len()) {
+fn describe_query_failures(model: &DowntimeModel<'_>, selected_point: &DataPoint) -> String {
+    let min_failing = model.query_tolerance().map_or(0, |tolerated| tolerated + 1);
+    match (selected_point.value("query_minutes"), model.zone_sizes.len()) {
         (MINUTES_PER_MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
-        (minutes, zones) => {
-            let condition = match zones {
+        (minutes, zone_count) => {
+            let condition = match zone_count {
                 0 => format!("{min_failing} or more are down"),
                 _ => format!("ingesters are down in {min_failing} or more zones"),
             };
-            let time = match minutes {
-                0.02.. => format!("{} a month", format_long_duration(minutes * 60.0)),
+            let failure_time = match minutes {
+                0.02.. => format!("{} a month", format_duration_prose(minutes * 60.0)),
                 _ => "practically never".to_owned(),
             };
             match min_failing {
-                1 => format!("Queries fail while any ingester is down: {time}."),
-                _ => format!("Queries fail only while {condition}: {time}."),
+                1 => format!("Queries fail while any ingester is down: {failure_time}."),
+                _ => format!("Queries fail only while {condition}: {failure_time}."),
             }
         }
     }
 }
 
-fn describe_push_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint, streams: usize) -> String {
+fn describe_push_failures(model: &DowntimeModel<'_>, selected_point: &DataPoint, stream_count: usize) -> String {
     let describe_failure_time = |minutes: f64| match minutes {
         MINUTES_PER_MONTH.. => "always fail".to_owned(),
-        0.02.. => format!("fail for {} a month", format_long_duration(minutes * 60.0)),
+        0.02.. => format!("fail for {} a month", format_duration_prose(minutes * 60.0)),
         _ => "practically never fail".to_owned(),
     };
-    let failure_time = describe_failure_time(marked_point.value("push_minutes"));
-    match (streams, describe_failure_time(cluster.push_failure_rate(TYPICAL_STREAMS) * MINUTES_PER_MONTH)) {
+    let failure_time = describe_failure_time(selected_point.value("push_minutes"));
+    match (stream_count, describe_failure_time(model.push_failure_rate(TYPICAL_STREAM_COUNT) * MINUTES_PER_MONTH)) {
         (1, typical_time) if typical_time == failure_time => format!("Pushes {failure_time}."),
         (1, typical_time) => {
             format!(
-                "On average, pushes with 1 stream {failure_time}, and pushes with {TYPICAL_STREAMS} streams {typical_time}."
+                "On average, pushes with 1 stream {failure_time}, and pushes with {TYPICAL_STREAM_COUNT} streams {typical_time}."
             )
         }
-        _ => format!("On average, pushes with {streams} streams {failure_time}."),
+        _ => format!("On average, pushes with {stream_count} streams {failure_time}."),
     }
 }

@@ -16,9 +16,10 @@ use crate::whatif::{
 const START_CLIENTS_STEP: &str =
     r#"{"at":"40s","do":{"workload":{"pushes_per_second":5,"queries_per_second":2}}}"#;
 
+/// The metrics for the share of requests that fail, each with its display label.
 pub(crate) const FAILURE_SHARE_METRICS: &[(&str, &str)] =
     &[("queries_failed", "failed queries"), ("pushes_failed", "failed pushes")];
-/// The metrics for how many seconds requests fail.
+/// The metrics for how many seconds requests fail, each with its display label.
 pub(crate) const FAILURE_TIME_METRICS: &[(&str, &str)] =
     &[("queries_fail_for", "queries fail"), ("pushes_fail_for", "pushes fail")];
 
@@ -27,18 +28,18 @@ pub(crate) const FAILURE_TIME_METRICS: &[(&str, &str)] =
 pub(crate) struct ScenarioJob {
     scenario: Scenario,
     count_from: Instant,
-    /// Whether each process's ring is compared with the true ring once a second.
-    compares_rings: bool,
+    /// Whether the job checks once a second if any process has an outdated ring.
+    checks_rings: bool,
 }
 
 impl ScenarioJob {
     fn without_ring_check(scenario: Scenario) -> WhatIfJob {
-        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: false }.into()
+        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, checks_rings: false }.into()
     }
 
     /// Creates a job that also checks for outdated rings.
     pub(crate) fn with_ring_check(scenario: Scenario) -> WhatIfJob {
-        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: true }.into()
+        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, checks_rings: true }.into()
     }
 
     /// Simulates one run and returns, in this order:
@@ -71,12 +72,12 @@ impl ScenarioJob {
             if current.queries_failed > previous.queries_failed {
                 query_failure_time += step;
             }
-            if self.compares_rings && !snapshot::all_agree(&simulation) {
+            if self.checks_rings && !snapshot::all_rings_correct(&simulation) {
                 outdated_ring_time += step;
             }
-            let written = simulation.world.journal.total_written();
+            let entries_written = simulation.world.journal.total_written();
             let new_entries =
-                simulation.world.journal.entries().rev().take((written - entries_read) as usize);
+                simulation.world.journal.entries().rev().take((entries_written - entries_read) as usize);
             let is_failure = |event: &JournalEvent| {
                 matches!(
                     event,
@@ -85,22 +86,22 @@ impl ScenarioJob {
             };
             first_failure = first_failure
                 .or_else(|| new_entries.filter(|entry| is_failure(&entry.what)).map(|entry| entry.at).min());
-            entries_read = written;
+            entries_read = entries_written;
         }
         let RequestTotals { pushes_ok, pushes_failed, queries_ok, queries_failed, .. } =
             simulation.world.ledger.tally.since(initial_totals);
         let traffic = simulation.world.traffic.total();
-        let seconds = end.since(self.count_from).as_secs_f64().max(1.0);
-        let share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
+        let measured_secs = end.since(self.count_from).as_secs_f64().max(1.0);
+        let failure_share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
         Ok(vec![
-            share(pushes_failed, pushes_ok),
-            share(queries_failed, queries_ok),
+            failure_share(pushes_failed, pushes_ok),
+            failure_share(queries_failed, queries_ok),
             first_failure.map_or(-1.0, |at| at.since(self.count_from).as_secs_f64()),
             push_failure_time.as_secs_f64(),
             query_failure_time.as_secs_f64(),
             outdated_ring_time.as_secs_f64(),
-            (traffic.messages - initial_traffic.messages) as f64 / seconds,
-            (traffic.bytes - initial_traffic.bytes) as f64 / seconds,
+            (traffic.messages - initial_traffic.messages) as f64 / measured_secs,
+            (traffic.bytes - initial_traffic.bytes) as f64 / measured_secs,
         ])
     }
 }
@@ -111,26 +112,27 @@ impl From<ScenarioJob> for WhatIfJob {
     }
 }
 
+/// Computes the metrics about failed requests from runs in the format of `ScenarioJob::run`.
 pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
     let column = |metric: usize| runs.iter().map(|run| run[metric]).collect::<Vec<_>>();
-    let seconds = |metric: usize| Estimate::spread(column(metric).into_iter());
+    let median_of = |metric: usize| Estimate::median(column(metric).into_iter());
     let runs_with_failures = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
-    let first_failure_secs = runs.iter().map(|run| run[2]).filter(|first_failures| *first_failures >= 0.0);
+    let first_failure_secs = runs.iter().map(|run| run[2]).filter(|secs| *secs >= 0.0);
     let mut metrics = vec![
         ("pushes_failed", Estimate::mean(&column(0))),
         ("queries_failed", Estimate::mean(&column(1))),
-        ("runs_with_failures", Estimate::share(runs_with_failures, runs.len())),
-        ("pushes_fail_for", seconds(3)),
-        ("queries_fail_for", seconds(4)),
+        ("runs_with_failures", Estimate::proportion(runs_with_failures, runs.len())),
+        ("pushes_fail_for", median_of(3)),
+        ("queries_fail_for", median_of(4)),
     ];
     if runs_with_failures > 0 {
-        metrics.push(("first_failure_after", Estimate::spread(first_failure_secs)));
+        metrics.push(("first_failure_after", Estimate::median(first_failure_secs)));
     }
     metrics
 }
 
 /// The failure metrics, plus those for outdated rings and traffic.
-pub(crate) fn metrics_with_rings(runs: &Samples) -> Vec<(&'static str, Estimate)> {
+pub(crate) fn all_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
     let mean = |metric: usize| Estimate::mean(&runs.iter().map(|run| run[metric]).collect::<Vec<_>>());
     let mut metrics = failure_metrics(runs);
     metrics.splice(
@@ -149,12 +151,12 @@ pub(crate) fn describe_method(query: &WhatIfQuery) -> String {
 
 /// For example, `nothing fails` or `12 % of the pushes fail`.
 pub(crate) fn describe_failure_shares(point: &DataPoint) -> String {
-    let describe_share = |metric: &str, noun: &str| {
+    let describe_failed_share = |metric: &str, noun: &str| {
         let share = point.estimate(metric);
         (share.value > 0.0)
             .then(|| format!("{} of the {noun}", ChartUnit::Share.format(share.rounded(share.value))))
     };
-    match (describe_share("pushes_failed", "pushes"), describe_share("queries_failed", "queries")) {
+    match (describe_failed_share("pushes_failed", "pushes"), describe_failed_share("queries_failed", "queries")) {
         (None, None) => "nothing fails".into(),
         (Some(share), None) | (None, Some(share)) => format!("{share} fail"),
         (Some(pushes), Some(queries)) => format!("{pushes} and {queries} fail"),
@@ -183,10 +185,10 @@ pub(crate) static STORE: Question = Question {
         query.axis_values("outage").0.iter().map(job).collect()
     },
     build_answer: |query, samples| {
-        let (outages, selected_index) = query.axis_values("outage");
-        let points = build_points(outages.iter().map(String::as_str), samples, failure_metrics);
-        let (store, selected_point) = (query.text("store"), &points[selected_index]);
-        let name = match store {
+        let (outage_lengths, selected_index) = query.axis_values("outage");
+        let points = build_points(outage_lengths.iter().map(String::as_str), samples, failure_metrics);
+        let (store, selected_point) = (query.text_value("store"), &points[selected_index]);
+        let store_name = match store {
             "consul" => "Consul",
             store => store,
         };
@@ -194,19 +196,19 @@ pub(crate) static STORE: Question = Question {
             ("memberlist", _) => {
                 "With memberlist there is no central store that can go down. Nothing fails.".to_owned()
             }
-            (_, 0.0) => format!("{name} is down for {} seconds, and nothing fails.", selected_point.at),
+            (_, 0.0) => format!("{store_name} is down for {} seconds, and nothing fails.", selected_point.at),
             _ => format!(
-                "{name} is down for {} seconds. After {:.0} seconds, pushes and queries fail, for {:.0} seconds.",
+                "{store_name} is down for {} seconds. After {:.0} seconds, pushes and queries fail, for {:.0} seconds.",
                 selected_point.at,
                 selected_point.value("first_failure_after"),
                 selected_point.value("queries_fail_for")
             ),
         };
         // The link opens just before the store recovers.
-        let link_time = FIRST_STEP_AT.as_secs() + selected_point.at.parse().unwrap_or(60) - 2;
+        let link_secs = FIRST_STEP_AT.as_secs() + selected_point.at.parse().unwrap_or(60) - 2;
         let scenario = store_outage_scenario(query, &selected_point.at).ok();
         let link = scenario.and_then(|scenario| {
-            example_runs::first_failure_link(query, scenario, &samples[selected_index], link_time)
+            example_runs::first_failure_link(query, scenario, &samples[selected_index], link_secs)
         });
         WhatIfAnswer {
             headline,
@@ -231,14 +233,14 @@ pub(crate) static STORE: Question = Question {
     },
 };
 
-fn store_outage_scenario(query: &WhatIfQuery, seconds: &str) -> Result<Scenario, ScenarioError> {
-    let (ingesters, store) = (query.number("ingesters"), query.text("store"));
-    let outage: u64 = seconds.parse().unwrap_or(60);
+fn store_outage_scenario(query: &WhatIfQuery, outage_text: &str) -> Result<Scenario, ScenarioError> {
+    let (ingester_count, store) = (query.number_value("ingesters"), query.text_value("store"));
+    let outage_secs: u64 = outage_text.parse().unwrap_or(60);
     Scenario::parse(&format!(
-        r#"{{"name":"store-outage","title":"{store} is down for {outage} s","until":"{}s",
-            "options":{{"groups":[{{"name":"loki","count":{ingesters}}}],"store":"{store}"}},
+        r#"{{"name":"store-outage","title":"{store} is down for {outage_secs} s","until":"{}s",
+            "options":{{"groups":[{{"name":"loki","count":{ingester_count}}}],"store":"{store}"}},
             "steps":[{START_CLIENTS_STEP},{{"at":"60s","do":{{"store":{{"down":true}}}}}},{{"at":"{}s","do":{{"store":{{"down":false}}}}}}]}}"#,
-        60 + outage + 10,
-        60 + outage
+        60 + outage_secs + 10,
+        60 + outage_secs
     ))
 }

@@ -1,5 +1,5 @@
-//! The `heartbeats` and `size` questions: how long it takes to detect a dead process, and to propagate that
-//! failure to all other nodes.
+//! The `heartbeats` and `size` questions: how long it takes to detect a dead process, and for all other nodes
+//! to learn about it.
 
 use std::time::Duration;
 
@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 
 use crate::base::text::format_short_percent;
 use crate::dskit::memberlist::Config;
-use crate::sim::experiment::convergence::{self, Metric};
-use crate::whatif::unit::format_long_duration;
+use crate::sim::experiment::convergence::{self, ConvergenceMetric};
+use crate::whatif::unit::format_duration_prose;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, build_points, example_runs,
@@ -50,28 +50,28 @@ pub(crate) static CLUSTER_SIZE: Question = Question {
 };
 
 fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (period, pause) = (query.number("heartbeat_period") as f64, query.number("pause") as f64);
+    let (period_secs, pause_secs) = (query.number_value("heartbeat_period") as f64, query.number_value("pause") as f64);
     let point = |timeout: &String| {
         let timeout_secs: f64 = timeout.parse().unwrap_or_default();
-        let period_exceeds_timeout = period >= timeout_secs;
+        let period_exceeds_timeout = period_secs >= timeout_secs;
         // The process can die at any time between two heartbeats, and is marked UNHEALTHY once its last
         // heartbeat is older than the timeout.
-        let earliest = (timeout_secs - period).max(0.0);
-        let mean = if period_exceeds_timeout {
-            timeout_secs * timeout_secs / (2.0 * period)
+        let earliest_detection = (timeout_secs - period_secs).max(0.0);
+        let mean_detection = if period_exceeds_timeout {
+            timeout_secs * timeout_secs / (2.0 * period_secs)
         } else {
-            timeout_secs - period / 2.0
+            timeout_secs - period_secs / 2.0
         };
-        let detection_time = Estimate { value: mean, low: earliest, high: timeout_secs, runs: 0 };
+        let detection_time = Estimate { value: mean_detection, low: earliest_detection, high: timeout_secs, runs: 0 };
         // The process sends a heartbeat as soon as it resumes, so the gap between heartbeats is the pause
         // plus the time from the last heartbeat to the start of the pause.
         let false_alarm_probability =
-            if period_exceeds_timeout { 1.0 } else { ((pause - earliest) / period).clamp(0.0, 1.0) };
+            if period_exceeds_timeout { 1.0 } else { ((pause_secs - earliest_detection) / period_secs).clamp(0.0, 1.0) };
         DataPoint {
             at: timeout.clone(),
             metrics: vec![
                 ("noticed_after", detection_time),
-                ("pause_unnoticed", Estimate::exact(earliest)),
+                ("pause_unnoticed", Estimate::exact(earliest_detection)),
                 ("false_alarm", Estimate::exact(false_alarm_probability)),
             ],
         }
@@ -85,19 +85,19 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
         tolerated_pause => {
             let false_alarm_note = match selected_point.value("false_alarm") {
                 0.0 => String::new(),
-                1.0.. => format!(". If it hangs for {}, it is always marked", format_long_duration(pause)),
+                1.0.. => format!(". If it hangs for {}, it is always marked", format_duration_prose(pause_secs)),
                 share => {
                     let share = format_short_percent(share * 100.0);
-                    format!(". If it hangs for {}, it is marked in {share} of the cases", format_long_duration(pause))
+                    format!(". If it hangs for {}, it is marked in {share} of the cases", format_duration_prose(pause_secs))
                 }
             };
-            format!("A live one can hang for {} before it is marked{false_alarm_note}", format_long_duration(tolerated_pause))
+            format!("A live one can hang for {} before it is marked{false_alarm_note}", format_duration_prose(tolerated_pause))
         }
     };
-    let lifecycler = json!({ "heartbeat_period": format!("{period}s"), "heartbeat_timeout": format!("{}s", selected_point.at) });
+    let lifecycler = json!({ "heartbeat_period": format!("{period_secs}s"), "heartbeat_timeout": format!("{}s", selected_point.at) });
     let link = node_death_link(3, lifecycler, selected_point.estimate("noticed_after").high);
     WhatIfAnswer {
-        headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", format_long_duration(selected_point.value("noticed_after"))),
+        headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", format_duration_prose(selected_point.value("noticed_after"))),
         detail: "A longer timeout tolerates longer pauses, but also detects a dead ingester later. Until then, \
                  requests still go to it and fail: at once if the connection is refused, after a timeout if the \
                  machine is gone."
@@ -117,40 +117,40 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
     }
 }
 
-/// A link to a simulation in which one of `nodes` nodes dies. The link opens just over `seconds` after the
-/// death, when the other nodes have detected it.
-fn node_death_link(nodes: usize, lifecycler: Value, seconds: f64) -> Option<String> {
-    let options = json!({ "groups": [{ "name": "loki", "count": nodes }], "lifecycler": lifecycler });
+/// A link to a simulation in which one of `node_count` nodes dies. The link opens just over `detection_secs`
+/// after the death, when the other nodes have detected it.
+fn node_death_link(node_count: usize, lifecycler: Value, detection_secs: f64) -> Option<String> {
+    let options = json!({ "groups": [{ "name": "loki", "count": node_count }], "lifecycler": lifecycler });
     let kill = json!({ "kill": { "pod": "loki-1" } });
-    example_runs::steps_link(&format!("One of {nodes} dies"), options, &[(0, kill)], seconds as u64 + 2)
+    example_runs::steps_link(&format!("One of {node_count} dies"), options, &[(0, kill)], detection_secs as u64 + 2)
 }
 
 /// Simulates one cluster. Returns the seconds until a message reaches half of the nodes and all of them,
 /// followed by the seconds until a dead node is suspected, first declared dead, and known as dead everywhere.
-pub(crate) fn measure_gossip_spread(nodes: usize, seed: u64, run: u32) -> Vec<f64> {
+pub(crate) fn measure_gossip_spread(node_count: usize, seed: u64, run_index: u32) -> Vec<f64> {
     /// Larger clusters start already converged, instead of joining node by node.
     const MAX_JOINING_NODES: usize = 200;
 
-    let measure = if nodes <= MAX_JOINING_NODES { convergence::run } else { convergence::run_settled };
-    let samples = measure(&Config::dskit(), nodes, seed, run..run + 1);
+    let measure = if node_count <= MAX_JOINING_NODES { convergence::run } else { convergence::run_settled };
+    let samples = measure(&Config::dskit(), node_count, seed, run_index..run_index + 1);
     let seconds = |metric| samples.get(metric).first().map_or(0.0, Duration::as_secs_f64);
-    Metric::ALL.map(seconds).to_vec()
+    ConvergenceMetric::ALL.map(seconds).to_vec()
 }
 
 fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metrics = |runs: &Samples| {
-        let spread = |metric: Metric| Estimate::spread(runs.iter().map(|run| run[metric as usize]));
+        let median_of = |metric: ConvergenceMetric| Estimate::median(runs.iter().map(|run| run[metric as usize]));
         vec![
-            ("message_to_half", spread(Metric::MessageToHalf)),
-            ("message_to_all", spread(Metric::MessageToAll)),
-            ("death_known_first", spread(Metric::KillToFirstDead)),
-            ("death_known_everywhere", spread(Metric::KillToDeadEverywhere)),
+            ("message_to_half", median_of(ConvergenceMetric::MessageToHalf)),
+            ("message_to_all", median_of(ConvergenceMetric::MessageToAll)),
+            ("death_known_first", median_of(ConvergenceMetric::KillToFirstDead)),
+            ("death_known_everywhere", median_of(ConvergenceMetric::KillToDeadEverywhere)),
         ]
     };
     let (sizes, selected_index) = query.axis_values("nodes");
     let points = build_points(sizes.iter().map(String::as_str), samples, metrics);
     let selected_point = &points[selected_index];
-    let (nodes, death_known_secs) = (query.number("nodes"), selected_point.value("death_known_everywhere"));
+    let (node_count, death_known_secs) = (query.number_value("nodes"), selected_point.value("death_known_everywhere"));
     WhatIfAnswer {
         headline: format!(
             "In a {}-node cluster, an update reaches every node in {:.1} s. When a node dies, all \
@@ -172,6 +172,6 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
         grid: None,
         unit: ChartUnit::Seconds,
         // Simulating a larger cluster takes longer than users will wait.
-        link: (nodes <= 100).then(|| node_death_link(nodes, json!({ "num_tokens": 16 }), death_known_secs)).flatten(),
+        link: (node_count <= 100).then(|| node_death_link(node_count, json!({ "num_tokens": 16 }), death_known_secs)).flatten(),
     }
 }

@@ -5,7 +5,7 @@ use crate::loki::odds::failed_push_fraction;
 use crate::whatif::counting::combinations::{loss_combinations, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
-    STREAMS_PER_PUSH, TYPICAL_STREAMS, probability_of_any, typical_push_note,
+    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, typical_push_note,
 };
 use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::whatif::counting::zone_sizes;
@@ -35,25 +35,25 @@ pub(crate) static LOSE_A_ZONE: Question = Question {
 };
 
 fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
-    let is_zone_aware = query.text("zone_awareness") == "on";
+    let (ingester_count, stream_count) = (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
+    let is_zone_aware = query.text_value("zone_awareness") == "on";
     // `create_jobs` has already rejected invalid zone sizes.
     let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
     let replica_map =
-        ReplicaMap::random(ingesters, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
+        ReplicaMap::random(ingester_count, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
     let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
-        .map(|requested| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested))
-        .map(|(point, cases, typical_share)| (point, (cases, typical_share)))
+        .map(|requested_extra_pods| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested_extra_pods))
+        .map(|(point, cases, typical_failure_rate)| (point, (cases, typical_failure_rate)))
         .unzip();
-    let extra_lost_pods = query.number("more");
-    let (selected_cases, typical_share) = &outcomes[extra_lost_pods];
+    let extra_lost_pods = query.number_value("more");
+    let (selected_cases, typical_failure_rate) = &outcomes[extra_lost_pods];
     let extra_clause = match extra_lost_pods {
         0 => String::new(),
         1 => " and one more pod".to_owned(),
         count => format!(" and {count} more pods"),
     };
     let mut headline =
-        describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, streams);
+        describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, stream_count);
     let breaks_queries = |cases: &[LossCase]| cases.iter().any(|case| case.queries_fail);
     if !breaks_queries(selected_cases)
         && outcomes.get(extra_lost_pods + 1).is_some_and(|(next, _)| breaks_queries(next))
@@ -64,9 +64,9 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         (true, 2) => "With zone awareness, a stream has only 1 copy in each zone. Pushes need 2, so both zones have to work; \
                       queries need one of them."
             .to_owned(),
-        (true, zones) => format!(
+        (true, zone_count) => format!(
             "With zone awareness, the {DEFAULT_REPLICATION_FACTOR} copies of a stream are in {DEFAULT_REPLICATION_FACTOR}{} zones, and a whole zone counts as one loss.",
-            if zones > DEFAULT_REPLICATION_FACTOR { " different" } else { "" }
+            if zone_count > DEFAULT_REPLICATION_FACTOR { " different" } else { "" }
         ),
         (false, _) => "Without zone awareness, 2 copies of a stream may be in one zone, and each ingester in a lost zone counts as a separate loss."
             .to_owned(),
@@ -76,24 +76,24 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         let article = if is_unique { "the one" } else { "one" };
         detail += &format!(" The zones have {size_list} ingesters; {article} with {lost_size} goes down.");
     }
-    if streams == 1 {
+    if stream_count == 1 {
         detail += &typical_push_note(
-            *typical_share,
+            *typical_failure_rate,
             selected_cases.last().map_or(0.0, |worst| worst.failed_pushes.value),
             None,
         );
     }
     let cluster = LinkedCluster {
-        ingesters,
+        ingester_count,
         replication_factor: DEFAULT_REPLICATION_FACTOR,
-        zones: query.number(ZONES.name),
+        zone_count: query.number_value(ZONES.name),
         is_zone_aware,
-        streams_per_push: streams,
+        streams_per_push: stream_count,
     };
-    let lost = std::iter::once("zone:zone-0".to_owned())
+    let lost_targets = std::iter::once("zone:zone-0".to_owned())
         .chain((1..=extra_lost_pods).map(|pod| format!("loki-{pod}")));
     // The simulator spreads ingesters evenly over zones, so it can't reproduce custom zone sizes.
-    let can_simulate = query.text(ZONE_SIZES.name).is_empty();
+    let can_simulate = query.text_value(ZONE_SIZES.name).is_empty();
     WhatIfAnswer {
         headline,
         detail,
@@ -108,34 +108,34 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         grid: None,
         unit: ChartUnit::Share,
         link: can_simulate
-            .then(|| cluster.loss_link("A zone goes down", &lost.into_iter().collect::<Vec<_>>()))
+            .then(|| cluster.loss_link("A zone goes down", &lost_targets.into_iter().collect::<Vec<_>>()))
             .flatten(),
     }
 }
 
-/// Loses the first zone and `requested` more pods. Returns the chart’s point, the cases, and the worst share of
-/// failed pushes with `TYPICAL_STREAMS` streams.
+/// Evaluates the loss of the first zone plus `requested_extra_pods` pods in other zones. Returns the chart’s
+/// data point, the loss cases, and the worst share of failed pushes with `TYPICAL_STREAM_COUNT` streams.
 fn evaluate_loss(
     query: &WhatIfQuery,
     replica_map: &ReplicaMap,
     sizes: &[usize],
     is_zone_aware: bool,
-    requested: usize,
+    requested_extra_pods: usize,
 ) -> (DataPoint, Vec<LossCase>, f64) {
-    let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
+    let (ingester_count, stream_count) = (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
     let zone_of = zone_sizes::assign_zones(sizes);
     let (lost_zone, other_ingesters): (Vec<_>, Vec<_>) =
-        (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
+        (0..ingester_count).partition(|ingester| zone_of[*ingester] == 0);
     let lost_zone = to_bit_set(&lost_zone);
-    let extra_pods = requested.min(other_ingesters.len());
+    let extra_pods = requested_extra_pods.min(other_ingesters.len());
     let (extra_losses, _) = loss_combinations(&other_ingesters, extra_pods, usize::MAX, 0, query.seed);
     let losses: Vec<_> = extra_losses
         .iter()
         .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
         .collect();
-    let cases_for = |streams: usize| {
+    let cases_for = |stream_count: usize| {
         let push_failure_share =
-            |unwritable| if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) };
+            |unwritable| if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) };
         group_into_cases(
             replica_map,
             losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
@@ -151,29 +151,29 @@ fn evaluate_loss(
         mean(&|_, unwritable| unwritable)
     } else {
         Estimate::exact(failed_push_fraction(
-            ingesters,
+            ingester_count,
             lost_zone.count_ones() as usize + extra_pods,
             DEFAULT_REPLICATION_FACTOR,
         ))
     };
-    let mut loss_cases = cases_for(streams);
+    let mut loss_cases = cases_for(stream_count);
     let failed_pushes = match &mut loss_cases[..] {
         [only_case] if is_zone_aware => only_case.failed_pushes,
         all_cases => {
-            let failed_pushes = if streams == 1 {
+            let failed_pushes = if stream_count == 1 {
                 failed_streams
             } else {
-                mean(&|_, unwritable| probability_of_any(streams, unwritable))
+                mean(&|_, unwritable| probability_of_any(stream_count, unwritable))
             };
             all_cases.iter_mut().for_each(|case| (case.failed_pushes, case.is_mean) = (failed_pushes, true));
             failed_pushes
         }
     };
-    let typical_share = cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst| worst.failed_pushes.value);
+    let typical_failure_rate = cases_for(TYPICAL_STREAM_COUNT).last().map_or(0.0, |worst| worst.failed_pushes.value);
     let metrics = vec![
         ("streams_failed", failed_streams),
         ("pushes_failed", failed_pushes),
         ("queries_failed", mean(&|lost, _| f64::from(u8::from(replica_map.queries_fail(lost))))),
     ];
-    (DataPoint { at: requested.to_string(), metrics }, loss_cases, typical_share)
+    (DataPoint { at: requested_extra_pods.to_string(), metrics }, loss_cases, typical_failure_rate)
 }

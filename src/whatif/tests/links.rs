@@ -4,15 +4,15 @@ use super::*;
 
 #[test]
 fn link_parameters_are_applied_or_rejected() {
-    let parse = |query: &str| {
-        WhatIfQuery::from_link(&format!("https://example.org/whatif/lose-ingesters.html?{query}"))
+    let parse = |query_string: &str| {
+        WhatIfQuery::from_link(&format!("https://example.org/whatif/lose-ingesters.html?{query_string}"))
     };
     let parsed = parse("ingesters=9&zones=2&lost=1#numbers").unwrap();
-    assert_eq!(["ingesters", "zones", "lost"].map(|name| parsed.text(name)), ["9", "2", "1"]);
-    for (query, expected) in
+    assert_eq!(["ingesters", "zones", "lost"].map(|name| parsed.text_value(name)), ["9", "2", "1"]);
+    for (query_string, expected) in
         [("zones=9", "from 0 to 7"), ("ingester=9", "replication_factor"), ("lost=%ff", "lost")]
     {
-        assert!(parse(query).unwrap_err().to_string().contains(expected), "{query}");
+        assert!(parse(query_string).unwrap_err().to_string().contains(expected), "{query_string}");
     }
     let error_for =
         |settings: &[(&str, &str)]| query_with("lose-ingesters", settings).jobs().unwrap_err().to_string();

@@ -35,47 +35,47 @@ fn losing_two_of_ten_fails_all_queries_and_some_pushes() {
         (0.0, 1.0)
     );
     let many_streams = query_with("lose-ingesters", &[("streams_per_push", "20")]).answer().unwrap();
-    let pushes = metric_at(&many_streams, "2", "pushes_failed");
-    assert!((0.70..0.76).contains(&pushes), "about three in four: {pushes}");
+    let failed_push_share = metric_at(&many_streams, "2", "pushes_failed");
+    assert!((0.70..0.76).contains(&failed_push_share), "about three in four: {failed_push_share}");
 }
 
 #[test]
 fn replica_map_agrees_with_ring_lookups() {
     let now = WallTime::from_unix_secs(1_000);
-    for (ingesters, replication_factor, zones) in
+    for (ingester_count, replication_factor, zone_count) in
         [(3, 3, 0), (1, 3, 2), (6, 3, 3), (7, 3, 0), (9, 3, 3), (6, 5, 0), (5, 1, 0)]
     {
         let replica_map = ReplicaMap::random(
-            ingesters,
+            ingester_count,
             replication_factor,
-            &even_zone_sizes(ingesters, zones),
-            zones > 0,
+            &even_zone_sizes(ingester_count, zone_count),
+            zone_count > 0,
             7,
         );
         let instance = |index: usize| {
             let desc = InstanceDesc {
                 timestamp: 999,
-                zone: if zones > 0 { format!("zone-{}", index % zones) } else { String::new() }.into(),
+                zone: if zone_count > 0 { format!("zone-{}", index % zone_count) } else { String::new() }.into(),
                 tokens: (0..16).map(|token| token * 250_000_007 + index as u32 * 13_000_003).collect(),
                 ..InstanceDesc::default()
             };
             (format!("{index:03}"), desc)
         };
         let config =
-            RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
-        let ring = Ring::new(&(0..ingesters).map(instance).collect::<Desc>(), config);
-        for lost in 0_u128..1 << ingesters {
-            let fails = service::predict_query(&ring, now, |ingester| lost >> ingester & 1 == 0).service
+            RingConfig { replication_factor, zone_awareness_enabled: zone_count > 0, ..RingConfig::default() };
+        let ring = Ring::new(&(0..ingester_count).map(instance).collect::<Desc>(), config);
+        for lost in 0_u128..1 << ingester_count {
+            let queries_fail = service::predict_query(&ring, now, |ingester| lost >> ingester & 1 == 0).service
                 == Availability::Fails;
             assert_eq!(
                 replica_map.queries_fail(lost),
-                fails,
-                "{ingesters} ingesters, {replication_factor} copies, {zones} zones, {lost:b}"
+                queries_fail,
+                "{ingester_count} ingesters, {replication_factor} copies, {zone_count} zones, {lost:b}"
             );
         }
         for (replicas, share) in replica_map.replica_sets.iter().take(20) {
-            assert!(*share > 0.0 && replicas.count_ones() as usize == replication_factor.min(ingesters));
-            let non_replicas = ((1_u128 << ingesters) - 1) & !replicas;
+            assert!(*share > 0.0 && replicas.count_ones() as usize == replication_factor.min(ingester_count));
+            let non_replicas = ((1_u128 << ingester_count) - 1) & !replicas;
             let is_writable = replica_map.unwritable_share(non_replicas) < 1.0
                 || replica_map.replicas_per_stream() < replica_map.write_quorum();
             assert!(is_writable, "enough copies can be written");
@@ -96,18 +96,18 @@ fn recorded_fixtures() -> Vec<(String, String)> {
 fn predictions_match_recordings_of_real_clusters() {
     let files = recorded_fixtures();
     assert!(files.len() > 5);
-    for (name, text) in files {
+    for (path, text) in files {
         let answer = WhatIfQuery::from_json(&text).unwrap().answer().unwrap();
         let json: serde_json::Value = serde_json::from_str(&text).unwrap();
         for (request_kind, metric) in [("pushes", "pushes_failed"), ("queries", "queries_failed")] {
             let Some(counts) = json["recorded"][request_kind].as_array() else { continue };
             let count = |index: usize| counts[index].as_u64().unwrap() as usize;
-            let measured = Estimate::share(count(0), count(1));
+            let measured = Estimate::proportion(count(0), count(1));
             let metrics = &answer.points[answer.marked].metrics;
             let predicted = metrics.iter().find(|(name, _)| *name == metric).unwrap().1;
             assert!(
                 measured.low <= predicted.high + 1e-9 && predicted.low <= measured.high + 1e-9,
-                "{name}: {metric} {predicted:?}, in fact {measured:?}; {}",
+                "{path}: {metric} {predicted:?}, in fact {measured:?}; {}",
                 answer.headline
             );
         }
@@ -120,32 +120,33 @@ fn replica_map_of_a_real_ring_agrees_with_its_lookups() {
     for (name, text) in recorded_fixtures() {
         let query = WhatIfQuery::from_json(&text).unwrap();
         let Some(page) = &query.ring else { continue };
-        let is_zone_aware = query.number("zones") > 1;
+        let is_zone_aware = query.number_value("zones") > 1;
         let config = RingConfig { zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
         let (replica_map, ring) =
-            (ReplicaMap::from_page(page, 3, is_zone_aware), Ring::new(&page.desc, config));
+            (ReplicaMap::from_ring_response(page, 3, is_zone_aware), Ring::new(&page.desc, config));
         let tokens = ring.topology().tokens();
         for lost in 0_u128..1 << ring.instances().len() {
-            let responds = |ingester: u32| (lost | replica_map.down) >> ingester & 1 == 0;
-            let fails = service::predict_query(&ring, now, responds).service == Availability::Fails;
-            assert_eq!(replica_map.queries_fail(lost), fails, "{name}, {lost:b}");
-            let fails =
+            let responds = |ingester: u32| (lost | replica_map.already_down) >> ingester & 1 == 0;
+            let queries_fail = service::predict_query(&ring, now, responds).service == Availability::Fails;
+            assert_eq!(replica_map.queries_fail(lost), queries_fail, "{name}, {lost:b}");
+            let push_fails =
                 |key: &u32| service::predict_push(&ring, *key, now, responds).service == Availability::Fails;
             let previous_token = |index: usize| tokens[index.checked_sub(1).unwrap_or(tokens.len() - 1)];
-            let failing_ranges = (0..tokens.len()).filter(|index| fails(&previous_token(*index)));
-            let share: f64 = failing_ranges
+            let failing_ranges = (0..tokens.len()).filter(|index| push_fails(&previous_token(*index)));
+            let failing_key_count: f64 = failing_ranges
                 .map(|index| f64::from(tokens[index].wrapping_sub(previous_token(index))))
                 .sum();
             assert!(
-                (replica_map.unwritable_share(lost) - share / 4_294_967_296.0).abs() < 1e-9,
+                (replica_map.unwritable_share(lost) - failing_key_count / 4_294_967_296.0).abs() < 1e-9,
                 "{name}, {lost:b}"
             );
         }
     }
 }
 
+/// A `lose-ingesters` query on a ring with one ingester for each item of `states`. An item is a state, such
+/// as `ACTIVE`, or a zone and a state, such as `a ACTIVE`.
 fn query_on_ring(states: &[&str], settings: &[(&str, &str)]) -> WhatIfQuery {
-    // Each item is either a state, or a zone and a state.
     let shard = |(index, state): (usize, &&str)| {
         let (zone, state) = state.split_once(' ').unwrap_or(("", state));
         let tokens = (0..16).map(|token| token * 250_000_007 + index as u32 * 13_000_003);
@@ -160,7 +161,7 @@ fn query_on_ring(states: &[&str], settings: &[(&str, &str)]) -> WhatIfQuery {
 }
 
 #[test]
-fn exactly_the_named_ingesters_are_lost() {
+fn the_which_parameter_loses_exactly_the_named_ingesters() {
     let query = query_on_ring(&["ACTIVE"; 6], &[("which", "loki-1, 4")]);
     let answer = query.answer().unwrap();
     assert!(answer.headline.contains("loki-1 and loki-4"), "{}", answer.headline);
@@ -189,32 +190,32 @@ fn unsuitable_starting_rings_are_rejected() {
 
 #[test]
 fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
-    for (ingesters, zones, replication_factor) in
+    for (ingester_count, zone_count, replication_factor) in
         [(6, 0, 3), (6, 2, 3), (9, 3, 5), (8, 2, 5), (7, 3, 3), (2, 0, 3), (1, 0, 3)]
     {
         let settings =
-            [("ingesters", ingesters), ("zones", zones), ("replication_factor", replication_factor)];
+            [("ingesters", ingester_count), ("zones", zone_count), ("replication_factor", replication_factor)];
         let settings = settings.map(|(name, value)| (name, value.to_string()));
         let answer =
             query_with("lose-ingesters", &settings.each_ref().map(|(name, value)| (*name, &**value)))
                 .answer()
                 .unwrap();
         let replica_map = ReplicaMap::random(
-            ingesters,
+            ingester_count,
             replication_factor,
-            &even_zone_sizes(ingesters, zones),
-            zones > 1,
+            &even_zone_sizes(ingester_count, zone_count),
+            zone_count > 1,
             1,
         );
-        for lost in 0..=ingesters {
+        for lost_count in 0..=ingester_count {
             let loss_sets: Vec<_> =
-                (0_u128..1 << ingesters).filter(|loss| loss.count_ones() as usize == lost).collect();
+                (0_u128..1 << ingester_count).filter(|loss| loss.count_ones() as usize == lost_count).collect();
             let mean = loss_sets.iter().map(|loss| replica_map.unwritable_share(*loss)).sum::<f64>()
                 / loss_sets.len() as f64;
-            let predicted = metric_at(&answer, &lost.to_string(), "streams_failed");
+            let predicted = metric_at(&answer, &lost_count.to_string(), "streams_failed");
             assert!(
                 (predicted - mean).abs() < 1e-6,
-                "{ingesters} {zones} {replication_factor}, {lost} lost: {predicted}, {mean}"
+                "{ingester_count} {zone_count} {replication_factor}, {lost_count} lost: {predicted}, {mean}"
             );
         }
     }
@@ -224,7 +225,7 @@ fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
 fn custom_question_accepts_a_scenario_link() {
     let text = r#"{"name": "mine", "until": "90s", "steps": [{"at": "40s", "do": {"workload": {"pushes_per_second": 5}}},
         {"at": "61s", "do": {"kill": {"pod": "loki-0"}}}, {"at": "61s", "do": {"kill": {"pod": "loki-1"}}}]}"#;
-    let link = Permalink::new(Scenario::parse(text).unwrap()).to_link().unwrap();
+    let link = Permalink::new(Scenario::parse(text).unwrap()).to_query_string().unwrap();
     for prefix in ["", "https://example.org/ringside/#/simulate?"] {
         let mut custom =
             query_with("custom", &[("scenario", &format!("{prefix}{link}")), ("values", "1, 3")]);
@@ -232,7 +233,7 @@ fn custom_question_accepts_a_scenario_link() {
         let answer = custom.answer().unwrap();
         assert!(metric_at(&answer, "3", "pushes_failed") > 0.0);
         assert!(metric_at(&answer, "3", "queries_failed") > 0.0, "the scenario itself has no queries");
-        let best = Permalink::from_link(answer.link.as_ref().unwrap()).unwrap().unwrap().scenario;
+        let best = Permalink::from_query_string(answer.link.as_ref().unwrap()).unwrap().unwrap().scenario;
         assert_eq!(best.options.replication_factor.to_string(), answer.points[answer.marked].at);
     }
     let error = query_with("custom", &[("scenario", "nonsense")]).answer().unwrap_err().to_string();
@@ -275,7 +276,7 @@ fn linked_simulation_matches_the_headline() {
         query.runs = query.runs.min(2);
         let answer = query.answer().unwrap();
         let link = answer.link.unwrap();
-        let Permalink { scenario, at, .. } = Permalink::from_link(&link).unwrap().unwrap();
+        let Permalink { scenario, at, .. } = Permalink::from_query_string(&link).unwrap().unwrap();
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();
         let mut failures_until = |at| {
             simulation.run_until(at);
@@ -283,11 +284,11 @@ fn linked_simulation_matches_the_headline() {
             totals.queries_failed + totals.pushes_failed
         };
         // Some clients send requests before the cluster is up.
-        let before = failures_until(Instant::START + example_runs::FIRST_STEP_AT);
-        let failed = failures_until(at) > before;
+        let failures_before = failures_until(Instant::START + example_runs::FIRST_STEP_AT);
+        let has_failures = failures_until(at) > failures_before;
         let totals = simulation.world.ledger.tally;
         assert!(totals.queries_ok > 20, "{name} {settings:?}: {totals:?}");
-        assert_eq!(failed, expect_failures, "{name} {settings:?}: {}, {totals:?}", answer.headline);
+        assert_eq!(has_failures, expect_failures, "{name} {settings:?}: {}, {totals:?}", answer.headline);
     }
 }
 
@@ -328,23 +329,23 @@ fn adding_ingesters_moves_only_their_share_of_replicas() {
     // Each zone holds a third of all replicas, and the new ingester is one of three in its zone.
     let zoned_answer = query_with("add-ingesters", &[("zones", "3")]).answer().unwrap();
     assert!((0.09..0.14).contains(&metric_at(&zoned_answer, "1", "copies_moved")), "one of nine");
-    let busiest = |answer: &WhatIfAnswer, added| metric_at(answer, added, "busiest_bytes_per_second") / 10e6;
-    assert!((0.5..0.65).contains(&busiest(&zoned_answer, "1")), "2 zones still have 2 ingesters");
-    assert!((0.33..0.45).contains(&busiest(&zoned_answer, "3")), "3 in each");
+    let busiest_share = |answer: &WhatIfAnswer, added| metric_at(answer, added, "busiest_bytes_per_second") / 10e6;
+    assert!((0.5..0.65).contains(&busiest_share(&zoned_answer, "1")), "2 zones still have 2 ingesters");
+    assert!((0.33..0.45).contains(&busiest_share(&zoned_answer, "3")), "3 in each");
 }
 
 #[test]
 fn sharding_balances_load_down_to_the_token_imbalance() {
     let answer_for = |tokens| query_with("hot-stream", &[("tokens", tokens)]).answer().unwrap();
-    let (random, spread) = (answer_for("128"), answer_for("spread-minimizing"));
-    for answer in [&random, &spread] {
+    let (random, spread_minimizing) = (answer_for("128"), answer_for("spread-minimizing"));
+    for answer in [&random, &spread_minimizing] {
         let load: Vec<_> = answer.points.iter().map(|point| point.value("load_peak")).collect();
         assert!(load.is_sorted_by(|a, b| a > b), "{load:?}");
         assert!(load[0] > 2.0 && load[6] > answer.points[6].value("ownership_peak"), "{load:?}");
     }
     assert!(metric_at(&random, "1", "ownership_peak") > 1.1);
-    assert!(metric_at(&spread, "1", "ownership_peak") < 1.01);
-    assert!(metric_at(&spread, "64", "load_peak") < metric_at(&random, "64", "load_peak"));
+    assert!(metric_at(&spread_minimizing, "1", "ownership_peak") < 1.01);
+    assert!(metric_at(&spread_minimizing, "64", "load_peak") < metric_at(&random, "64", "load_peak"));
     // The other large streams aren't split.
     let only_hottest = query_with("hot-stream", &[("split", "only_the_hottest")]).answer().unwrap();
     let [all_split, one_split] = [&random, &only_hottest].map(|answer| metric_at(answer, "64", "load_peak"));
@@ -353,11 +354,11 @@ fn sharding_balances_load_down_to_the_token_imbalance() {
 
 #[test]
 fn pushes_with_many_streams_fail_for_longer() {
-    let minutes = |streams| {
-        let answer = query_with("replication-factor", &[("streams_per_push", streams)]).answer().unwrap();
+    let failure_minutes = |stream_count| {
+        let answer = query_with("replication-factor", &[("streams_per_push", stream_count)]).answer().unwrap();
         metric_at(&answer, "3", "push_minutes")
     };
-    assert!((minutes("1") * 60.0 - 15.0).abs() < 0.5 && (minutes("20") - 2.8).abs() < 0.05);
+    assert!((failure_minutes("1") * 60.0 - 15.0).abs() < 0.5 && (failure_minutes("20") - 2.8).abs() < 0.05);
 }
 
 #[test]
@@ -365,7 +366,8 @@ fn longer_timeout_tolerates_pauses_but_detects_deaths_later() {
     let answer = query_with("heartbeats", &[("heartbeat_period", "15"), ("pause", "50")]).answer().unwrap();
     let metric_for = |timeout, metric| metric_at(&answer, timeout, metric);
     assert_eq!((metric_for("60", "noticed_after"), metric_for("60", "pause_unnoticed")), (52.5, 45.0));
-    // The last heartbeat is more than ten seconds old in a third of the cases.
+    // A 50 s pause exceeds the 60 s timeout if the last heartbeat was more than 10 s old, which happens in a
+    // third of the cases.
     assert!((metric_for("60", "false_alarm") - 1.0 / 3.0).abs() < 1e-9);
     assert_eq!((metric_for("30", "false_alarm"), metric_for("120", "false_alarm")), (1.0, 0.0));
     let rare_heartbeats = query_with("heartbeats", &[("heartbeat_period", "60")]).answer().unwrap();
@@ -398,7 +400,7 @@ fn every_answer_renders_and_is_independent_of_worker_count() {
         for width in [320.0, 350.0, 700.0, 880.0] {
             let mut scene = Scene::default();
             BarChart(&answer).paint(Size { width, height: 300.0 }, &mut scene);
-            let mut occupied: Vec<(&str, [f64; 4])> = Vec::new();
+            let mut label_boxes: Vec<(&str, [f64; 4])> = Vec::new();
             for (label, text) in scene.labels() {
                 let text_width = chart::text_width(text, label.size);
                 let left = match label.anchor {
@@ -406,26 +408,26 @@ fn every_answer_renders_and_is_independent_of_worker_count() {
                     Anchor::Middle => label.at.x - text_width / 2.0,
                     Anchor::End => label.at.x - text_width,
                 };
-                let area = [left, left + text_width, label.at.y - 6.0, label.at.y + 6.0];
-                let inside = left >= -1.0 && left + text_width <= width + 1.0;
+                let bounds = [left, left + text_width, label.at.y - 6.0, label.at.y + 6.0];
+                let is_inside = left >= -1.0 && left + text_width <= width + 1.0;
                 // A legend next to the bars must leave them most of the width.
                 let is_legend = answer.charted.iter().any(|(_, name)| *name == text);
                 assert!(
                     !is_legend || left < width * 0.2 || text_width <= width * 0.2 || label.at.y < 20.0,
                     "{text:?}"
                 );
-                assert!(inside, "{} at {width}: {text:?} leaves the chart", question.name);
-                let overlapping = occupied.iter().find(|(_, [from, to, top, bottom])| {
-                    area[0] < *to && *from < area[1] && area[2] < *bottom && *top < area[3]
+                assert!(is_inside, "{} at {width}: {text:?} leaves the chart", question.name);
+                let overlapping = label_boxes.iter().find(|(_, [from, to, top, bottom])| {
+                    bounds[0] < *to && *from < bounds[1] && bounds[2] < *bottom && *top < bounds[3]
                 });
                 assert!(
                     overlapping.is_none(),
                     "{} at {width}: {text:?} lies on {overlapping:?}",
                     question.name
                 );
-                occupied.push((text, area));
+                label_boxes.push((text, bounds));
             }
-            assert!(occupied.iter().any(|(text, _)| *text == answer.points[answer.marked].at));
+            assert!(label_boxes.iter().any(|(text, _)| *text == answer.points[answer.marked].at));
         }
         let json = answer.to_json(&query);
         assert!(json["points"][0]["at"].get(answer.axis).is_some(), "{json}");
@@ -445,7 +447,7 @@ fn a_saved_answer_reproduces_its_query() {
     assert_eq!(reloaded.answer().unwrap(), answer);
     let minimal =
         WhatIfQuery::from_json(r#"{"name": "lose-ingesters", "settings": {"ingesters": 12}}"#).unwrap();
-    assert_eq!(minimal.text("ingesters"), "12");
+    assert_eq!(minimal.text_value("ingesters"), "12");
     for (text, expected) in [("{", "lose-ingesters"), ("{}", "name"), (r#"{"name": "x"}"#, "lose-ingesters")]
     {
         let error = WhatIfQuery::from_json(text).unwrap_err().to_string();
@@ -488,8 +490,8 @@ fn two_varied_settings_give_a_grid_with_labelled_cells() {
     let answer = grid_query.answer().unwrap();
     assert_eq!(answer.points.len(), 6);
     assert!(answer.to_csv().contains("\n3,5m,pushes_failed,"), "{}", answer.to_csv());
-    let last = answer.to_json(&grid_query)["points"][5]["at"].clone();
-    assert_eq!((last["value"].as_u64(), last["value_too"].as_str()), (Some(3), Some("5m")));
+    let last_coordinates = answer.to_json(&grid_query)["points"][5]["at"].clone();
+    assert_eq!((last_coordinates["value"].as_u64(), last_coordinates["value_too"].as_str()), (Some(3), Some("5m")));
     // Varying only the first setting gives the same results as the matching row of the grid.
     let mut single_axis = query_with("custom", &[("values", "1, 3")]);
     single_axis.runs = 1;

@@ -1,4 +1,5 @@
-//! Snapshots of all What if texts, one for each question. Simulated questions get made-up runs.
+//! Snapshot tests of the what-if answers' texts, with one snapshot per question. Questions that need
+//! simulation are given synthetic run results.
 
 use std::collections::BTreeMap;
 
@@ -6,21 +7,24 @@ use super::{query_on_ring, query_with};
 use crate::base::snapshots::assert_snapshots;
 use crate::whatif::{WhatIfAnswer, WhatIfQuery};
 
-// The shares of failed pushes and queries, the second of the first failure, the seconds during which
-// pushes and queries failed, the seconds with an outdated ring, and messages and bytes per second.
+// Results in the format of `ScenarioJob::run`: the shares of failed pushes and queries, the seconds until the
+// first failure, the seconds during which pushes and queries failed, the seconds with an outdated ring, and
+// messages and bytes per second.
 const HEALTHY_RUN: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 0.0, 150.0, 90_000.0];
 const FAILING_RUN: &[f64] = &[0.12, 0.31, 58.0, 30.0, 31.0, 20.0, 170.0, 99_000.0];
-// The first five numbers are as above, followed by the rollout's duration and the share of streams that
-// can't be written.
+// Results in the format of `simulate_rollout`: the first five numbers as above, followed by the rollout's
+// duration and the share of streams that can't be written.
 const CLEAN_ROLLOUT: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 252.0, 0.0];
-const BAD_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5];
+const FAILING_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5];
 const STUCK_ROLLOUT: &[f64] = &[0.02, 0.0, 3.0, 80.0, 0.0, 3600.0, 0.03];
 const GOSSIP_TIMES: &[f64] = &[0.4, 1.2, 5.0, 14.0, 41.0];
-const ADDED_1: &[f64] = &[0.4, 0.14, 0.6, 0.5];
-const ADDED_3: &[f64] = &[0.7, 0.33, 0.6, 0.4];
+// Results in the format of `RingGrowth::sample`, for one and for three added ingesters.
+const GROWTH_BY_ONE: &[f64] = &[0.4, 0.14, 0.6, 0.5];
+const GROWTH_BY_THREE: &[f64] = &[0.7, 0.33, 0.6, 0.4];
 
-/// The settings that differ from their defaults, and the answer.
-fn render(query: &WhatIfQuery, WhatIfAnswer { headline, detail, .. }: &WhatIfAnswer) -> String {
+/// Formats a snapshot entry: the question's name, the settings that differ from their defaults, and the
+/// answer's text.
+fn format_entry(query: &WhatIfQuery, WhatIfAnswer { headline, detail, .. }: &WhatIfAnswer) -> String {
     let changed = query.settings().filter(|(parameter, value)| *value != parameter.default);
     let changed: Vec<_> = changed.map(|(parameter, value)| format!(" {}={value}", parameter.name)).collect();
     format!("{}{}\n  {headline}\n  {detail}\n", query.question.name, changed.concat())
@@ -28,7 +32,7 @@ fn render(query: &WhatIfQuery, WhatIfAnswer { headline, detail, .. }: &WhatIfAns
 
 #[test]
 fn exact_answers_match_their_snapshots() {
-    let mut questions = BTreeMap::<&str, String>::new();
+    let mut snapshots = BTreeMap::<&str, String>::new();
     for (name, settings) in [
         ("lose-ingesters", &[][..]),
         ("lose-ingesters", &[("lost", "0")]),
@@ -73,14 +77,14 @@ fn exact_answers_match_their_snapshots() {
         ("heartbeats", &[("heartbeat_period", "60")]),
     ] {
         let query = query_with(name, settings);
-        *questions.entry(name).or_default() += &render(&query, &query.answer().unwrap());
+        *snapshots.entry(name).or_default() += &format_entry(&query, &query.answer().unwrap());
     }
-    assert_snapshots("whatif/exact", questions);
+    assert_snapshots("whatif/exact", snapshots);
 }
 
 #[test]
-fn answers_about_a_given_ring_match_their_snapshots() {
-    let mut questions = BTreeMap::<&str, String>::new();
+fn answers_about_a_real_ring_match_their_snapshots() {
+    let mut snapshots = BTreeMap::<&str, String>::new();
     for (states, settings) in [
         (&["ACTIVE"; 2][..], &[][..]),
         (&["ACTIVE"; 6], &[]),
@@ -93,32 +97,32 @@ fn answers_about_a_given_ring_match_their_snapshots() {
         (&["a ACTIVE", "b LEAVING", "c ACTIVE", "a ACTIVE", "b ACTIVE", "c ACTIVE"], &[("lost", "2")]),
     ] {
         let query = query_on_ring(states, settings);
-        let answer = render(&query, &query.answer().unwrap());
-        *questions.entry(query.question.name).or_default() += &format!("## {}\n{answer}", states.join(", "));
+        let answer = format_entry(&query, &query.answer().unwrap());
+        *snapshots.entry(query.question.name).or_default() += &format!("## {}\n{answer}", states.join(", "));
     }
-    assert_snapshots("whatif/given-ring", questions);
+    assert_snapshots("whatif/given-ring", snapshots);
 }
 
 #[test]
 fn simulated_answers_match_their_snapshots() {
-    let mut questions = BTreeMap::<&str, String>::new();
+    let mut snapshots = BTreeMap::<&str, String>::new();
     for (name, settings, runs) in [
-        ("restart", &[][..], [CLEAN_ROLLOUT, BAD_ROLLOUT]),
-        ("restart", &[("pace", "90")], [BAD_ROLLOUT, CLEAN_ROLLOUT]),
-        ("restart", &[("pace", "30"), ("unregister_on_shutdown", "false")], [BAD_ROLLOUT, BAD_ROLLOUT]),
+        ("restart", &[][..], [CLEAN_ROLLOUT, FAILING_ROLLOUT]),
+        ("restart", &[("pace", "90")], [FAILING_ROLLOUT, CLEAN_ROLLOUT]),
+        ("restart", &[("pace", "30"), ("unregister_on_shutdown", "false")], [FAILING_ROLLOUT, FAILING_ROLLOUT]),
         ("restart", &[("pace", "10"), ("wal_replay", "120")], [CLEAN_ROLLOUT, CLEAN_ROLLOUT]),
-        ("restart", &[("zones", "3")], [BAD_ROLLOUT, CLEAN_ROLLOUT]),
+        ("restart", &[("zones", "3")], [FAILING_ROLLOUT, CLEAN_ROLLOUT]),
         (
             "restart",
             &[("zones", "3"), ("ingesters", "10"), ("how", "zone-after-zone")],
-            [BAD_ROLLOUT, CLEAN_ROLLOUT],
+            [FAILING_ROLLOUT, CLEAN_ROLLOUT],
         ),
         ("restart", &[("zones", "3"), ("how", "one-at-a-time")], [CLEAN_ROLLOUT, STUCK_ROLLOUT]),
-        ("restart", &[("zones", "3"), ("pace", "60")], [CLEAN_ROLLOUT, BAD_ROLLOUT]),
+        ("restart", &[("zones", "3"), ("pace", "60")], [CLEAN_ROLLOUT, FAILING_ROLLOUT]),
         (
             "restart",
             &[("zones", "3"), ("pace", "60"), ("how", "zone-after-zone")],
-            [CLEAN_ROLLOUT, BAD_ROLLOUT],
+            [CLEAN_ROLLOUT, FAILING_ROLLOUT],
         ),
         ("store", &[], [HEALTHY_RUN, FAILING_RUN]),
         ("store", &[("outage", "180"), ("store", "etcd")], [HEALTHY_RUN, FAILING_RUN]),
@@ -132,18 +136,19 @@ fn simulated_answers_match_their_snapshots() {
             [HEALTHY_RUN, FAILING_RUN],
         ),
         ("size", &[], [GOSSIP_TIMES, GOSSIP_TIMES]),
-        ("add-ingesters", &[], [ADDED_1, ADDED_1]),
-        ("add-ingesters", &[("added", "3")], [ADDED_3, ADDED_3]),
-        ("add-ingesters", &[("zones", "3"), ("megabytes", "200")], [ADDED_1, ADDED_1]),
+        ("add-ingesters", &[], [GROWTH_BY_ONE, GROWTH_BY_ONE]),
+        ("add-ingesters", &[("added", "3")], [GROWTH_BY_THREE, GROWTH_BY_THREE]),
+        ("add-ingesters", &[("zones", "3"), ("megabytes", "200")], [GROWTH_BY_ONE, GROWTH_BY_ONE]),
         ("hot-stream", &[], [&[1.3, 4.1], &[1.3, 1.5]]),
         ("hot-stream", &[("shards", "16"), ("tokens", "spread-minimizing")], [&[1.0, 4.1], &[1.0, 1.2]]),
         ("hot-stream", &[("shards", "64"), ("split", "only_the_hottest")], [&[1.3, 4.1], &[1.3, 1.8]]),
     ] {
         let query = query_with(name, settings);
-        let points = query.jobs().unwrap().len();
+        let point_count = query.jobs().unwrap().len();
+        // The first half of the points get the first result, and the other half get the second.
         let samples: Vec<_> =
-            (0..points).map(|point| vec![runs[usize::from(2 * point >= points)].to_vec(); 2]).collect();
-        *questions.entry(name).or_default() += &render(&query, &query.build_answer(&samples));
+            (0..point_count).map(|point| vec![runs[usize::from(2 * point >= point_count)].to_vec(); 2]).collect();
+        *snapshots.entry(name).or_default() += &format_entry(&query, &query.build_answer(&samples));
     }
-    assert_snapshots("whatif/simulated", questions);
+    assert_snapshots("whatif/simulated", snapshots);
 }

@@ -3,8 +3,8 @@
 use super::*;
 use crate::loki::tally;
 
-/// Distributors, queriers and the doctor all decide by the states in `/ring`, so the what-if answer must
-/// agree with them.
+/// Distributors, queriers and the doctor all go by the instance states in `/ring`, so the what-if answer must
+/// reach the same results as they do.
 #[test]
 fn leaving_ingester_serves_queries_but_not_pushes() {
     for states in [["ACTIVE"; 6], ["LEAVING"; 6], ["PENDING"; 6], ["JOINING"; 6]] {
@@ -15,14 +15,14 @@ fn leaving_ingester_serves_queries_but_not_pushes() {
             let page = query.ring.as_ref().unwrap();
             let (ring, now) = (Ring::new(&page.desc, RingConfig::default()), WallTime::from_unix_secs(0));
             let answer = query.answer().unwrap();
-            let fails = service::predict_query(&ring, now, |_| true).service == Availability::Fails;
+            let queries_fail = service::predict_query(&ring, now, |_| true).service == Availability::Fails;
             assert_eq!(
                 metric_at(&answer, "0", "queries_failed"),
-                f64::from(u8::from(fails)),
+                f64::from(u8::from(queries_fail)),
                 "{ring_states:?}"
             );
-            let writes = tally::estimate_write_stats(&ring, now, 1 << 14, |_| true);
-            let unwritable = writes.failing_keys as f64 / tally::KEY_SPACE_SIZE as f64;
+            let write_stats = tally::estimate_write_stats(&ring, now, 1 << 14, |_| true);
+            let unwritable = write_stats.failing_keys as f64 / tally::KEY_SPACE_SIZE as f64;
             assert!((metric_at(&answer, "0", "streams_failed") - unwritable).abs() < 1e-9, "{ring_states:?}");
         }
     }
@@ -38,8 +38,8 @@ fn leaving_ingester_serves_queries_but_not_pushes() {
 #[test]
 fn losses_in_one_zone_and_across_zones_are_separate_cases() {
     let answer = query_with("lose-ingesters", &[("ingesters", "6"), ("zones", "3")]).answer().unwrap();
-    // 12 of the 15 pairs are in different zones. Each such pair holds two of the three replicas of a quarter
-    // of the streams.
+    // 12 of the 15 pairs of ingesters are in different zones. For a quarter of the streams, such a pair holds
+    // two of the three replicas.
     assert!((metric_at(&answer, "2", "queries_failed") - 0.8).abs() < 1e-9);
     assert_eq!(metric_at(&answer, "2", "queries_failed_apart"), 1.0);
     assert!((metric_at(&answer, "2", "pushes_failed_apart") - 0.25).abs() < 1e-6);
@@ -62,6 +62,6 @@ fn two_zone_ring_needs_both_zones_for_pushes_and_one_for_queries() {
     // The lost zone has a replica of every stream. The second lost pod holds another replica of a third of
     // the streams if its zone has 3 pods, and of all streams if it is alone in its zone.
     let uneven = query_with("lose-a-zone", &[("zone_sizes", "5,3,1")]).answer().unwrap();
-    let push = uneven.points[1].estimate("pushes_failed");
-    assert!((push.low - 1.0 / 3.0).abs() < 1e-6 && (push.high - 1.0).abs() < 1e-6, "{push:?}");
+    let failed_pushes = uneven.points[1].estimate("pushes_failed");
+    assert!((failed_pushes.low - 1.0 / 3.0).abs() < 1e-6 && (failed_pushes.high - 1.0).abs() < 1e-6, "{failed_pushes:?}");
 }

@@ -6,16 +6,16 @@ use serde_json::{Value, json};
 use super::reader::{ClusterPage, from_json, read_capture};
 use crate::server::Site;
 
-const RING: &str = "02_healthy/loki-1.ring.json.http";
+const RING_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
 
 /// A valid ring as JSON, for tests to corrupt.
 fn valid_ring() -> Value {
-    let saved = read_capture(RING);
-    serde_json::from_str(&saved[saved.find('{').unwrap()..]).unwrap()
+    let capture = read_capture(RING_CAPTURE);
+    serde_json::from_str(&capture[capture.find('{').unwrap()..]).unwrap()
 }
 
-/// The ring with the value at a JSON pointer replaced.
-fn corrupted(pointer: &str, value: Value) -> String {
+/// Returns the valid ring's JSON with the value at a JSON pointer replaced.
+fn corrupted_ring(pointer: &str, value: Value) -> String {
     let mut ring = valid_ring();
     *ring.pointer_mut(pointer).unwrap() = value;
     ring.to_string()
@@ -23,45 +23,45 @@ fn corrupted(pointer: &str, value: Value) -> String {
 
 #[test]
 fn bad_input_is_explained_and_the_last_good_ring_stays() {
-    const CURL: &str = "curl -s -H 'Accept: application/json'";
-    let whole = valid_ring().to_string();
+    const CURL_HINT: &str = "curl -s -H 'Accept: application/json'";
+    let valid_json = valid_ring().to_string();
     let mut with_duplicate = valid_ring();
-    let first = with_duplicate["shards"][0].clone();
-    with_duplicate["shards"].as_array_mut().unwrap().push(first);
+    let first_shard = with_duplicate["shards"][0].clone();
+    with_duplicate["shards"].as_array_mut().unwrap().push(first_shard);
     let cases = [
-        ("<!DOCTYPE html>\n<html><b>Ring Status</b></html>".to_owned(), "HTML", CURL),
-        (whole[..whole.len() / 2].to_owned(), "line 1, column", "JSON"),
-        (whole.replacen(':', "=", 1), "line 1, column 7", "expected `:`"),
+        ("<!DOCTYPE html>\n<html><b>Ring Status</b></html>".to_owned(), "HTML", CURL_HINT),
+        (valid_json[..valid_json.len() / 2].to_owned(), "line 1, column", "JSON"),
+        (valid_json.replacen(':', "=", 1), "line 1, column 7", "expected `:`"),
         ("{\"status\": \"success\", \"data\": []}".to_owned(), "\"data\", \"status\"", ""),
         ("[1, 2]".to_owned(), "list", "JSON"),
         (
-            corrupted("/shards/1/tokens/5", json!("x")),
+            corrupted_ring("/shards/1/tokens/5", json!("x")),
             "shards[1].tokens[5]: invalid type: string \"x\"",
             "line 1",
         ),
         (
-            corrupted("/shards/0/tokens/0", json!(4_294_967_296_u64)),
+            corrupted_ring("/shards/0/tokens/0", json!(4_294_967_296_u64)),
             "shards[0].tokens[0]: invalid value",
             "u32",
         ),
         (
-            corrupted("/shards/2/tokens/127", json!(-1)),
+            corrupted_ring("/shards/2/tokens/127", json!(-1)),
             "shards[2].tokens[127]: invalid value: integer `-1`",
             "",
         ),
-        (corrupted("/shards/0/state", json!("HAPPY")), "shards[0].state: \"HAPPY\"", "UNHEALTHY"),
-        (corrupted("/shards/0/timestamp", json!("noon")), "shards[0].timestamp: ", "noon"),
-        (corrupted("/shards/1", json!(7)), "shards[1]: invalid type: integer `7`", ""),
+        (corrupted_ring("/shards/0/state", json!("HAPPY")), "shards[0].state: \"HAPPY\"", "UNHEALTHY"),
+        (corrupted_ring("/shards/0/timestamp", json!("noon")), "shards[0].timestamp: ", "noon"),
+        (corrupted_ring("/shards/1", json!(7)), "shards[1]: invalid type: integer `7`", ""),
         (with_duplicate.to_string(), "\"loki-1\"", "twice"),
         ("level=error caller=ring.go msg=\"empty ring\"".to_owned(), "JSON", "level=error caller"),
         ("404 page not found\n".to_owned(), "404 page not found", "/compactor/ring"),
-        ("\u{0}\u{1}\u{feff}".to_owned(), "JSON", CURL),
+        ("\u{0}\u{1}\u{feff}".to_owned(), "JSON", CURL_HINT),
         ("[".repeat(20_000), "list", ""),
         ("{\"shards\":".repeat(20_000), "shards", ""),
     ];
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.paste(&read_capture(RING));
+    page.paste(&read_capture(RING_CAPTURE));
     let before = page.ring_snapshot();
     page.set_value("#given", " \n\t ");
     page.click("#take");
@@ -69,18 +69,18 @@ fn bad_input_is_explained_and_the_last_good_ring_stays() {
     assert_eq!(page.attribute("#given-error", "role"), "alert");
     page.set_value("#given", "");
     for (text, message, detail) in cases {
-        let start = text.chars().take(40).collect::<String>();
+        let text_prefix = text.chars().take(40).collect::<String>();
         page.paste(&text);
         // Text that doesn't look like a ring page is read as a log or a config until the user picks the kind.
-        page.choose("[data-testid=input-kind]", "page");
+        page.select_option("[data-testid=input-kind]", "page");
         page.wait_until("a message", |page| {
             page.count("[data-testid=input][data-kind=page] [data-testid=input-problem]") == 1
         });
         let problem = page.texts("[data-testid=input-problem]").concat();
         let contains = |part: &str| problem.to_lowercase().contains(&part.to_lowercase());
-        assert!(contains(message) && contains(detail), "{start:?}: {problem}");
-        assert!(problem.len() < 600, "{start:?}: {} bytes of message", problem.len());
-        assert_eq!(page.ring_snapshot(), before, "{start:?}");
+        assert!(contains(message) && contains(detail), "{text_prefix:?}: {problem}");
+        assert!(problem.len() < 600, "{text_prefix:?}: {} bytes of message", problem.len());
+        assert_eq!(page.ring_snapshot(), before, "{text_prefix:?}");
         page.click("[data-testid=input-remove]");
         page.wait_until("the message goes", |page| page.count("[data-testid=input]") == 0);
     }
@@ -94,7 +94,7 @@ fn bad_input_is_explained_and_the_last_good_ring_stays() {
 fn fifty_megabytes_are_refused_and_the_ring_stays() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.paste(&read_capture(RING));
+    page.paste(&read_capture(RING_CAPTURE));
     let before = page.ring_snapshot();
     let assert_refused = |source: &str| {
         page.wait_for_any_text("[data-testid=input-problem]");
@@ -123,8 +123,8 @@ fn fifty_megabytes_are_refused_and_the_ring_stays() {
 }
 
 #[test]
-fn hostile_names_are_shown_as_text_and_nothing_more() {
-    let hostile = [
+fn hostile_names_are_rendered_as_plain_text() {
+    let hostile_names = [
         "<img src=x onerror=window.__pwned=1>".to_owned(),
         "\"><script>window.__pwned=1</script>".to_owned(),
         "javascript:window.__pwned=1".to_owned(),
@@ -135,7 +135,7 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
     ];
     let mut ring = valid_ring();
     let template = ring["shards"][0].clone();
-    let shards = hostile.iter().enumerate().map(|(index, id)| {
+    let shards = hostile_names.iter().enumerate().map(|(index, id)| {
         let mut shard = template.clone();
         for field in ["id", "address", "zone"] {
             shard[field] = json!(id);
@@ -153,8 +153,8 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
         main iframe, main script, main [onerror], main a:not([href^=\"#/\"], #bookmarklet)').length, \
         window.__pwned === undefined]";
     let before = page.eval(injection_probe, &[]);
-    let assert_untouched = |context: &str| {
-        page.settle();
+    let assert_not_injected = |context: &str| {
+        page.expand_and_paint();
         assert_eq!(page.eval(injection_probe, &[]), before, "{context}");
         let size_script =
             "const page = document.documentElement; return [page.scrollWidth, page.scrollHeight]";
@@ -165,10 +165,10 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
 
     page.paste(&ring);
     assert_eq!(page.texts("[data-testid=input-problem]"), [""; 0]);
-    assert_untouched("a ring");
+    assert_not_injected("a ring");
     let rows = page.rows();
-    assert_eq!(rows.len(), hostile.len());
-    for id in &hostile {
+    assert_eq!(rows.len(), hostile_names.len());
+    for id in &hostile_names {
         let row = rows.iter().find(|row| row.id == *id).unwrap_or_else(|| panic!("{id} is missing"));
         let expected = if id.is_empty() { "–" } else { id.trim() };
         assert_eq!((&*row.cells[2], &*row.cells[7]), (expected, expected), "{id}");
@@ -179,26 +179,26 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
             "document.querySelectorAll('[data-testid=ring-row]')[arguments[0]].click()",
             &[json!(index)],
         );
-        page.settle();
-        let start = row.id.trim().chars().take(30).collect::<String>();
-        assert!(page.texts("#readout")[0].contains(&start), "{start}: {:?}", page.texts("#readout"));
-        assert_untouched(&start);
+        page.expand_and_paint();
+        let id_prefix = row.id.trim().chars().take(30).collect::<String>();
+        assert!(page.texts("#readout")[0].contains(&id_prefix), "{id_prefix}: {:?}", page.texts("#readout"));
+        assert_not_injected(&id_prefix);
     }
     page.click("#setting-zones");
-    assert_untouched("zones");
+    assert_not_injected("zones");
 
     page.set_value("#trace-labels", "{app=\"<img src=x onerror=window.__pwned=1>\"}");
-    assert_untouched("labels");
+    assert_not_injected("labels");
     assert!(page.text("#trace-canonical").contains("<img src=x onerror=window.__pwned=1>"));
     page.set_value("#trace-labels", "<img src=x onerror=window.__pwned=1>");
-    assert_untouched("broken labels");
+    assert_not_injected("broken labels");
     assert!(page.text("#trace-error").contains("parse error"), "{}", page.text("#trace-error"));
 
     page.paste("{\"<img src=x onerror=window.__pwned=1>\": 1}");
-    assert_untouched("text that isn't a ring");
+    assert_not_injected("text that isn't a ring");
     page.add_input(|| page.drop_file("main", "<img src=x onerror=window.__pwned=1>.json", &ring));
     assert!(page.texts("[data-testid=source] bdi")[1].starts_with("<img src=x onerror="));
-    assert_untouched("a file's name");
+    assert_not_injected("a file's name");
 
     // The page still works afterwards.
     page.click("#start-over");
@@ -208,7 +208,7 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
 }
 
 #[test]
-fn a_broken_link_changes_nothing_or_says_what_is_missing() {
+fn invalid_link_parameters_are_ignored_or_reported() {
     let site = Site::start();
     let link = "#/ring?rf=%zz&timeout=%3Cimg%20src%3Dx%20onerror%3Dwindow.__pwned%3D1%3E&unknown=1&&=";
     let page = ClusterPage::open(&site);
@@ -218,7 +218,7 @@ fn a_broken_link_changes_nothing_or_says_what_is_missing() {
 
     page.eval("location.hash = '#/ring?sample=%3Cimg%20src%3Dx%20onerror%3Dwindow.__pwned%3D1%3E'", &[]);
     page.wait_for_text("#given-error", "<img src=x onerror=window.__pwned=1>");
-    assert_eq!(page.states(), ["ACTIVE"; 3]);
+    assert_eq!(page.instance_states(), ["ACTIVE"; 3]);
     page.eval("location.hash = '#/nowhere'", &[]);
     page.wait_for_any_text(".lost h1");
     page.click("#main a");

@@ -1,4 +1,4 @@
-//! My cluster.
+//! End-to-end tests of the My cluster view.
 
 mod bad_input;
 mod fetching;

@@ -17,11 +17,11 @@ use crate::page::{Page, Screen};
 use crate::server::Site;
 
 /// A script that resolves once all pending changes have been painted.
-pub(crate) const WAIT_FOR_PAINT: &str =
+pub(crate) const WAIT_FOR_PAINT_SCRIPT: &str =
     "return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done())))";
 
 /// The route of an example with three healthy ingesters.
-pub(crate) const HEALTHY_EXAMPLE: &str = "#/cluster?sample=three-healthy";
+pub(crate) const HEALTHY_EXAMPLE_ROUTE: &str = "#/cluster?sample=three-healthy";
 
 /// My cluster in its own browser: a [`Page`] with additional helpers.
 pub(crate) struct ClusterPage(Page);
@@ -39,7 +39,7 @@ impl ClusterPage {
     /// Opens the example with three healthy ingesters.
     #[track_caller]
     pub(crate) fn open(site: &Site) -> Self {
-        Self::open_at(site, HEALTHY_EXAMPLE, Screen::DESKTOP)
+        Self::open_at(site, HEALTHY_EXAMPLE_ROUTE, Screen::DESKTOP)
     }
 
     /// Opens a route of My cluster, and waits until it shows a ring.
@@ -70,16 +70,17 @@ impl ClusterPage {
         self.0.wait_until(description, |_| condition(self));
     }
 
-    /// Expands the tables, and waits until all pending changes have been painted.
+    /// Expands the collapsed section that holds the tables, and waits until all pending changes have been
+    /// painted.
     #[track_caller]
-    pub(crate) fn settle(&self) {
+    pub(crate) fn expand_and_paint(&self) {
         self.eval("document.querySelector('#closer')?.setAttribute('open', '')", &[]);
         self.wait_for_paint();
     }
 
     #[track_caller]
     pub(crate) fn wait_for_paint(&self) {
-        self.eval(WAIT_FOR_PAINT, &[]);
+        self.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     }
 
     /// Sets a field's value in a single input event, which is fast for a text of any length.
@@ -112,7 +113,8 @@ impl ClusterPage {
         self.click("#take");
     }
 
-    /// Like `watch`, with a name for the pod. `with_other_pages` also polls the pod's other pages.
+    /// Starts polling an address under the given pod name. With `with_other_pages`, `/memberlist`, `/metrics`
+    /// and `/partition-ring` are also polled.
     #[track_caller]
     pub(crate) fn watch_pod(&self, name: &str, address: &str, with_other_pages: bool) {
         self.fill("#live-name", name);
@@ -137,7 +139,7 @@ impl ClusterPage {
         self.eval(script, &[json!(files)]);
     }
 
-    /// Pastes a text and waits for its chip.
+    /// Pastes a text and waits until it appears in the list of inputs.
     #[track_caller]
     pub(crate) fn paste(&self, text: &str) {
         self.wait_until("the field", |page| page.count("#take") == 1);
@@ -147,22 +149,22 @@ impl ClusterPage {
         });
     }
 
-    /// Runs an action that adds an input, and waits for the input's chip.
+    /// Runs an action that adds an input, and waits until the input appears in the list of inputs.
     #[track_caller]
     pub(crate) fn add_input(&self, action: impl Fn()) {
         let mark_script = "document.querySelectorAll('#sources > li').forEach(chip => chip.dataset.old = '')";
         self.eval(mark_script, &[]);
         action();
         self.wait_until("a new chip", |page| page.count("#sources > [data-testid]:not([data-old])") > 0);
-        self.settle();
+        self.expand_and_paint();
     }
 
     /// Clicks an example and waits for its ring.
     #[track_caller]
-    pub(crate) fn show_sample(&self, key: &str, instances: usize) {
+    pub(crate) fn show_sample(&self, key: &str, instance_count: usize) {
         self.click(&format!("#example-{key}"));
-        self.wait_for_text("#table-count", &format!("of {instances}"));
-        self.settle();
+        self.wait_for_text("#table-count", &format!("of {instance_count}"));
+        self.expand_and_paint();
     }
 
     /// The text of every matching element.
@@ -242,17 +244,16 @@ impl ClusterPage {
         self.attributes("[data-testid=input]", "data-kind")
     }
 
-    /// The observed changes, newest first, without their times.
+    /// The rows of the table of ring changes, newest first, without their times.
     #[track_caller]
-    pub(crate) fn changes(&self) -> Vec<String> {
+    pub(crate) fn ring_changes(&self) -> Vec<String> {
         let script = "return [...document.querySelectorAll('#changes-table [data-testid=change]')]
             .map(row => row.querySelector('th').textContent + ' ' + row.lastElementChild.textContent)";
         from_json(self.eval(script, &[]))
     }
 
-    /// The URL's fragment, including the `#`.
     #[track_caller]
-    pub(crate) fn hash(&self) -> String {
+    pub(crate) fn location_hash(&self) -> String {
         from_json(self.eval("return location.hash", &[]))
     }
 
@@ -267,7 +268,7 @@ impl ClusterPage {
         self.attribute("#verdict-word", "data-verdict")
     }
 
-    /// The rows of the table of instances that are in the document.
+    /// The rendered rows of the table of instances.
     #[track_caller]
     pub(crate) fn rows(&self) -> Vec<InstanceRow> {
         let script = "return [...document.querySelectorAll('[data-testid=ring-row]')].map(row => ({
@@ -277,9 +278,9 @@ impl ClusterPage {
         from_json(self.eval(script, &[]))
     }
 
-    /// The states of the instances, sorted by name.
+    /// The states of the instances, ordered by instance ID.
     #[track_caller]
-    pub(crate) fn states(&self) -> Vec<String> {
+    pub(crate) fn instance_states(&self) -> Vec<String> {
         let mut rows = self.rows();
         rows.sort_by(|a, b| a.id.cmp(&b.id));
         rows.into_iter().map(|row| row.state).collect()
@@ -289,7 +290,7 @@ impl ClusterPage {
     /// table and diagram.
     #[track_caller]
     pub(crate) fn ring_snapshot(&self) -> Value {
-        self.settle();
+        self.expand_and_paint();
         let script = "const all = selector => [...document.querySelectorAll(selector)];
             return {
                 verdict: all('#verdict-word, #verdict-headline, #verdict-why, [data-testid=finding-row]')
@@ -302,13 +303,13 @@ impl ClusterPage {
 
     /// A canvas's content as a data URL, for comparing images.
     #[track_caller]
-    pub(crate) fn canvas_image(&self, canvas: &str) -> String {
-        from_json(self.eval("return document.querySelector(arguments[0]).toDataURL()", &[json!(canvas)]))
+    pub(crate) fn canvas_image(&self, selector: &str) -> String {
+        from_json(self.eval("return document.querySelector(arguments[0]).toDataURL()", &[json!(selector)]))
     }
 
     /// The share of a canvas's pixels that differ from its corner pixel, from 0 to 1.
     #[track_caller]
-    pub(crate) fn painted_share(&self, canvas: &str) -> f64 {
+    pub(crate) fn painted_share(&self, selector: &str) -> f64 {
         let script = "const canvas = document.querySelector(arguments[0]);
             const copy = new OffscreenCanvas(canvas.width, canvas.height);
             const context = copy.getContext('2d', { willReadFrequently: true });
@@ -316,14 +317,14 @@ impl ClusterPage {
             const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
             const pixels = new Uint32Array(data.buffer);
             return pixels.filter(pixel => pixel !== pixels[0]).length / pixels.length";
-        from_json(self.eval(script, &[json!(canvas)]))
+        from_json(self.eval(script, &[json!(selector)]))
     }
 
     /// Fails if anything was logged other than the browser's own messages about failed requests.
     #[track_caller]
     pub(crate) fn assert_only_network_errors(&self) {
         let network_errors = ["Failed to load resource", "blocked by CORS policy", "net::ERR"];
-        let mut lines = self.console();
+        let mut lines = self.take_console_messages();
         lines.retain(|line| {
             !line.starts_with("INFO") && !network_errors.iter().any(|phrase| line.contains(phrase))
         });
@@ -332,7 +333,7 @@ impl ClusterPage {
 
     /// The ID of the focused element, or else its test ID, or else its text.
     #[track_caller]
-    pub(crate) fn focused(&self) -> String {
+    pub(crate) fn focused_element(&self) -> String {
         let script =
             "const at = document.activeElement; return at.id || at.dataset.testid || at.textContent.trim()";
         from_json(self.eval(script, &[]))

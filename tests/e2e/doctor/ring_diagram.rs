@@ -10,40 +10,40 @@ use serde_json::json;
 use super::reader::{ClusterPage, from_json, parse_ring, read_capture};
 use crate::server::Site;
 
-const RING: &str = "02_healthy/loki-1.ring.json.http";
+const RING_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
 
-/// The radial offset from the band's outer edge to its middle, in pixels.
+/// The radial offset from the outer edge of the ring's coloured band to its middle, in pixels.
 const BAND_MIDDLE_OFFSET: f64 = -12.0;
 
 #[test]
 fn hover_updates_the_readout_and_click_selects() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.paste(&read_capture(RING));
-    let (picture, camera) = expected_picture(&page);
-    let ring = picture.ring();
+    page.paste(&read_capture(RING_CAPTURE));
+    let (diagram, camera) = expected_diagram(&page);
+    let ring = diagram.ring();
 
     for instance in 0..3 {
         let point = grid_points(&camera)
-            .find(|point| picture.hit_test(&camera, *point, 0.0) == Some(RealRingTarget::Instance(instance)));
+            .find(|point| diagram.hit_test(&camera, *point, 0.0) == Some(RealRingTarget::Instance(instance)));
         send_mouse_event(&page, "mouseMoved", point.unwrap());
         page.wait_for_text("#readout", &format!("{} ACTIVE", ring.id(instance)));
     }
-    let arc = picture.arc(100).unwrap();
-    let middle = camera.point_at(f64::from(arc.token) - arc.keys as f64 / 2.0, BAND_MIDDLE_OFFSET);
-    send_mouse_event(&page, "mouseMoved", middle);
+    let arc = diagram.arc_at(100).unwrap();
+    let arc_middle = camera.point_at(f64::from(arc.token) - arc.keys as f64 / 2.0, BAND_MIDDLE_OFFSET);
+    send_mouse_event(&page, "mouseMoved", arc_middle);
     page.wait_for_text("#readout", &format!("token {}", arc.token));
     send_mouse_event(&page, "mouseMoved", camera.center());
     page.wait_for_text("#readout", "Point at an arc or instance");
 
-    click(&page, middle);
+    click_at(&page, arc_middle);
     let owner = ring.id(arc.owner);
     page.wait_until("the owner is selected", |page| {
         page.texts("[data-testid=ring-row] [aria-pressed=true]") == [&**owner]
     });
     send_mouse_event(&page, "mouseMoved", camera.center());
     page.wait_for_text("#readout", &format!("token {}", arc.token));
-    click(&page, camera.center());
+    click_at(&page, camera.center());
     page.wait_for_text("#readout", "Point at an arc or instance");
     assert_eq!(page.texts("[data-testid=ring-row] [aria-pressed=true]"), [""; 0]);
     page.assert_console_is_clean();
@@ -53,27 +53,27 @@ fn hover_updates_the_readout_and_click_selects() {
 fn wheel_drag_and_buttons_move_the_diagram_and_double_click_resets_it() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.paste(&read_capture(RING));
+    page.paste(&read_capture(RING_CAPTURE));
     let initial_image = page.canvas_image("#ring-canvas");
-    let (picture, camera) = expected_picture(&page);
-    let arc = picture.arc(40).unwrap();
-    let middle =
+    let (diagram, camera) = expected_diagram(&page);
+    let arc = diagram.arc_at(40).unwrap();
+    let arc_middle =
         |camera: &Camera| camera.point_at(f64::from(arc.token) - arc.keys as f64 / 2.0, BAND_MIDDLE_OFFSET);
     // The browser reports whole pixels.
-    let pointer = Point::new(middle(&camera).x.round(), middle(&camera).y.round());
-    let Point { x, y } = to_window(&page, pointer);
+    let pointer = Point::new(arc_middle(&camera).x.round(), arc_middle(&camera).y.round());
+    let Point { x, y } = canvas_to_window(&page, pointer);
     let wheel_event = json!({ "type": "mouseWheel", "x": x, "y": y, "deltaX": 0, "deltaY": -260 });
     // Until the diagram has the focus, the wheel scrolls the page.
     page.eval("document.activeElement.blur(); scrollTo(0, 0)", &[]);
     page.devtools("Input.dispatchMouseEvent", wheel_event.clone());
-    page.settle();
+    page.expand_and_paint();
     assert!(!is_zoomed(&page));
     page.eval("document.querySelector('#ring-canvas').focus({ preventScroll: true })", &[]);
     page.devtools("Input.dispatchMouseEvent", wheel_event);
     page.wait_until("zoomed", is_zoomed);
     let mut zoomed_camera = camera;
     zoomed_camera.zoom_at(pointer, 2.0);
-    let zoomed_middle = middle(&zoomed_camera);
+    let zoomed_middle = arc_middle(&zoomed_camera);
     send_mouse_event(&page, "mouseMoved", zoomed_middle);
     page.wait_for_text("#readout", &format!("token {}", arc.token));
 
@@ -87,10 +87,10 @@ fn wheel_drag_and_buttons_move_the_diagram_and_double_click_resets_it() {
     send_mouse_event(&page, "mouseMoved", drop_point);
     page.wait_for_text("#readout", &format!("token {}", arc.token));
     assert_eq!(page.texts("[data-testid=ring-row] [aria-pressed=true]"), [""; 0], "a drag is no click");
-    for count in [1, 2] {
-        for kind in ["mousePressed", "mouseReleased"] {
-            let Point { x, y } = to_window(&page, camera.center());
-            let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "clickCount": count });
+    for click_count in [1, 2] {
+        for event_type in ["mousePressed", "mouseReleased"] {
+            let Point { x, y } = canvas_to_window(&page, camera.center());
+            let event = json!({ "type": event_type, "x": x, "y": y, "button": "left", "clickCount": click_count });
             page.devtools("Input.dispatchMouseEvent", event);
         }
     }
@@ -113,26 +113,26 @@ fn is_zoomed(page: &ClusterPage) -> bool {
     page.eval("return !document.querySelector('#zoom-reset').disabled", &[]) == true
 }
 
-/// The diagram that the page must be showing, and its camera.
-fn expected_picture(page: &ClusterPage) -> (RealRingDiagram, Camera) {
-    let (_, ring) = parse_ring(&read_capture(RING), RingConfig::default());
+/// The diagram that the web UI is expected to show, and its camera.
+fn expected_diagram(page: &ClusterPage) -> (RealRingDiagram, Camera) {
+    let (_, ring) = parse_ring(&read_capture(RING_CAPTURE), RingConfig::default());
     let (width, height) = from_json::<(f64, f64)>(page.eval(
         "const area = document.querySelector('#ring-canvas').getBoundingClientRect(); return [area.width, area.height]",
         &[],
     ));
-    let picture = RealRingDiagram::new(ring, WallTime::from_unix_secs(0));
-    let camera = picture.home_camera(Size { width, height });
-    (picture, camera)
+    let diagram = RealRingDiagram::new(ring, WallTime::from_unix_secs(0));
+    let camera = diagram.home_camera(Size { width, height });
+    (diagram, camera)
 }
 
+/// Points that cover the canvas in a grid, 4 pixels apart.
 fn grid_points(camera: &Camera) -> impl Iterator<Item = Point> + use<> {
     let size = camera.size();
     let rows = (0..size.height as u32).step_by(4);
     rows.flat_map(move |y| (0..size.width as u32).step_by(4).map(move |x| Point::new(x.into(), y.into())))
 }
 
-/// Converts canvas coordinates to window coordinates.
-fn to_window(page: &ClusterPage, point: Point) -> Point {
+fn canvas_to_window(page: &ClusterPage, point: Point) -> Point {
     let (left, top) = from_json::<(f64, f64)>(page.eval(
         "const area = document.querySelector('#ring-canvas').getBoundingClientRect(); return [area.left, area.top]",
         &[],
@@ -140,20 +140,20 @@ fn to_window(page: &ClusterPage, point: Point) -> Point {
     Point::new(left + point.x, top + point.y)
 }
 
-fn send_mouse_event(page: &ClusterPage, kind: &str, point: Point) {
-    let Point { x, y } = to_window(page, point);
-    let (button, buttons) = match kind {
+fn send_mouse_event(page: &ClusterPage, event_type: &str, point: Point) {
+    let Point { x, y } = canvas_to_window(page, point);
+    let (button, buttons) = match event_type {
         "mouseMoved" => ("none", 0),
         "mousePressed" | "mouseDragged" => ("left", 1),
         _ => ("left", 0),
     };
-    let kind = if kind == "mouseDragged" { "mouseMoved" } else { kind };
+    let event_type = if event_type == "mouseDragged" { "mouseMoved" } else { event_type };
     let event =
-        json!({ "type": kind, "x": x, "y": y, "button": button, "buttons": buttons, "clickCount": 1 });
+        json!({ "type": event_type, "x": x, "y": y, "button": button, "buttons": buttons, "clickCount": 1 });
     page.devtools("Input.dispatchMouseEvent", event);
 }
 
-fn click(page: &ClusterPage, point: Point) {
+fn click_at(page: &ClusterPage, point: Point) {
     send_mouse_event(page, "mousePressed", point);
     send_mouse_event(page, "mouseReleased", point);
 }

@@ -1,4 +1,5 @@
-//! Tests that a ring becomes a diagram, a table and a verdict, and that settings and links change them.
+//! Tests that a pasted ring is shown as a diagram, a table and a verdict, and that settings and links change
+//! all three.
 
 use std::fs;
 
@@ -16,32 +17,32 @@ use super::reader::{ClusterPage, captures_dir, from_json, parse_ring, read_captu
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const KILLED: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
+const ONE_KILLED_CAPTURE: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
 
 #[test]
-fn a_pasted_ring_becomes_a_picture_a_table_and_a_verdict() {
+fn pasted_ring_is_shown_as_a_diagram_a_table_and_a_verdict() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    assert_eq!((page.verdict(), page.states()), ("cant-tell".to_owned(), vec!["ACTIVE".to_owned(); 3]));
+    assert_eq!((page.verdict(), page.instance_states()), ("cant-tell".to_owned(), vec!["ACTIVE".to_owned(); 3]));
     assert_eq!(page.count("#source"), 1, "it is called an example");
-    let healthy = page.canvas_image("#ring-canvas");
+    let healthy_image = page.canvas_image("#ring-canvas");
     assert!(page.painted_share("#ring-canvas") > 0.02, "{}", page.painted_share("#ring-canvas"));
 
     // Cut the text and paste it again: a paste is accepted without the button.
-    page.set_value("#given", &read_capture(KILLED));
+    page.set_value("#given", &read_capture(ONE_KILLED_CAPTURE));
     page.click("#given");
     page.press("Control+a");
     page.press("Control+x");
     assert_eq!((page.value("#given"), page.verdict()), (String::new(), "cant-tell".to_owned()));
     page.press("Control+v");
     page.wait_for_verdict("no-spare");
-    page.settle();
+    page.expand_and_paint();
 
-    let (_, ring) = parse_ring(&read_capture(KILLED), RingConfig::default());
+    let (_, ring) = parse_ring(&read_capture(ONE_KILLED_CAPTURE), RingConfig::default());
     assert!(page.text("#verdict-headline").contains("loki-3"), "{}", page.text("#verdict-headline"));
     assert!(page.text("#said").contains(&page.text("#verdict-headline")), "{}", page.text("#said"));
     assert!(page.attribute("#ring-canvas", "aria-label").contains("3 instances, 384 tokens. loki-1 runs"));
-    assert_ne!(page.canvas_image("#ring-canvas"), healthy);
+    assert_ne!(page.canvas_image("#ring-canvas"), healthy_image);
     assert_eq!(page.count("#source"), 0, "the example is gone");
     assert_eq!(page.texts("#table-count"), ["3 of 3"]);
     let rows = page.rows();
@@ -62,7 +63,7 @@ fn partitions_are_combined_with_the_ring_of_their_owners() {
     let partitions = json!({ "partitions": Vec::from([1, 2, 3].map(partition)) });
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(&read_capture(KILLED));
+    page.paste(&read_capture(ONE_KILLED_CAPTURE));
     let ring_image = page.canvas_image("#ring-canvas");
     page.paste(&partitions.to_string());
     page.wait_for_verdict("act");
@@ -95,8 +96,8 @@ fn every_captured_page_is_read_as_the_library_reads_it() {
             continue;
         };
         let expected: Vec<_> =
-            instance_stats(&ring, now).iter().map(|share| share.shown_state.to_string()).collect();
-        assert_eq!(page.states(), expected, "{name}");
+            instance_stats(&ring, now).iter().map(|stats| stats.shown_state.to_string()).collect();
+        assert_eq!(page.instance_states(), expected, "{name}");
         let mut processes = Vec::new();
         gather::add_pages(&mut processes, "this one", &text);
         assert_eq!(page.verdict(), diagnose(&processes, &RingAssumptions::default()).verdict.key(), "{name}");
@@ -122,7 +123,7 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
     page.show_sample("single-replica", 1);
-    assert_eq!((page.verdict(), page.states()), ("cant-tell".to_owned(), vec!["ACTIVE".to_owned()]));
+    assert_eq!((page.verdict(), page.instance_states()), ("cant-tell".to_owned(), vec!["ACTIVE".to_owned()]));
     page.wait_for_finding("only-one");
 
     // These are the messages in Loki's own log.
@@ -132,8 +133,8 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
 
     page.fill("#setting-rf", "1");
     page.wait_for_verdict("no-spare");
-    for outcome in ["#trace-write", "#trace-read"] {
-        assert_eq!(page.attribute(outcome, "data-outcome"), "ok");
+    for selector in ["#trace-write", "#trace-read"] {
+        assert_eq!(page.attribute(selector, "data-outcome"), "ok");
     }
 
     // Other rings, such as the compactors', need no majority.
@@ -148,25 +149,26 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
 fn clock_and_timeout_decide_which_instances_are_unhealthy() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    let text = read_capture(KILLED);
+    let text = read_capture(ONE_KILLED_CAPTURE);
     page.paste(&text);
-    assert_eq!(page.states(), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
+    assert_eq!(page.instance_states(), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
     assert!(page.text("#now-used").contains("data"), "{}", page.text("#now-used"));
     page.fill("#setting-timeout", "5m");
-    page.wait_until("all are ACTIVE with 5 minutes", |page| page.states() == ["ACTIVE"; 3]);
+    page.wait_until("all are ACTIVE with 5 minutes", |page| page.instance_states() == ["ACTIVE"; 3]);
     page.fill("#setting-timeout", "1m");
     page.wait_for_verdict("no-spare");
 
-    // First when the killed ingester's heartbeat is exactly a minute old, then an hour after it.
+    // Set the time to exactly one minute after the killed ingester's last heartbeat, and then to one hour
+    // after it.
     let (parsed_page, _) = parse_ring(&text, RingConfig::default());
     let last_heartbeat = parsed_page.desc.ingesters.get("loki-3").unwrap().timestamp;
-    let in_time = WallTime::from_unix_secs(last_heartbeat + 60).to_rfc3339();
-    page.set_value("#setting-now", &in_time);
-    page.wait_until("all are ACTIVE", |page| page.states() == ["ACTIVE"; 3]);
-    assert_eq!(page.text("#now-used"), format!("{in_time} (as typed)"));
+    let timeout_boundary = WallTime::from_unix_secs(last_heartbeat + 60).to_rfc3339();
+    page.set_value("#setting-now", &timeout_boundary);
+    page.wait_until("all are ACTIVE", |page| page.instance_states() == ["ACTIVE"; 3]);
+    assert_eq!(page.text("#now-used"), format!("{timeout_boundary} (as typed)"));
     page.set_value("#setting-now", &WallTime::from_unix_secs(last_heartbeat + 3_600).to_rfc3339());
     page.wait_for_verdict("act");
-    assert_eq!(page.states(), ["UNHEALTHY"; 3]);
+    assert_eq!(page.instance_states(), ["UNHEALTHY"; 3]);
     page.set_value("#setting-now", "");
     page.wait_for_verdict("no-spare");
     page.assert_console_is_clean();
@@ -187,18 +189,18 @@ fn an_invalid_setting_shows_an_error_and_the_default_is_used() {
         ("now", "<img src=x onerror=alert(1)>"),
     ];
     for (name, value) in invalid_values {
-        let (field, error) = (format!("#setting-{name}"), format!("#setting-{name}-error"));
-        let valid = page.value(&field);
+        let (field_selector, error_selector) = (format!("#setting-{name}"), format!("#setting-{name}-error"));
+        let valid_value = page.value(&field_selector);
         // Set the value at once, because some prefixes of it would be valid.
-        page.set_value(&field, value);
-        let message = page.wait_for_any_text(&error);
+        page.set_value(&field_selector, value);
+        let message = page.wait_for_any_text(&error_selector);
         assert!(message.contains(&value[..value.len().min(20)]), "{message}");
-        assert_eq!(page.attribute(&field, "aria-invalid"), "true", "{value}");
-        assert_eq!(page.attribute(&field, "aria-describedby"), error[1..], "{value}");
+        assert_eq!(page.attribute(&field_selector, "aria-invalid"), "true", "{value}");
+        assert_eq!(page.attribute(&field_selector, "aria-describedby"), error_selector[1..], "{value}");
         assert_eq!(page.ring_snapshot(), before, "{value}");
-        page.set_value(&field, &valid);
-        page.wait_until("the message goes", |page| page.text(&error).is_empty());
-        assert_eq!(page.attribute(&field, "aria-invalid"), "false", "{value}");
+        page.set_value(&field_selector, &valid_value);
+        page.wait_until("the message goes", |page| page.text(&error_selector).is_empty());
+        assert_eq!(page.attribute(&field_selector, "aria-invalid"), "false", "{value}");
     }
     page.assert_console_is_clean();
 }
@@ -212,14 +214,14 @@ fn link_reproduces_the_same_view() {
     page.fill("#setting-rf", "5");
     page.fill("#setting-timeout", "2m30s");
     page.set_value("#setting-now", "2026-11-22T11:00:00.5+01:00");
-    // For a ring with several zones, the example turns zone awareness on, and the web UI offers it when it is
-    // off.
+    // The example turns zone awareness on because its ring has several zones. Turn it off, then accept the
+    // web UI's offer to turn it on again.
     page.click("#setting-zones");
     page.click("#turn-on-zones");
     page.fill("#trace-tenant", "team ü&a");
     page.set_value("#trace-labels", "{app=\"a+b%20\", env=\"#?&=\"}");
     page.click("#trace-service-name");
-    page.settle();
+    page.expand_and_paint();
     let link = from_json::<String>(page.eval("return location.hash", &[]));
     let query = link.strip_prefix("#/cluster?").unwrap();
     let settings = RingSettings::from_query(query);
@@ -241,7 +243,7 @@ fn link_reproduces_the_same_view() {
     // Links with the legacy `#/ring` route must keep working.
     let second_page = ClusterPage::open_at(&site, &format!("#/ring?{query}"), Screen::DESKTOP);
     second_page.wait_for_text("#table-count", "of 30");
-    second_page.settle();
+    second_page.expand_and_paint();
     for field in ["#setting-rf", "#setting-timeout", "#setting-now", "#trace-tenant", "#trace-labels"] {
         assert_eq!(second_page.value(field), page.value(field), "{field}");
     }
@@ -280,10 +282,10 @@ fn a_link_from_a_pasted_ring_asks_for_the_ring_and_keeps_the_settings() {
 }
 
 #[test]
-fn the_old_address_of_rings_opens_the_first_example() {
+fn legacy_ring_route_opens_the_first_example() {
     let site = Site::start();
     let page = ClusterPage::open_at(&site, "#/ring", Screen::DESKTOP);
-    assert_eq!(page.states(), ["ACTIVE"; 3]);
+    assert_eq!(page.instance_states(), ["ACTIVE"; 3]);
     page.wait_until("the address of now", |page| {
         page.eval("return location.hash", &[]) == "#/cluster?sample=three-healthy"
     });

@@ -1,4 +1,5 @@
-//! Tests the table of instances: sorting, filtering, scrolling, and its link with the diagram.
+//! Tests the table of instances: sorting, filtering, scrolling, and selecting an instance in the diagram from
+//! its row.
 
 use std::cmp::Reverse;
 use std::fs;
@@ -38,24 +39,24 @@ fn twelve_instances() -> Vec<Value> {
 
 /// The value by which a column is expected to sort.
 fn sort_key(column: &str, shard: &Value) -> (i64, String) {
-    let text = |name: &str| shard[name].as_str().unwrap().to_owned();
-    let number = |text: &str| text.parse::<i64>().unwrap();
-    let is_late = text("timestamp") == STALE_HEARTBEAT;
+    let field_text = |name: &str| shard[name].as_str().unwrap().to_owned();
+    let parse_number = |text: &str| text.parse::<i64>().unwrap();
+    let is_stale = field_text("timestamp") == STALE_HEARTBEAT;
     match column {
-        "instance" => (number(text("id").strip_prefix("ingester-").unwrap()), String::new()),
-        "state" if is_late => (0, String::new()),
+        "instance" => (parse_number(field_text("id").strip_prefix("ingester-").unwrap()), String::new()),
+        "state" if is_stale => (0, String::new()),
         "state" => {
             let order = ["LEAVING", "PENDING", "JOINING", "ACTIVE"];
-            (1 + order.iter().position(|state| *state == text("state")).unwrap() as i64, String::new())
+            (1 + order.iter().position(|state| *state == field_text("state")).unwrap() as i64, String::new())
         }
-        "zone" => (0, text("zone")),
+        "zone" => (0, field_text("zone")),
         // The later the heartbeat, the smaller its age.
-        "heartbeat" if is_late => (0, String::new()),
-        "heartbeat" => (-number(&text("timestamp")[17..19]), String::new()),
+        "heartbeat" if is_stale => (0, String::new()),
+        "heartbeat" => (-parse_number(&field_text("timestamp")[17..19]), String::new()),
         "tokens" => (shard["tokens"].as_array().unwrap().len() as i64, String::new()),
-        "address" => (number(text("address").split(['.', ':']).nth(3).unwrap()), String::new()),
+        "address" => (parse_number(field_text("address").split(['.', ':']).nth(3).unwrap()), String::new()),
         "read-only" => (i64::from(shard["read_only"].as_bool().unwrap()), String::new()),
-        "registered" => (0, text("registered_timestamp")),
+        "registered" => (0, field_text("registered_timestamp")),
         _ => panic!("{column}"),
     }
 }
@@ -71,8 +72,8 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
     let sort_state_script = "return [...document.querySelectorAll('#ring-table th[aria-sort]')]
         .filter(th => th.ariaSort !== 'none').map(th => [th.querySelector('button').dataset.testid, th.ariaSort])";
     assert_eq!(page.eval(sort_state_script, &[]), json!([]));
-    let ids = || page.rows().into_iter().map(|row| row.id).collect::<Vec<_>>();
-    assert_eq!(ids(), sorted_ids(&shards, false, |shard| sort_key("state", shard)), "problems first");
+    let displayed_ids = || page.rows().into_iter().map(|row| row.id).collect::<Vec<_>>();
+    assert_eq!(displayed_ids(), sorted_ids(&shards, false, |shard| sort_key("state", shard)), "problems first");
 
     let columns = [
         "state",
@@ -90,17 +91,17 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
         for order in ["ascending", "descending"] {
             let descending = order == "descending";
             page.eval(&format!("document.querySelector('[data-testid=sort-{column}]').click()"), &[]);
-            page.settle();
+            page.expand_and_paint();
             assert_eq!(page.eval(sort_state_script, &[]), json!([[format!("sort-{column}"), order]]));
             if let "ownership" | "expected" = column {
-                let cell = if column == "ownership" { 5 } else { 6 };
-                let numbers: Vec<_> = page.rows().iter().map(|row| parse_percent(&row.cells[cell])).collect();
+                let cell_index = if column == "ownership" { 5 } else { 6 };
+                let numbers: Vec<_> = page.rows().iter().map(|row| parse_percent(&row.cells[cell_index])).collect();
                 assert!(numbers.is_sorted_by(|a, b| if descending { a >= b } else { a <= b }), "{numbers:?}");
                 assert!(numbers[0] != numbers[11], "{numbers:?}");
                 continue;
             }
             let expected = sorted_ids(&shards, descending, |shard| sort_key(column, shard));
-            assert_eq!(ids(), expected, "{column}, {order}");
+            assert_eq!(displayed_ids(), expected, "{column}, {order}");
         }
     }
     page.assert_console_is_clean();
@@ -140,7 +141,7 @@ fn filter_keeps_the_rows_that_contain_every_word() {
         let expected = matching_ids(zone, state);
         page.fill("#table-filter", &format!("{} {zone}", state.to_lowercase()));
         page.wait_for_text("#table-count", &format!("{} of 30", expected.len()));
-        page.settle();
+        page.expand_and_paint();
         let mut visible: Vec<_> = page.rows().into_iter().map(|row| row.id).collect();
         visible.sort();
         assert_eq!(visible, expected, "{state}");
@@ -151,14 +152,14 @@ fn filter_keeps_the_rows_that_contain_every_word() {
     page.wait_for_text("#no-match", "No instance matches “no such instance”");
     page.click("#filter-clear");
     page.wait_for_text("#table-count", "30 of 30");
-    assert_eq!((page.focused(), page.value("#table-filter")), ("table-filter".to_owned(), String::new()));
+    assert_eq!((page.focused_element(), page.value("#table-filter")), ("table-filter".to_owned(), String::new()));
 
     // Only visible rows are rendered, and scrolling renders the rest.
-    let last = "[data-testid=ring-row][aria-rowindex='31']";
+    let last_row_selector = "[data-testid=ring-row][aria-rowindex='31']";
     assert_eq!(page.attribute("#ring-table", "aria-rowcount"), "31");
     page.eval("const box = document.querySelector('#ring-table-box'); box.scrollTop = box.scrollHeight", &[]);
     page.wait_until("the last row", |page| {
-        page.eval("return !!document.querySelector(arguments[0])", &[json!(last)]) == true
+        page.eval("return !!document.querySelector(arguments[0])", &[json!(last_row_selector)]) == true
     });
     page.assert_console_is_clean();
 }
@@ -169,29 +170,29 @@ fn no_number_or_state_is_truncated() {
     let page = ClusterPage::open(&site);
     let truncated_script = "return [...document.querySelectorAll('#ring-table .number, #ring-table .state')]
         .filter(cell => cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)";
-    for (sample, instances) in [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)] {
-        page.show_sample(sample, instances);
+    for (sample, instance_count) in [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)] {
+        page.show_sample(sample, instance_count);
         assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{sample}");
     }
     // Ages of several days have the longest texts.
     page.set_value("#setting-now", "2026-11-29T23:59:59.1Z");
-    page.wait_until("all are old", |page| page.states().iter().all(|state| state == "UNHEALTHY"));
-    page.settle();
+    page.wait_until("all are old", |page| page.instance_states().iter().all(|state| state == "UNHEALTHY"));
+    page.expand_and_paint();
     assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{:?}", page.rows()[0]);
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_row_selects_its_instance_in_the_picture_and_lists_its_tokens() {
+fn a_row_selects_its_instance_in_the_diagram_and_lists_its_tokens() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.settle();
+    page.expand_and_paint();
     let unselected = (page.text("#readout"), page.canvas_image("#ring-canvas"));
-    let row = "[data-testid=ring-row][data-instance=loki-2]";
-    page.click(&format!("{row} td:nth-child(4)"));
+    let row_selector = "[data-testid=ring-row][data-instance=loki-2]";
+    page.click(&format!("{row_selector} td:nth-child(4)"));
     page.wait_for_text("#readout", "loki-2 ACTIVE");
-    page.settle();
-    assert_eq!(page.attribute(&format!("{row} button"), "aria-pressed"), "true");
+    page.expand_and_paint();
+    assert_eq!(page.attribute(&format!("{row_selector} button"), "aria-pressed"), "true");
     assert_eq!(page.texts("[data-testid=ring-row] [aria-pressed=true]"), ["loki-2"]);
     assert!(page.texts("#readout")[0].contains(&page.rows()[1].cells[5]), "{:?}", page.texts("#readout"));
     let selected_image = page.canvas_image("#ring-canvas");
@@ -199,19 +200,19 @@ fn a_row_selects_its_instance_in_the_picture_and_lists_its_tokens() {
 
     assert_eq!(page.text("#tokens-details summary"), "Tokens of loki-2 (128)");
     page.click("#tokens-details summary");
-    let token = "[data-testid=token-row]:nth-child(3)";
-    let text = page.text(&format!("{token} th"));
-    page.click(&format!("{token} button"));
-    page.wait_for_text("#readout", &format!("token {text}"));
-    page.wait_for_text("#readout", &page.text(&format!("{token} td:nth-child(2)")));
+    let token_selector = "[data-testid=token-row]:nth-child(3)";
+    let token_text = page.text(&format!("{token_selector} th"));
+    page.click(&format!("{token_selector} button"));
+    page.wait_for_text("#readout", &format!("token {token_text}"));
+    page.wait_for_text("#readout", &page.text(&format!("{token_selector} td:nth-child(2)")));
     page.eval("document.activeElement.blur(); document.querySelector('main').scrollIntoView()", &[]);
-    page.settle();
+    page.expand_and_paint();
     assert_ne!(page.canvas_image("#ring-canvas"), selected_image);
     let tokens: Vec<_> =
         page.texts("[data-testid=token-row] th").iter().map(|cell| cell.parse::<u32>().unwrap()).collect();
     assert!(tokens.len() > 5 && tokens.is_sorted(), "{tokens:?}");
 
-    page.click(&format!("{row} button"));
+    page.click(&format!("{row_selector} button"));
     page.wait_until("nothing is selected", |page| {
         page.texts("[data-testid=ring-row] [aria-pressed=true]").is_empty()
     });

@@ -1,5 +1,5 @@
 //! Tests that the web UI traces a stream exactly as the library does. Other tests compare the library with
-//! Go.
+//! Loki's Go code.
 
 use std::fs;
 use std::path::Path;
@@ -23,14 +23,14 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
         ("29", "{job=\"varlogs\", filename=\"/var/log/syslog\"}"),
         ("", "{}"),
     ];
-    let rings = [
+    let capture_names = [
         "02_healthy/loki-1.ring.json.http",
         "06_killed_after_heartbeat_timeout/loki-1.ring.json.http",
         "08_leaving_in_final_sleep/loki-1.ring.json.http",
         "05_single_rf3/loki-1.ring.json.http",
         "01_healthy/loki-1.indexgateway_ring.json.http",
     ];
-    for name in rings {
+    for name in capture_names {
         let text = read_capture(name);
         let strategy = if name.contains("indexgateway") {
             ReplicationStrategy::IgnoreUnhealthy
@@ -40,15 +40,15 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
         let (parsed_page, ring) = parse_ring(&text, RingConfig { strategy, ..RingConfig::default() });
         page.paste(&text);
         for (tenant, labels) in streams {
-            let parsed = Labels::parse(labels).unwrap();
-            for (service_name, hashed) in [(true, with_service_name(&parsed)), (false, parsed)] {
+            let parsed_labels = Labels::parse(labels).unwrap();
+            for (discovers_service_name, hashed_labels) in [(true, with_service_name(&parsed_labels)), (false, parsed_labels)] {
                 let expected = TraceTexts::expected(
                     &ring,
-                    &trace_stream(&ring, tenant, &hashed, parsed_page.now.unwrap()),
+                    &trace_stream(&ring, tenant, &hashed_labels, parsed_page.now.unwrap()),
                 );
                 let actual: TraceTexts =
-                    from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(labels), json!(service_name)]));
-                assert_eq!(actual, expected, "{name}, {tenant}, {labels}, {service_name}");
+                    from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(labels), json!(discovers_service_name)]));
+                assert_eq!(actual, expected, "{name}, {tenant}, {labels}, {discovers_service_name}");
             }
         }
     }
@@ -73,7 +73,8 @@ const TRACE_SCRIPT: &str = "const [tenant, labels, service_name] = arguments;
 
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 struct TraceTexts {
-    /// The error for the labels, the canonical labels, the key in decimal, and the key in hex.
+    /// The texts about the stream's key: the parse error of the labels, the canonical labels, the key in
+    /// decimal, and the key in hex.
     key: [String; 4],
     steps: Vec<String>,
     write: Option<Vec<String>>,
@@ -83,16 +84,16 @@ struct TraceTexts {
 impl TraceTexts {
     fn expected(ring: &Ring, trace: &StreamTrace) -> Self {
         let mut candidates = trace.write.candidates.iter();
-        let mut number = 0;
+        let mut replica_number = 0;
         let steps = trace.write.walk.steps.iter().map(|step| {
-            let name = format!("{} {}", ring.id(step.instance), ring.topology().tokens()[step.position]);
+            let step_label = format!("{} {}", ring.id(step.instance), ring.topology().tokens()[step.position]);
             match step.outcome {
-                Err(SkipReason::SameInstance) => format!("{name}skipped: same instance"),
+                Err(SkipReason::SameInstance) => format!("{step_label}skipped: same instance"),
                 Err(SkipReason::ZoneHasReplica) => {
-                    format!("{name}skipped: zone {} already has a replica", ring.instance(step.instance).zone)
+                    format!("{step_label}skipped: zone {} already has a replica", ring.instance(step.instance).zone)
                 }
                 Ok(replica) => {
-                    number += 1;
+                    replica_number += 1;
                     let reason = match candidates.next() {
                         Some(Candidate {
                             health: Err(UnhealthyReason::State(InstanceState::Leaving)),
@@ -101,26 +102,26 @@ impl TraceTexts {
                         Some(Candidate { health: Err(error), .. }) => {
                             format!("chosen, but not healthy: {error}")
                         }
-                        _ if replica.extends => format!("replica {number}; its state adds one more replica"),
-                        _ => format!("replica {number}"),
+                        _ if replica.extends => format!("replica {replica_number}; its state adds one more replica"),
+                        _ => format!("replica {replica_number}"),
                     };
-                    format!("{number}{name}{reason}")
+                    format!("{replica_number}{step_label}{reason}")
                 }
             }
         });
         let outcome_texts =
-            |title: &str, outcome: &Result<Replicas, RingError>, arithmetic: &String| match outcome {
+            |title: &str, outcome: &Result<Replicas, RingError>, quorum_explanation: &String| match outcome {
                 Ok(Replicas { instances, max_errors, .. }) => {
                     let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
-                    let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());
+                    let tolerance_text = format!("{} instances asked; {may_fail} of them may fail", instances.len());
                     let status = match max_errors {
                         0 => format!("!{title} works, without a spare"),
                         _ => format!("✓{title} works"),
                     };
-                    vec!["ok".to_owned(), status, slack, arithmetic.clone()]
+                    vec!["ok".to_owned(), status, tolerance_text, quorum_explanation.clone()]
                 }
                 Err(error) => {
-                    vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), arithmetic.clone()]
+                    vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), quorum_explanation.clone()]
                 }
             };
         Self {
@@ -137,8 +138,9 @@ impl TraceTexts {
     }
 }
 
+/// The test vectors in `token_for.json`, which record the results of Loki's Go code.
 #[derive(Deserialize)]
-struct Vectors {
+struct TokenVectors {
     cases: Vec<VectorCase>,
 }
 
@@ -146,7 +148,9 @@ struct Vectors {
 struct VectorCase {
     kind: String,
     tenant: Option<String>,
+    /// The labels as the user types them.
     raw: Option<String>,
+    /// The canonical form of the labels.
     string: Option<String>,
     token: Option<u32>,
     error: Option<String>,
@@ -155,10 +159,10 @@ struct VectorCase {
 #[test]
 fn keys_and_parse_errors_are_those_of_the_real_loki() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors/token_for.json");
-    let vectors: Vectors = serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap();
+    let vectors: TokenVectors = serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap();
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    let (mut keys, mut errors) = (0, 0);
+    let (mut key_count, mut error_count) = (0, 0);
     for case in vectors.cases.iter().filter(|case| case.kind == "parse") {
         let (Some(tenant), Some(raw)) = (&case.tenant, &case.raw) else { continue };
         // A single-line input strips line breaks.
@@ -169,34 +173,34 @@ fn keys_and_parse_errors_are_those_of_the_real_loki() {
             from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(raw), json!(false)]));
         match &case.error {
             Some(expected) => {
-                errors += 1;
+                error_count += 1;
                 assert_eq!((&*error, &*canonical, &*key), (&**expected, "", ""), "{raw:?}");
             }
             None => {
-                keys += 1;
+                key_count += 1;
                 let expected = (case.string.as_deref().unwrap(), case.token.unwrap().to_string());
                 assert_eq!((&*error, &*canonical, key), ("", expected.0, expected.1), "{raw:?}");
             }
         }
     }
-    assert!(keys > 10 && errors > 5, "{keys} keys, {errors} errors");
+    assert!(key_count > 10 && error_count > 5, "{key_count} keys, {error_count} errors");
     assert_eq!(page.attribute("#trace-labels", "aria-describedby"), "trace-error");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_step_of_the_walk_leads_to_its_token() {
+fn clicking_a_step_of_the_walk_selects_its_token() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.settle();
-    let (picture, steps) = (page.canvas_image("#ring-canvas"), page.texts("[data-testid=trace-step] button"));
+    page.expand_and_paint();
+    let (initial_image, steps) = (page.canvas_image("#ring-canvas"), page.texts("[data-testid=trace-step] button"));
     let (name, token) = steps[0].split_once(' ').unwrap();
     page.click("[data-testid=trace-step] button");
     page.wait_for_text("#readout", &format!("token {token}"));
     page.wait_for_text("#readout", name);
-    page.settle();
-    assert_ne!(page.canvas_image("#ring-canvas"), picture);
-    let pressed = format!("[data-testid=ring-row][data-instance={name}] [aria-pressed=true]");
-    assert_eq!(page.texts(&pressed).len(), 1);
+    page.expand_and_paint();
+    assert_ne!(page.canvas_image("#ring-canvas"), initial_image);
+    let pressed_selector = format!("[data-testid=ring-row][data-instance={name}] [aria-pressed=true]");
+    assert_eq!(page.texts(&pressed_selector).len(), 1);
     page.assert_console_is_clean();
 }

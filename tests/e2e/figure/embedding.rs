@@ -15,9 +15,9 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::{Site, dist_dir, listen, serve_first_release};
 use crate::simulator::sharing::field_value;
 
-/// A script that posts a request to the figure in the page's first iframe, and returns its value and its
-/// error.
-const POST_TO_FRAME: &str = "const frame = document.querySelector('iframe'), id = Math.random();
+/// A script that posts a request to the figure in the page's first iframe, and returns the reply as
+/// `[value, error]`.
+const POST_TO_IFRAME_SCRIPT: &str = "const frame = document.querySelector('iframe'), id = Math.random();
     return new Promise(done => {
         const ask = () => frame.contentWindow.postMessage({ ringside: 1, id, ...arguments[0] }, '*');
         ask();
@@ -30,14 +30,14 @@ const POST_TO_FRAME: &str = "const frame = document.querySelector('iframe'), id 
         });
     })";
 
-/// Serves `html` from another origin with its own content security policy. `RINGSIDE/` in both is replaced by
-/// the site's address.
+/// Serves `html` from another origin, with `policy` as its content security policy. In both strings,
+/// `RINGSIDE/` is replaced by the site's address.
 fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
     let html = html.replace("RINGSIDE/", &site.address);
     let policy = policy.replace("RINGSIDE/", &site.address);
     let headers = [(CONTENT_TYPE, "text/html; charset=utf-8".to_owned()), (CONTENT_SECURITY_POLICY, policy)];
-    let icon = get(|| async { StatusCode::NO_CONTENT });
-    listen(Router::new().route("/", get(|| async { (headers, html) })).route("/favicon.ico", icon))
+    let favicon_handler = get(|| async { StatusCode::NO_CONTENT });
+    listen(Router::new().route("/", get(|| async { (headers, html) })).route("/favicon.ico", favicon_handler))
 }
 
 /// Serves the pages that a documentation tool generated. See the README of the fixtures.
@@ -60,9 +60,9 @@ fn serve_handbook(site: &Site, tool: &str) -> String {
             };
             let content =
                 String::from_utf8_lossy(&fs::read(&path).unwrap()).replace("RINGSIDE/", &site.address);
-            let name = format!("/{}", path.strip_prefix(&root).unwrap().display());
+            let url_path = format!("/{}", path.strip_prefix(&root).unwrap().display());
             let handler = move || async move { ([(CONTENT_TYPE, content_type)], content) };
-            router = router.route(name.strip_suffix("index.html").unwrap_or(&name), get(handler.clone()));
+            router = router.route(url_path.strip_suffix("index.html").unwrap_or(&url_path), get(handler.clone()));
         }
     }
     listen(router)
@@ -72,11 +72,11 @@ fn serve_handbook(site: &Site, tool: &str) -> String {
 fn assert_figures_work(page: &Page) {
     page.wait_for_text("ringside-figure >> .figure-sentence", "3 ingesters");
     page.eval("document.querySelector('iframe').scrollIntoView()", &[]);
-    page.eval(POST_TO_FRAME, &[json!({ "do": "apply", "with": { "kill": { "pod": "loki-1" } } })]);
-    let reply = page.eval(POST_TO_FRAME, &[json!({ "do": "snapshot" })]);
+    page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "apply", "with": { "kill": { "pod": "loki-1" } } })]);
+    let reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "snapshot" })]);
     assert_eq!(reply[0]["verdicts"][1]["service"], "works, no spare", "{reply}");
-    let refused = page.eval(POST_TO_FRAME, &[json!({ "do": "remove" })]);
-    assert!(refused[1].as_str().unwrap().contains("there is no verb"), "{refused}");
+    let error_reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "remove" })]);
+    assert!(error_reply[1].as_str().unwrap().contains("there is no verb"), "{error_reply}");
 }
 
 #[test]
@@ -99,12 +99,12 @@ fn a_handbook_made_by_docusaurus_has_figures() {
 }
 
 #[test]
-fn a_frame_works_where_the_page_allows_no_script_at_all() {
+fn iframe_works_in_a_host_page_that_allows_no_scripts() {
     let site = Site::start();
-    let frame = "<iframe src=\"RINGSIDE/embed.html?scenario=second-ghost&amp;t=4m30s&amp;theme=dark\" width=360 height=300></iframe>";
-    let address = serve_host_page(&site, frame, "default-src 'none'; frame-src RINGSIDE/");
+    let iframe_html = "<iframe src=\"RINGSIDE/embed.html?scenario=second-ghost&amp;t=4m30s&amp;theme=dark\" width=360 height=300></iframe>";
+    let address = serve_host_page(&site, iframe_html, "default-src 'none'; frame-src RINGSIDE/");
     for page in [Page::open(&address, Screen::DESKTOP), Page::open_in_firefox(&address)] {
-        let reply = page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": "queries" })]);
+        let reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "ask", "with": "queries" })]);
         assert_eq!(reply[0], "fails", "{reply}");
     }
 }
@@ -112,9 +112,9 @@ fn a_frame_works_where_the_page_allows_no_script_at_all() {
 #[test]
 fn three_figures_share_a_wasm_module_and_leave_the_host_page_unchanged() {
     let site = Site::start();
-    let figure = "<ringside-figure scenario=healthy-3 t=1m height=400></ringside-figure>";
+    let figure_html = "<ringside-figure scenario=healthy-3 t=1m height=400></ringside-figure>";
     let html = format!(
-        "<!doctype html><title>x</title><link rel=icon href=RINGSIDE/preview.png><p id=own>Mine</p>{figure}{figure}{figure}<script type=module src=RINGSIDE/ringside.js></script>"
+        "<!doctype html><title>x</title><link rel=icon href=RINGSIDE/preview.png><p id=own>Mine</p>{figure_html}{figure_html}{figure_html}<script type=module src=RINGSIDE/ringside.js></script>"
     );
     let page = Page::open(
         &serve_host_page(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
@@ -173,17 +173,17 @@ fn the_first_release_and_this_build_run_side_by_side_and_agree() {
             document.querySelector('iframe').src = `${arguments[0]}embed.html?${state}&play=click`;
             return { at, knowsGoals: old.constructor.observedAttributes.includes('goal') };
         })()";
-    let old = page.eval(script, &[json!(site.address)]);
-    assert_eq!(old["knowsGoals"], false, "the element is not that of the first release");
-    let new = page.eval(POST_TO_FRAME, &[json!({ "do": "snapshot" })]);
-    assert_eq!(new[0]["at"], old["at"], "{new}");
+    let old_result = page.eval(script, &[json!(site.address)]);
+    assert_eq!(old_result["knowsGoals"], false, "the element is not that of the first release");
+    let new_reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "snapshot" })]);
+    assert_eq!(new_reply[0]["at"], old_result["at"], "{new_reply}");
     for question in ["state ingester-4", "state ingester-0", "pushes", "queries"] {
-        let old = page
+        let old_answer = page
             .eval("return document.querySelector('ringside-figure').ask(arguments[0])", &[json!(question)]);
-        assert!(old.is_string(), "{question}");
+        assert!(old_answer.is_string(), "{question}");
         assert_eq!(
-            page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": question })])[0],
-            old,
+            page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "ask", "with": question })])[0],
+            old_answer,
             "{question}"
         );
     }
@@ -219,11 +219,11 @@ fn fenced_blocks_become_figures_and_report_their_goals() {
 }
 
 #[test]
-fn a_ring_with_its_verdict_fits_into_a_frame() {
+fn a_ring_with_its_verdict_fits_into_an_iframe() {
     let site = Site::start();
     for address in ["?embed=1#/ring?sample=one-unhealthy&rf=3", "#/cluster?embed=1&sample=one-unhealthy"] {
-        let small = Screen { width: 600, height: 700, ..Screen::DESKTOP };
-        let page = Page::open(&format!("{}{address}", site.address), small);
+        let small_screen = Screen { width: 600, height: 700, ..Screen::DESKTOP };
+        let page = Page::open(&format!("{}{address}", site.address), small_screen);
         page.wait_for_text("#verdict-headline", "loki-3");
         page.wait_for_text("#source", "not your cluster");
         let presence_script = "return ['#ring-canvas', '#given', '#copy-report'].map(it => document.querySelector(it) !== null)";
@@ -235,7 +235,7 @@ fn a_ring_with_its_verdict_fits_into_a_frame() {
 }
 
 #[test]
-fn nothing_is_cut_off_in_small_frames() {
+fn nothing_is_cut_off_in_small_iframes() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     for (width, height) in [(800, 600), (600, 400), (360, 300)] {
@@ -251,7 +251,7 @@ fn nothing_is_cut_off_in_small_frames() {
 }
 
 #[test]
-fn one_file_holds_everything_and_runs_from_a_disk() {
+fn single_file_export_runs_without_network_requests() {
     let file = artefact_dir("e2e").join("single.html");
     let status = Command::new(env!("CARGO_BIN_EXE_ringside-site"))
         .arg("single")
@@ -279,18 +279,18 @@ fn share_snippets_work_in_a_host_page() {
     page.click("[data-testid=share-button]");
     page.fill("[data-testid=share-hint]", "Kill <b>another</b>.");
     page.wait_for_text("[data-testid=share-preview] ringside-figure >> .figure-hint", "Kill <b>another</b>.");
-    let snippet = |form: &str| {
-        page.click(&format!("[data-testid=share-{form}]"));
+    let share_snippet = |snippet_kind: &str| {
+        page.click(&format!("[data-testid=share-{snippet_kind}]"));
         field_value(&page, "[data-testid=share-snippet]")
     };
-    let html = format!("<!doctype html><title>x</title>{}{}", snippet("element"), snippet("frame"));
-    assert!(snippet("picture").contains("](sigkill-one-of-three.svg)]("));
+    let html = format!("<!doctype html><title>x</title>{}{}", share_snippet("element"), share_snippet("frame"));
+    assert!(share_snippet("picture").contains("](sigkill-one-of-three.svg)]("));
     let host_page = Page::open(
         &serve_host_page(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
         Screen::DESKTOP,
     );
     host_page.wait_for_text("ringside-figure >> .figure-sentence", "loki-2 was killed");
     host_page.wait_for_text("ringside-figure >> .figure-hint", "Kill <b>another</b>.");
-    let reply = host_page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": "state loki-2" })]);
+    let reply = host_page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "ask", "with": "state loki-2" })]);
     assert_eq!(reply[0], "ACTIVE", "{reply}");
 }

@@ -43,8 +43,8 @@ fn attributes_set_the_start_and_scripts_continue_from_there() {
     assert_eq!(before["at"], 60.0);
     assert_eq!(before["verdicts"][0], json!({ "service": "works", "text": "pushes work" }));
     eval_on_figure(&page, "figure.apply({ kill: { pod: 'loki-1' } })");
-    let found = eval_on_figure(&page, "figure.until('unhealthy:loki-1')");
-    assert!((115.0..126.0).contains(&found["at"].as_f64().unwrap()), "{found}");
+    let reached = eval_on_figure(&page, "figure.until('unhealthy:loki-1')");
+    assert!((115.0..126.0).contains(&reached["at"].as_f64().unwrap()), "{reached}");
     assert_eq!(eval_on_figure(&page, "figure.snapshot()")["verdicts"][1]["service"], "works, no spare");
     let events = eval_on_figure(&page, "heard.map(([name]) => name)");
     for name in ["ready", "verdict", "milestone"] {
@@ -70,9 +70,9 @@ fn figures_share_one_wasm_module_and_pause_when_off_screen() {
     eval_on_figure(&page, "(figure.style.position = 'absolute', figure.style.top = '9000px')");
     let wait_frames_script = "new Promise(done => { let left = 20; const next = () => (left -= 1) > 0 ? requestAnimationFrame(next) : done(); next(); })";
     eval_on_figure(&page, wait_frames_script);
-    let time = eval_on_figure(&page, "figure.snapshot()")["at"].clone();
+    let paused_time = eval_on_figure(&page, "figure.snapshot()")["at"].clone();
     eval_on_figure(&page, wait_frames_script);
-    assert_eq!(eval_on_figure(&page, "figure.snapshot()")["at"], time);
+    assert_eq!(eval_on_figure(&page, "figure.snapshot()")["at"], paused_time);
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn invalid_scenario_shows_an_escaped_error_and_can_be_replaced() {
 }
 
 #[test]
-fn early_calls_wait_for_the_start_and_every_search_resolves() {
+fn early_calls_wait_for_the_start_and_every_until_promise_resolves() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     let script = "const figure = document.querySelector('ringside-figure');
@@ -120,9 +120,9 @@ fn figure_survives_seeking_to_zero_and_losing_all_ingesters() {
     page.wait_for_text("#under-test >> [data-action=kill]", "ingester-0");
     eval_on_figure(&page, "figure.seek(50)");
     page.wait_for_text("#under-test >> .figure-clock", "0:50");
-    let kill =
+    let kill_all_script =
         "Promise.all([0, 1, 2, 3, 4, 5].map(one => figure.apply({ kill: { pod: `ingester-${one}` } })))";
-    eval_on_figure(&page, &format!("{kill}.then(() => null)"));
+    eval_on_figure(&page, &format!("{kill_all_script}.then(() => null)"));
     page.wait_for_text("#under-test >> .figure-sentence", "6 ingesters were killed");
     let snapshot = eval_on_figure(&page, "figure.snapshot()");
     assert_eq!(snapshot["verdicts"][1]["service"], "fails", "{snapshot}");

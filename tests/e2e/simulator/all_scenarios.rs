@@ -5,13 +5,13 @@ use crate::doctor::reader::from_json;
 use crate::server::Site;
 
 /// A script that kills every node in the table, one by one.
-const KILL_ALL: &str = "for (const row of document.querySelectorAll('[data-testid=node-row]')) {
+const KILL_ALL_SCRIPT: &str = "for (const row of document.querySelectorAll('[data-testid=node-row]')) {
         row.click();
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'k', bubbles: true }));
     }";
 
 /// A script that sets the number of pods in the first group.
-const SCALE: &str = "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
+const SCALE_SCRIPT: &str = "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
     if (!field) return;
     field.value = arguments[0];
     field.dispatchEvent(new Event('change', { bubbles: true }));";
@@ -31,21 +31,21 @@ fn every_scenario_survives_scaling_branching_killing_and_undo() {
     // Killing 1,000 pods one by one takes longer than all other scenarios together.
     names.retain(|name| name != "healthy-1000");
     for name in names {
-        page.choose("[data-testid=scenario]", &name);
-        page.scrub(50.0);
-        page.eval(SCALE, &["0".into()]);
-        page.scrub(55.0);
-        page.eval(SCALE, &["4".into()]);
-        page.scrub(20.0);
+        page.select_option("[data-testid=scenario]", &name);
+        page.scrub_to(50.0);
+        page.eval(SCALE_SCRIPT, &["0".into()]);
+        page.scrub_to(55.0);
+        page.eval(SCALE_SCRIPT, &["4".into()]);
+        page.scrub_to(20.0);
         page.press("b");
         page.wait_until("another run", |page| page.count("[data-testid=run] option") > 1);
-        page.eval(KILL_ALL, &[]);
-        page.scrub(40.0);
+        page.eval(KILL_ALL_SCRIPT, &[]);
+        page.scrub_to(40.0);
         page.press("Home");
-        page.wait_until("the beginning", |page| page.now() == 0.0);
+        page.wait_until("the beginning", |page| page.cursor_secs() == 0.0);
         page.press("u");
         page.press("u");
-        page.scrub(60.0);
+        page.scrub_to(60.0);
         assert_eq!(page.count("#stopped"), 0, "{name}");
         page.assert_console_is_clean();
     }

@@ -50,24 +50,24 @@ impl SimulatorPage {
     }
 
     /// The position of the time cursor, in seconds.
-    pub(crate) fn now(&self) -> f64 {
+    pub(crate) fn cursor_secs(&self) -> f64 {
         let text = self.text("[data-testid=now]");
         text.split(':').fold(0.0, |sum, part| sum * 60.0 + part.parse::<f64>().unwrap_or(f64::NAN))
     }
 
     /// Drags the time cursor to `seconds` and waits until it arrives.
     #[track_caller]
-    pub(crate) fn scrub(&self, seconds: f64) {
+    pub(crate) fn scrub_to(&self, seconds: f64) {
         self.eval(
             "const bar = document.querySelector('[data-testid=scrubber]');
              bar.value = arguments[0]; bar.dispatchEvent(new Event('input', { bubbles: true }))",
             &[(seconds * 1000.0).into()],
         );
-        self.wait_until("the cursor is there", |page| (page.now() - seconds).abs() < 0.002);
+        self.wait_until("the cursor is there", |page| (page.cursor_secs() - seconds).abs() < 0.002);
     }
 
     /// The cells of a node's row in the table of nodes, from left to right.
-    pub(crate) fn row(&self, node: &str) -> Vec<String> {
+    pub(crate) fn node_row_cells(&self, node: &str) -> Vec<String> {
         let script = "const row = [...document.querySelectorAll('[data-testid=nodes] tbody tr')]
             .find(row => row.querySelector('th').innerText.trim() === arguments[0]);
             return row ? [...row.cells].map(cell => cell.innerText.trim()) : []";
@@ -78,35 +78,35 @@ impl SimulatorPage {
     #[track_caller]
     pub(crate) fn wait_for_node_text(&self, node: &str, text: &str) {
         self.wait_until(&format!("{node} is {text}"), |page| {
-            page.row(node).iter().any(|cell| cell.contains(text))
+            page.node_row_cells(node).iter().any(|cell| cell.contains(text))
         });
     }
 
     /// Clicks an ingester at the position where the library paints it on a canvas of this size. On a phone,
     /// taps it instead.
     #[track_caller]
-    pub(crate) fn click_node(&self, scenario: &str, node: u32) {
-        let canvas = "[data-testid=pane-cluster] canvas";
+    pub(crate) fn click_node(&self, scenario: &str, pod_index: u32) {
+        let canvas_selector = "[data-testid=pane-cluster] canvas";
         let [x, y, width, height]: [f64; 4] = from_json(self.eval(
             "const canvas = document.querySelector(arguments[0]); canvas.scrollIntoView({ block: 'center' });
              const { x, y, width, height } = canvas.getBoundingClientRect(); return [x, y, width, height]",
-            &[canvas.into()],
+            &[canvas_selector.into()],
         ));
-        let position = node_position(scenario, node, Size { width, height });
+        let position = node_position(scenario, pod_index, Size { width, height });
         let (x, y) = (x + position.x, y + position.y);
         if width < 600.0 {
-            for (kind, fingers) in [("touchStart", json!([{ "x": x, "y": y }])), ("touchEnd", json!([]))] {
-                self.devtools("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": fingers }));
+            for (event_type, touch_points) in [("touchStart", json!([{ "x": x, "y": y }])), ("touchEnd", json!([]))] {
+                self.devtools("Input.dispatchTouchEvent", json!({ "type": event_type, "touchPoints": touch_points }));
             }
             return;
         }
-        let mouse = |kind: &str, buttons: u32| {
-            let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "buttons": buttons, "clickCount": 1 });
+        let send_mouse_event = |event_type: &str, buttons: u32| {
+            let event = json!({ "type": event_type, "x": x, "y": y, "button": "left", "buttons": buttons, "clickCount": 1 });
             self.devtools("Input.dispatchMouseEvent", event);
         };
-        mouse("mouseMoved", 0);
-        mouse("mousePressed", 1);
-        mouse("mouseReleased", 0);
+        send_mouse_event("mouseMoved", 0);
+        send_mouse_event("mousePressed", 1);
+        send_mouse_event("mouseReleased", 0);
     }
 
     /// Drags a line across the cluster diagram. Coordinates are fractions of its width and height.
@@ -116,26 +116,26 @@ impl SimulatorPage {
              const { x, y, width, height } = canvas.getBoundingClientRect(); return [x, y, width, height]",
             &[],
         ));
-        let mouse = |kind: &str, (across, down): (f64, f64), buttons: u32| {
-            let (x, y) = (x + across * width, y + down * height);
-            let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "buttons": buttons, "clickCount": 1 });
+        let send_mouse_event = |event_type: &str, (x_fraction, y_fraction): (f64, f64), buttons: u32| {
+            let (x, y) = (x + x_fraction * width, y + y_fraction * height);
+            let event = json!({ "type": event_type, "x": x, "y": y, "button": "left", "buttons": buttons, "clickCount": 1 });
             self.devtools("Input.dispatchMouseEvent", event);
         };
-        mouse("mousePressed", from, 1);
-        mouse("mouseMoved", ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0), 1);
-        mouse("mouseMoved", to, 1);
+        send_mouse_event("mousePressed", from, 1);
+        send_mouse_event("mouseMoved", ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0), 1);
+        send_mouse_event("mouseMoved", to, 1);
         self.wait_for_text("[data-testid=caption]", "Let go to ");
-        mouse("mouseReleased", to, 0);
+        send_mouse_event("mouseReleased", to, 0);
     }
 
     pub(crate) fn focus(&self, selector: &str) {
         self.eval("document.querySelector(arguments[0]).focus()", &[selector.into()]);
     }
 
-    /// The `data-testid` of the focused element.
-    pub(crate) fn focused(&self) -> String {
-        let name = self.eval("return document.activeElement.dataset.testid ?? ''", &[]);
-        name.as_str().unwrap_or_default().to_owned()
+    /// Returns an empty string if the focused element has no `data-testid`.
+    pub(crate) fn focused_test_id(&self) -> String {
+        let test_id = self.eval("return document.activeElement.dataset.testid ?? ''", &[]);
+        test_id.as_str().unwrap_or_default().to_owned()
     }
 }
 
@@ -150,19 +150,19 @@ impl Deref for SimulatorPage {
 /// The position at which the library paints a pod of a scenario.
 fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
     let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
-    // The ring shifts slightly once the traced stream arrives.
+    // The diagram's layout shifts slightly once the traced stream has been pushed, so seek past that point.
     simulator.seek(Instant::START + Duration::from_secs(60));
     while simulator.is_busy() {
         simulator.advance_frame(Duration::ZERO, || true);
     }
-    let traced = StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
-    let mut picture = ClusterDiagram::new(traced);
-    picture.update(simulator.simulation(), None, Duration::ZERO);
-    picture.paint(&Interaction::default(), size, &mut Scene::default());
+    let traced_stream = StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
+    let mut diagram = ClusterDiagram::new(traced_stream);
+    diagram.update(simulator.simulation(), None, Duration::ZERO);
+    diagram.paint(&Interaction::default(), size, &mut Scene::default());
     let points = (0..size.height as u32).flat_map(|y| (0..size.width as u32).map(move |x| (x, y)));
     let points: Vec<_> = points
         .map(|(x, y)| Point::new(f64::from(x), f64::from(y)))
-        .filter(|point| picture.hit_test(*point, 0.0) == Some(Hover::Node(pod)))
+        .filter(|point| diagram.hit_test(*point, 0.0) == Some(Hover::Node(pod)))
         .collect();
     // Take the middle of all points that hit the node.
     points[points.len() / 2]

@@ -9,18 +9,18 @@ use crate::server::Site;
 
 /// A script that breaks the canvas. The resulting exception aborts the WASM module mid-call, and a figure
 /// panics on the next call.
-const BREAK_CANVAS: &str = "window.drawn = CanvasRenderingContext2D.prototype.stroke;
+const BREAK_CANVAS_SCRIPT: &str = "window.drawn = CanvasRenderingContext2D.prototype.stroke;
     CanvasRenderingContext2D.prototype.stroke = CanvasRenderingContext2D.prototype.drawImage";
 
 #[test]
 fn simulator_reports_a_crash_and_resumes_from_the_last_moment() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
-    page.scrub(60.0);
+    page.scrub_to(60.0);
     page.click("[data-testid=node-row]");
     page.press("k");
     page.wait_for_node_text("loki-0", "down");
-    page.eval(BREAK_CANVAS, &[]);
+    page.eval(BREAK_CANVAS_SCRIPT, &[]);
     page.press("o");
     page.wait_for_text("#stopped", "Your run isn’t lost");
     let link = page.eval("return document.querySelector('#stopped a').href", &[]);
@@ -29,7 +29,7 @@ fn simulator_reports_a_crash_and_resumes_from_the_last_moment() {
     page.wait_until("the page is new", |page| {
         page.count("#stopped") == 0 && page.count("[data-testid=now]") == 1
     });
-    page.wait_until("the same moment", |page| (page.now() - 60.0).abs() < 0.002);
+    page.wait_until("the same moment", |page| (page.cursor_secs() - 60.0).abs() < 0.002);
     page.eval("document.querySelector('[data-testid=show-nodes]')?.click()", &[]);
     page.wait_for_node_text("loki-0", "down");
 }
@@ -43,7 +43,7 @@ fn figure_reports_a_crash_and_resumes_without_a_reload() {
         return figure.apply({ kill: { pod: 'loki-1' } })";
     page.eval(script, &[json!({ "scenario": "healthy-3", "t": "1m", "play": "click" })]);
     page.wait_for_text("ringside-figure >> .figure-sentence", "loki-1 was killed");
-    page.eval(BREAK_CANVAS, &[]);
+    page.eval(BREAK_CANVAS_SCRIPT, &[]);
     page.eval("document.querySelector('ringside-figure').play()", &[]);
     page.eval("return new Promise(done => setTimeout(done, 200))", &[]);
     page.eval("return document.querySelector('ringside-figure').pause().catch(() => {})", &[]);

@@ -6,9 +6,9 @@ use crate::server::Site;
 const FOLLOW_BUTTON: &str = "[data-testid=follow]";
 const SPEED_LABEL: &str = "[data-testid=speed-name]";
 
-/// Opens a link that follows a heartbeat, follows further ones by button, and checks that the speed is
+/// Follows a heartbeat from a link and then twice with the button, and checks that the playback speed is
 /// restored each time.
-fn check_following(page: &Page) {
+fn check_heartbeat_following(page: &Page) {
     let is_slow = |page: &Page| page.text(SPEED_LABEL).starts_with("1/");
     page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=ingester-2");
     page.wait_for_text("[data-testid=caption]", "Time is slowed down.");
@@ -39,7 +39,7 @@ fn check_following(page: &Page) {
 fn following_a_heartbeat_slows_time_and_then_restores_it() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    check_following(&page);
+    check_heartbeat_following(&page);
     page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=nobody");
     page.wait_for_text("[data-testid=lab-problem]", "There is no nobody whose heartbeat could be followed.");
     page.assert_console_is_clean();
@@ -48,7 +48,7 @@ fn following_a_heartbeat_slows_time_and_then_restores_it() {
 #[test]
 fn following_a_heartbeat_works_in_firefox() {
     let site = Site::start();
-    check_following(&Page::open_in_firefox(&site.address));
+    check_heartbeat_following(&Page::open_in_firefox(&site.address));
 }
 
 #[test]

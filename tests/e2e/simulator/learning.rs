@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use super::controls::SimulatorPage;
-use crate::doctor::reader::WAIT_FOR_PAINT;
+use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::Screen;
 use crate::server::Site;
 
@@ -12,13 +12,13 @@ use crate::server::Site;
 const HEALTHY_AT_SECS: f64 = 60.0;
 
 #[test]
-fn a_killed_instance_is_unhealthy_a_minute_later_and_the_past_can_be_changed() {
+fn killed_instance_turns_unhealthy_after_a_minute_and_the_run_can_be_branched() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.click("[data-testid=play]");
-    page.wait_until("time passes", |page| page.now() > 0.1);
+    page.wait_until("time passes", |page| page.cursor_secs() > 0.1);
     page.click("[data-testid=play]");
-    page.scrub(HEALTHY_AT_SECS);
+    page.scrub_to(HEALTHY_AT_SECS);
     page.wait_for_node_text("loki-1", "ACTIVE");
     page.wait_for_text("[data-testid=verdict-0]", "pushes work");
 
@@ -31,25 +31,25 @@ fn a_killed_instance_is_unhealthy_a_minute_later_and_the_past_can_be_changed() {
     page.click("[data-testid=until]");
     page.click("[data-testid=until-unhealthy]");
     page.wait_for_node_text("loki-1", "UNHEALTHY");
-    let unhealthy = page.now();
-    assert!((HEALTHY_AT_SECS + 55.0..HEALTHY_AT_SECS + 66.0).contains(&unhealthy), "{unhealthy}");
+    let unhealthy_at_secs = page.cursor_secs();
+    assert!((HEALTHY_AT_SECS + 55.0..HEALTHY_AT_SECS + 66.0).contains(&unhealthy_at_secs), "{unhealthy_at_secs}");
     page.wait_for_text("[data-testid=verdict-0]", "2 of 3 copies, no spare");
     page.click("[data-testid=verdict-1]");
     page.wait_for_text("[data-testid=explained]", "loki-1");
 
     // Go back to before loki-1 turned UNHEALTHY, branch the run, and kill a second ingester.
-    page.scrub(HEALTHY_AT_SECS + 20.0);
+    page.scrub_to(HEALTHY_AT_SECS + 20.0);
     page.wait_for_node_text("loki-1", "ACTIVE");
     page.press("b");
     page.wait_until("another run", |page| page.count("[data-testid=run] option") == 2);
     page.click("[data-testid=node-row]");
     page.press("k");
     page.wait_for_node_text("loki-0", "down");
-    page.scrub(HEALTHY_AT_SECS + 90.0);
+    page.scrub_to(HEALTHY_AT_SECS + 90.0);
     page.wait_for_text("[data-testid=verdict-1]", "queries fail");
-    page.choose("[data-testid=compare]", "0");
+    page.select_option("[data-testid=compare]", "0");
     page.wait_until("two pictures", |page| page.count(".lab-pane") == 2);
-    page.choose("[data-testid=run]", "0");
+    page.select_option("[data-testid=run]", "0");
     page.wait_for_text("[data-testid=verdict-1]", "queries work, no spare");
     page.assert_console_is_clean();
 }
@@ -59,7 +59,7 @@ fn kill_and_seek_work_without_a_mouse() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.press(" ");
-    page.wait_until("time passes", |page| page.now() > 0.1);
+    page.wait_until("time passes", |page| page.cursor_secs() > 0.1);
     page.press(" ");
     for _ in 0..6 {
         page.press("l");
@@ -74,13 +74,13 @@ fn kill_and_seek_work_without_a_mouse() {
     page.press("k");
     page.wait_for_node_text("loki-1", "down");
     page.press("Control+k");
-    page.wait_until("the palette", |page| page.focused() == "palette");
+    page.wait_until("the palette", |page| page.focused_test_id() == "palette");
     page.type_into("[data-testid=palette]", "UNHEALTHY");
     page.press("Enter");
     page.wait_for_node_text("loki-1", "UNHEALTHY");
     page.wait_for_text("[data-testid=verdict-0]", "2 of 3 copies, no spare");
     page.press("Home");
-    page.wait_until("the beginning", |page| page.now() == 0.0);
+    page.wait_until("the beginning", |page| page.cursor_secs() == 0.0);
     page.press("?");
     page.wait_for_text("[data-testid=sheet]", "Play or pause");
     page.press("Escape");
@@ -89,24 +89,24 @@ fn kill_and_seek_work_without_a_mouse() {
 }
 
 #[test]
-fn on_a_phone_a_finger_kills_an_ingester_and_goes_back_in_time() {
+fn kill_and_seek_work_by_touch_on_a_phone() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?scenario=healthy-3&t=1m", Screen::PHONE);
-    page.wait_until("it is there", |page| page.now() >= HEALTHY_AT_SECS);
+    page.wait_until("it is there", |page| page.cursor_secs() >= HEALTHY_AT_SECS);
     page.click_node("healthy-3", 1);
     assert_eq!(page.count("[data-testid=menu] .lab-usual button"), 4);
     page.click("[data-testid=menu] [data-testid=usual-k]");
     page.wait_for_text("[data-testid=verdict-1]", "queries work, no spare");
-    page.scrub(HEALTHY_AT_SECS - 10.0);
+    page.scrub_to(HEALTHY_AT_SECS - 10.0);
     page.wait_until("nobody is missed", |page| !page.text("[data-testid=verdict-1]").contains("no spare"));
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_first_cluster_is_already_running() {
+fn default_scenario_is_already_running_when_opened() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
-    page.wait_until("time passes", |page| page.now() > 60.1);
+    page.wait_until("time passes", |page| page.cursor_secs() > 60.1);
     page.wait_for_text("[data-testid=verdict-0]", "pushes work");
     page.click("[data-testid=play]");
     page.assert_console_is_clean();
@@ -115,10 +115,10 @@ fn the_first_cluster_is_already_running() {
 #[test]
 fn embedded_simulator_has_no_header_or_side_panel() {
     let site = Site::start();
-    for address in ["?embed=1#/simulate", "#/simulate?embed=1"] {
+    for route in ["?embed=1#/simulate", "#/simulate?embed=1"] {
         let page = SimulatorPage::open_at(
             &site.address,
-            address,
+            route,
             Screen { width: 600, height: 420, ..Screen::DESKTOP },
         );
         page.wait_until("no header", |page| {
@@ -136,39 +136,39 @@ fn leaving_a_running_simulator_causes_no_errors() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.click("[data-testid=play]");
-    page.wait_until("time passes", |page| page.now() > 0.1);
+    page.wait_until("time passes", |page| page.cursor_secs() > 0.1);
     for route in ["#/cluster?sample=three-healthy", "#/simulate", "#/cluster", "#/"] {
         page.eval("location.hash = arguments[0]", &[route.into()]);
         page.wait_until("another page", |page| page.count("main h1") == 1);
-        page.eval(WAIT_FOR_PAINT, &[]);
+        page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     }
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_line_through_the_picture_cuts_the_network_and_one_undo_repairs_it() {
+fn dragging_a_line_across_the_diagram_cuts_the_network_and_undo_heals_it() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
-    page.scrub(HEALTHY_AT_SECS);
+    page.scrub_to(HEALTHY_AT_SECS);
     // Avoid the verdicts in the corner of the diagram.
     page.draw_line((0.3, 0.57), (0.65, 0.57));
     page.wait_for_text("#said", "loki-0 loki-2 | loki-1");
     page.press("u");
     page.wait_for_text("#said", "Undone.");
 
-    // Cut the network with the keyboard: without a selection, the menu is about the network.
+    // Cut the network with the keyboard. When no node is selected, the menu offers the network actions.
     page.focus("[data-testid=pane-cluster] canvas");
     page.open_menu();
     page.wait_for_text("[data-testid=menu]", "network");
     page.press("x");
-    page.wait_until("the question", |page| page.focused() == "menu-item-answer");
+    page.wait_until("the question", |page| page.focused_test_id() == "menu-item-answer");
     page.press("Enter");
     page.wait_for_text("#said", " | ");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_end_of_a_scenario_says_what_was_shown_and_has_its_lesson() {
+fn end_of_a_scenario_shows_a_summary_and_links_to_its_lesson() {
     let site = Site::start();
     let page = SimulatorPage::open_at(
         &site.address,
@@ -212,7 +212,7 @@ fn saving_a_chart_does_not_violate_the_content_security_policy() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.devtools("Page.setDownloadBehavior", json!({ "behavior": "deny" }));
-    page.scrub(HEALTHY_AT_SECS);
+    page.scrub_to(HEALTHY_AT_SECS);
     page.click("[data-testid=open-charts]");
     page.click("[data-testid^=chart-png-]");
     page.wait_until("the file is saved", |page| {

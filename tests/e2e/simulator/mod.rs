@@ -1,4 +1,4 @@
-//! Simulate.
+//! End-to-end tests of the Simulate view.
 
 mod all_scenarios;
 mod controls;

@@ -6,7 +6,7 @@ use crate::page::Screen;
 use crate::server::Site;
 
 #[test]
-fn a_verdict_is_explained_below_it_until_escape_or_a_click_elsewhere() {
+fn verdict_explanation_opens_below_it_and_closes_on_escape_or_outside_click() {
     let site = Site::start();
     let page =
         SimulatorPage::open_at(&site.address, "#/simulate?scenario=second-ghost&t=2m", Screen::DESKTOP);
@@ -27,16 +27,16 @@ fn a_verdict_is_explained_below_it_until_escape_or_a_click_elsewhere() {
 }
 
 #[test]
-fn an_outage_runs_with_and_without_a_setting_after_three_clicks() {
+fn three_clicks_compare_an_outage_with_and_without_a_setting() {
     let site = Site::start();
     let page =
         SimulatorPage::open_at(&site.address, "#/simulate?scenario=zone-outage&t=30s", Screen::DESKTOP);
-    page.wait_until("it is there", |page| page.now() >= 30.0);
+    page.wait_until("it is there", |page| page.cursor_secs() >= 30.0);
     page.click("[data-testid=side-settings]");
     page.click("[data-testid=field-zone_awareness_enabled] input");
     page.click("[data-testid=compare-change]");
     page.wait_until("two rings", |page| page.count("[data-testid^=pane-cluster] canvas") == 2);
-    page.wait_until("both are there", |page| page.now() >= 30.0);
+    page.wait_until("both are there", |page| page.cursor_secs() >= 30.0);
     let titles = ["title", "title-other"].map(|name| page.text(&format!("[data-testid={name}] h2")));
     assert_eq!(titles, ["Zone awareness off", "Zone awareness on"]);
     page.wait_for_text("[data-testid=other-verdict-0]", "pushes work");
@@ -44,18 +44,18 @@ fn an_outage_runs_with_and_without_a_setting_after_three_clicks() {
 }
 
 #[test]
-fn log_shows_the_current_line_among_eight_or_more() {
+fn log_shows_at_least_eight_lines_including_the_current_one() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?scenario=healthy-3&t=1m", Screen::DESKTOP);
-    page.wait_until("it is there", |page| page.now() >= 60.0);
-    page.scrub(10.0);
+    page.wait_until("it is there", |page| page.cursor_secs() >= 60.0);
+    page.scrub_to(10.0);
     page.click("[data-testid=open-log]");
     let position_script = "const lines = document.querySelector('[data-testid=log-lines]').getBoundingClientRect();
         const line = document.querySelector('.lab-log-row.present')?.getBoundingClientRect();
         return line ? [lines.height / line.height, (line.top + line.bottom - lines.top - lines.bottom) / 2 / line.height] : [0, 99]";
     page.wait_until("the present line is in sight", |page| {
-        let [lines, offset]: [f64; 2] = from_json(page.eval(position_script, &[]));
-        lines >= 8.0 && offset.abs() <= lines / 2.0
+        let [visible_lines, lines_from_center]: [f64; 2] = from_json(page.eval(position_script, &[]));
+        visible_lines >= 8.0 && lines_from_center.abs() <= visible_lines / 2.0
     });
     page.assert_console_is_clean();
 }

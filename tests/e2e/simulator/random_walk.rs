@@ -1,35 +1,36 @@
-//! Seeded random clicks, drags and keys under the site’s Content-Security-Policy. Chromium logs panics, exceptions and
-//! violations of the policy to the console, so a walk fails on anything that appears there.
+//! Tests the simulator with random walks: seeded random clicks, drags and key presses, under the site’s
+//! Content-Security-Policy. Chromium logs panics, exceptions and policy violations to the console, so a walk
+//! fails on any warning or error there.
 //!
-//! `RINGSIDE_WALK_SEEDS=3` walks through every scenario with 3 seeds. A seed fixes the choices but not the timing, so a
-//! failure lists the steps that led to it.
+//! `RINGSIDE_WALK_SEEDS=3` walks through every scenario with 3 seeds. A seed fixes the choices but not the
+//! timing, so a failure lists the steps that led to it.
 
 use ringside::base::prng::Prng;
 use ringside::sim::experiment::catalog;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::doctor::reader::{WAIT_FOR_PAINT, from_json};
+use crate::doctor::reader::{WAIT_FOR_PAINT_SCRIPT, from_json};
 use crate::page::{Page, Screen};
 use crate::policy::CSP;
 use crate::server::Site;
 
-const STEPS: usize = 40;
-const SCENARIOS: [&str; 4] = ["six-ingesters", "healthy-3", "second-ghost", "zone-outage"];
+const STEPS_PER_WALK: usize = 40;
+const DEFAULT_SCENARIOS: [&str; 4] = ["six-ingesters", "healthy-3", "second-ghost", "zone-outage"];
 
 /// The simulator’s shortcuts and the keys that move the focus or edit a field, separated by spaces.
 const KEYS: &str = "Home Home End Space Escape Escape Enter Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown \
     Backspace Control+k Control+z . , n l j [ ] i w 2 o k t s p f h b u ?";
 
-/// Keeps the walk on its page: links to other pages and file choosers do nothing.
-const STAY_ON_PAGE: &str = "addEventListener('click', event => {
+/// A script that keeps the walk on its page by disabling links to other pages and file choosers.
+const STAY_ON_PAGE_SCRIPT: &str = "addEventListener('click', event => {
         const leaves = 'a[href]:not([href^=\"#/simulate\"], [href^=\"#/drill\"]), input[type=file]';
         if (event.composedPath().some(node => node.matches?.(leaves))) event.preventDefault();
     }, true)";
 
-/// Picks an element that matches and isn’t covered, and scrolls to it. A list gets another entry at once, because its
-/// native popup doesn’t receive synthetic input.
-const PICK: &str = "const [selector, choice] = arguments;
+/// A script that picks a matching element that isn’t covered, and scrolls to it. For a `<select>`, the script
+/// also selects a random option, because the native popup doesn’t receive synthetic input.
+const PICK_ELEMENT_SCRIPT: &str = "const [selector, choice] = arguments;
     const all = [...document.querySelectorAll(selector)].filter(one => !one.disabled && one.checkVisibility());
     for (let tries = 0; tries < all.length; tries++) {
         const element = all[(choice + tries) % all.length];
@@ -47,9 +48,9 @@ const PICK: &str = "const [selector, choice] = arguments;
     }
     return null";
 
-/// An element, and its place in the window.
+/// An element that the walk has picked, and its bounding box in window coordinates.
 #[derive(Deserialize)]
-struct Target {
+struct PickedElement {
     name: String,
     x: f64,
     y: f64,
@@ -57,21 +58,22 @@ struct Target {
     height: f64,
 }
 
-struct Walk<'a> {
+struct RandomWalk<'a> {
     page: &'a Page,
-    random: Prng,
+    prng: Prng,
 }
 
-impl Walk<'_> {
-    /// Does one random thing and describes it. Returns `None` if the page has nothing to do it with.
+impl RandomWalk<'_> {
+    /// Performs one random action and returns its description, or `None` if the page has no element for that
+    /// action.
     fn step(&mut self) -> Option<String> {
-        match self.random.below(20) {
+        match self.prng.below(20) {
             0..8 => self.click_control(),
             8..10 => self.click_canvas(),
             10..12 => self.drag(),
             12 => self
-                .pick("main select:not([data-testid=scenario])")
-                .map(|list| format!("choose {}", list.name)),
+                .pick_element("main select:not([data-testid=scenario])")
+                .map(|select| format!("choose {}", select.name)),
             13 => self.edit_field(),
             _ => Some(self.press_key()),
         }
@@ -82,107 +84,108 @@ impl Walk<'_> {
     }
 
     fn click(&mut self, selector: &str) -> Option<String> {
-        let Target { name, x, y, width, height } = self.pick(selector)?;
+        let PickedElement { name, x, y, width, height } = self.pick_element(selector)?;
         let centre = (x + width / 2.0, y + height / 2.0);
-        self.stroke("left", &[centre]);
+        self.send_mouse_gesture("left", &[centre]);
         Some(format!("click {name}"))
     }
 
     fn click_canvas(&mut self) -> Option<String> {
-        let canvas = self.pick("main canvas")?;
-        let point = self.point_in(&canvas);
-        let button = if self.random.below(3) == 0 { "right" } else { "left" };
-        self.stroke(button, &[point]);
+        let canvas = self.pick_element("main canvas")?;
+        let point = self.random_point_in(&canvas);
+        let button = if self.prng.below(3) == 0 { "right" } else { "left" };
+        self.send_mouse_gesture(button, &[point]);
         Some(format!("{button} click on {} at {point:.0?}", canvas.name))
     }
 
     fn drag(&mut self) -> Option<String> {
-        let target = self.pick("main :is(canvas, input[type=range], [role=separator])")?;
-        let path = [(); 3].map(|()| self.point_in(&target));
-        self.stroke("left", &path);
+        let target = self.pick_element("main :is(canvas, input[type=range], [role=separator])")?;
+        let path = [(); 3].map(|()| self.random_point_in(&target));
+        self.send_mouse_gesture("left", &path);
         Some(format!("drag on {} along {path:.0?}", target.name))
     }
 
-    /// Leaves the edit uncommitted: the field then fires `change` whenever it loses the focus.
+    /// Types a random digit into a random field. The edit stays uncommitted, so the field fires `change`
+    /// whenever it loses the focus.
     fn edit_field(&mut self) -> Option<String> {
-        let click = self.click("main input:is([type=text], [type=number], [type=search])")?;
-        let digit = self.random.below(10).to_string();
+        let click_description = self.click("main input:is([type=text], [type=number], [type=search])")?;
+        let digit = self.prng.below(10).to_string();
         self.page.press("Control+a");
         self.page.press(&digit);
-        Some(format!("{click} and type {digit}"))
+        Some(format!("{click_description} and type {digit}"))
     }
 
     fn press_key(&mut self) -> String {
         let keys: Vec<&str> = KEYS.split_whitespace().collect();
-        let key = keys[self.random.index(keys.len())];
+        let key = keys[self.prng.index(keys.len())];
         self.page.press(key);
         format!("press {key}")
     }
 
-    fn pick(&mut self, selector: &str) -> Option<Target> {
-        from_json(self.page.eval(PICK, &[selector.into(), self.random.below(1 << 30).into()]))
+    fn pick_element(&mut self, selector: &str) -> Option<PickedElement> {
+        from_json(self.page.eval(PICK_ELEMENT_SCRIPT, &[selector.into(), self.prng.below(1 << 30).into()]))
     }
 
-    fn point_in(&mut self, target: &Target) -> (f64, f64) {
-        let mut fraction = || self.random.below(1_000) as f64 / 1_000.0;
-        (target.x + fraction() * target.width, target.y + fraction() * target.height)
+    fn random_point_in(&mut self, target: &PickedElement) -> (f64, f64) {
+        let mut random_fraction = || self.prng.below(1_000) as f64 / 1_000.0;
+        (target.x + random_fraction() * target.width, target.y + random_fraction() * target.height)
     }
 
     /// Presses a mouse button at the first point, moves through the others, and releases it.
-    fn stroke(&self, button: &str, path: &[(f64, f64)]) {
-        let held = if button == "left" { 1 } else { 2 };
-        let send = |kind: &str, (x, y): (f64, f64), buttons: u32| {
-            let event = json!({ "type": kind, "x": x, "y": y, "button": button, "buttons": buttons, "clickCount": 1 });
+    fn send_mouse_gesture(&self, button: &str, path: &[(f64, f64)]) {
+        let held_buttons = if button == "left" { 1 } else { 2 };
+        let send = |event_type: &str, (x, y): (f64, f64), buttons: u32| {
+            let event = json!({ "type": event_type, "x": x, "y": y, "button": button, "buttons": buttons, "clickCount": 1 });
             self.page.devtools("Input.dispatchMouseEvent", event);
         };
-        send("mousePressed", path[0], held);
+        send("mousePressed", path[0], held_buttons);
         for point in &path[1..] {
-            send("mouseMoved", *point, held);
+            send("mouseMoved", *point, held_buttons);
         }
         send("mouseReleased", path[path.len() - 1], 0);
     }
 }
 
-/// Walks through a route, then leaves it, which disposes of everything that the walk has opened.
-fn walk(site: &Site, route: &str, seed: u64) -> Result<(), String> {
+/// Runs a random walk on a route, then navigates away, which disposes of everything that the walk has opened.
+fn run_walk(site: &Site, route: &str, seed: u64) -> Result<(), String> {
     let page = Page::open(&format!("{}{route}", site.address), Screen::DESKTOP);
     page.wait_until("a button", |page| {
         page.eval("return document.querySelector('#main button') !== null", &[]) == true
     });
     page.devtools("Page.setDownloadBehavior", json!({ "behavior": "deny" }));
-    page.eval(STAY_ON_PAGE, &[]);
+    page.eval(STAY_ON_PAGE_SCRIPT, &[]);
     let mut steps = Vec::new();
-    let mut check = |step: String| {
+    let mut record_and_check = |step: String| {
         steps.push(step);
-        page.eval(WAIT_FOR_PAINT, &[]);
+        page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
         let errors: Vec<String> =
-            page.console().into_iter().filter(|line| !line.starts_with("INFO")).collect();
+            page.take_console_messages().into_iter().filter(|line| !line.starts_with("INFO")).collect();
         if errors.is_empty() {
             Ok(())
         } else {
             Err(format!("{route}, seed {seed}:\n  {}\n{}", steps.join("\n  "), errors.join("\n")))
         }
     };
-    let mut walk = Walk { page: &page, random: Prng::stream(seed, route, 0) };
-    for _ in 0..STEPS {
-        check(walk.step().unwrap_or_else(|| walk.press_key()))?;
+    let mut walk = RandomWalk { page: &page, prng: Prng::stream(seed, route, 0) };
+    for _ in 0..STEPS_PER_WALK {
+        record_and_check(walk.step().unwrap_or_else(|| walk.press_key()))?;
     }
     page.eval("location.hash = '#/nowhere'", &[]);
-    check("leave the page".to_owned())
+    record_and_check("leave the page".to_owned())
 }
 
 #[test]
 fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation() {
     let site = Site::start();
     assert_eq!(ureq::get(&site.address).call().unwrap().headers()["content-security-policy"], CSP);
-    let (scenarios, seeds): (Vec<&str>, u64) = match std::env::var("RINGSIDE_WALK_SEEDS") {
+    let (scenarios, seed_count): (Vec<&str>, u64) = match std::env::var("RINGSIDE_WALK_SEEDS") {
         Ok(seeds) => (catalog::names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number")),
-        Err(_) => (SCENARIOS.to_vec(), 1),
+        Err(_) => (DEFAULT_SCENARIOS.to_vec(), 1),
     };
     let mut routes: Vec<String> =
         scenarios.iter().map(|name| format!("#/simulate?scenario={name}")).collect();
     routes.push("#/drill".to_owned());
-    let walks = (0..seeds).flat_map(|seed| routes.iter().map(move |route| (route, seed)));
-    let failures: Vec<String> = walks.filter_map(|(route, seed)| walk(&site, route, seed).err()).collect();
+    let walks = (0..seed_count).flat_map(|seed| routes.iter().map(move |route| (route, seed)));
+    let failures: Vec<String> = walks.filter_map(|(route, seed)| run_walk(&site, route, seed).err()).collect();
     assert!(failures.is_empty(), "{} walks failed:\n\n{}", failures.len(), failures.join("\n\n"));
 }

@@ -3,7 +3,7 @@
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-fn open(site: &Site) -> Page {
+fn open_settings(site: &Site) -> Page {
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("#/simulate?scenario=healthy-3&t=0s");
     page.click("[data-testid=side-settings]");
@@ -11,14 +11,14 @@ fn open(site: &Site) -> Page {
     page
 }
 
-fn field(path: &str) -> String {
+fn field_selector(path: &str) -> String {
     format!("[data-testid='field-{path}']")
 }
 
 /// Types a setting's value and confirms it with Enter.
 #[track_caller]
 fn set_field(page: &Page, path: &str, text: &str) {
-    let input = format!("{} input", field(path));
+    let input = format!("{} input", field_selector(path));
     page.fill(&input, text);
     page.press("Enter");
 }
@@ -26,27 +26,27 @@ fn set_field(page: &Page, path: &str, text: &str) {
 #[track_caller]
 fn field_value(page: &Page, path: &str) -> String {
     let script = "return document.querySelector(arguments[0]).value";
-    page.eval(script, &[format!("{} input", field(path)).into()]).as_str().unwrap_or_default().to_owned()
+    page.eval(script, &[format!("{} input", field_selector(path)).into()]).as_str().unwrap_or_default().to_owned()
 }
 
 #[test]
 fn setting_that_needs_a_restart_stays_pending() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_settings(&site);
     set_field(&page, "replication_factor", "0");
     page.wait_for_text(
-        &field("replication_factor"),
+        &field_selector("replication_factor"),
         "0 is not allowed; expected a whole number from 1 to 100",
     );
     set_field(&page, "replication_factor", "1");
     page.wait_for_text("[data-testid=waiting]", "Replication factor: 3 → 1");
-    page.wait_for_text(&field("replication_factor"), "default 3");
+    page.wait_for_text(&field_selector("replication_factor"), "default 3");
     page.click("[data-testid=restart]");
     page.wait_until("nothing waits", |page| {
         page.eval("return document.querySelector('[data-testid=waiting]') === null", &[]) == true
     });
     assert_eq!(field_value(&page, "replication_factor"), "1");
-    page.click(&format!("{} [data-testid=to-default]", field("replication_factor")));
+    page.click(&format!("{} [data-testid=to-default]", field_selector("replication_factor")));
     page.wait_for_text("[data-testid=waiting]", "Replication factor: 1 → 3");
     page.click("[data-testid=drop-changes]");
     page.wait_until("it is as it runs", |page| field_value(page, "replication_factor") == "1");
@@ -56,7 +56,7 @@ fn setting_that_needs_a_restart_stays_pending() {
 #[test]
 fn setting_that_applies_live_becomes_a_command() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_settings(&site);
     set_field(&page, "groups.0.count", "4");
     page.click("[data-testid=side-commands]");
     page.wait_for_text("[data-testid=command]", "scale loki to 4");
@@ -73,9 +73,9 @@ fn setting_that_applies_live_becomes_a_command() {
 #[test]
 fn settings_are_searchable_and_shown_as_loki_yaml() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_settings(&site);
     page.fill("[data-testid=settings-search]", "pull_push_interval");
-    page.wait_for_text(&field("memberlist.pull_push_interval"), "memberlist.pull_push_interval");
+    page.wait_for_text(&field_selector("memberlist.pull_push_interval"), "memberlist.pull_push_interval");
     assert!(!page.text("[data-testid=cluster]").contains("Replication factor"));
     page.fill("[data-testid=settings-search]", " ");
     page.wait_for_text("[data-testid=cluster]", "Replication factor");
@@ -87,7 +87,7 @@ fn settings_are_searchable_and_shown_as_loki_yaml() {
 #[test]
 fn commands_can_be_added_edited_and_deleted() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_settings(&site);
     page.click("[data-testid=side-commands]");
     // The scenario has one command of its own, at 30s.
     page.wait_for_text("[data-testid=commands-summary]", "0 done, 1 to come");

@@ -7,7 +7,7 @@ use crate::server::Site;
 
 const LINK: &str = "#/simulate?scenario=sigkill-one-of-three&seed=7&t=1m15s&view2=beliefs&observer=loki-2";
 /// `LINK` in the legacy format.
-const OLD_LINK: &str =
+const LEGACY_LINK: &str =
     "#/simulate?scenario=sigkill-one-of-three&seed=7&t=1m15s&view=beliefs&view2=cluster&observer=loki-2";
 
 /// Waits for a field and returns its value.
@@ -20,6 +20,7 @@ pub(crate) fn field_value(page: &Page, selector: &str) -> String {
     text.as_str().unwrap_or_default().to_owned()
 }
 
+/// Opens the share dialog and returns the link that it shows.
 #[track_caller]
 fn open_share_dialog(page: &Page) -> String {
     page.press("Control+k");
@@ -29,10 +30,10 @@ fn open_share_dialog(page: &Page) -> String {
 }
 
 #[test]
-fn a_link_brings_back_the_instant_the_pictures_and_the_fingerprint() {
+fn link_restores_the_time_and_diagrams_and_verifies_the_fingerprint() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate(OLD_LINK);
+    page.navigate(LEGACY_LINK);
     page.wait_for_text("[data-testid=now]", "1:15.000");
     let pressed_script =
         "return document.querySelector('[data-testid=beliefs]').getAttribute('aria-pressed')";
@@ -50,8 +51,8 @@ fn a_link_brings_back_the_instant_the_pictures_and_the_fingerprint() {
         page.eval("return document.querySelector('[data-testid=arrival]') === null", &[]) == true
     });
     // Open another link in the same page, with one wrong digit in its fingerprint.
-    let last = if link.ends_with('0') { "1" } else { "0" };
-    page.navigate(&format!("{}{last}", &link[address.len()..link.len() - 1]));
+    let wrong_digit = if link.ends_with('0') { "1" } else { "0" };
+    page.navigate(&format!("{}{wrong_digit}", &link[address.len()..link.len() - 1]));
     page.wait_for_text("[data-testid=arrival]", "runs it differently");
     page.assert_console_is_clean();
 }
@@ -156,14 +157,14 @@ fn real_pod_names_can_be_left_out_of_a_share() {
     page.wait_for_text("[data-testid=now]", "0:12.000");
     open_share_dialog(&page);
     page.wait_for_text("[data-testid=share-rename]", "acme-payments-a");
-    let count = |name: &str| {
-        let selector = format!("[data-testid={name}]");
+    let count_by_test_id = |test_id: &str| {
+        let selector = format!("[data-testid={test_id}]");
         page.eval("return document.querySelectorAll(arguments[0]).length", &[selector.into()])
     };
     page.click("[data-testid=share-picture]");
     page.wait_for_text("[data-testid=share-svg]", "Save mine.svg");
     page.click("[data-testid=share-rename] input");
     // An image would reveal the names.
-    page.wait_until("no picture", |_| count("share-svg") == 0 && count("share-picture") == 0);
+    page.wait_until("no picture", |_| count_by_test_id("share-svg") == 0 && count_by_test_id("share-picture") == 0);
     page.assert_console_is_clean();
 }

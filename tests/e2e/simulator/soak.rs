@@ -14,7 +14,7 @@ use crate::server::Site;
 
 /// The index of 10× on the speed slider.
 const SPEED_10X_INDEX: u32 = 3;
-/// In real time. `RINGSIDE_MINUTES` overrides it.
+/// The duration of the test in real minutes. `RINGSIDE_MINUTES` overrides it.
 const DEFAULT_MINUTES: u32 = 5;
 
 #[test]
@@ -24,9 +24,9 @@ fn a_simulator_left_running_for_five_minutes_does_not_grow_or_slow_down() {
     let site = Site::start();
     let scenario = json!({ "name": "soak", "title": "A hundred ingesters", "until": "10m",
         "options": { "groups": [{ "name": "ingester", "count": 100, "target": "ingester" }] } });
-    let link = Permalink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_link().unwrap();
+    let link = Permalink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_query_string().unwrap();
     let page = SimulatorPage::open_at(&site.address, &format!("?bench=1#/simulate?{link}"), Screen::DESKTOP);
-    page.scrub(120.0);
+    page.scrub_to(120.0);
     page.eval(
         "const speed = document.querySelector('[data-testid=speed]');
          speed.value = arguments[0]; speed.dispatchEvent(new Event('input', { bubbles: true }))",
@@ -44,26 +44,26 @@ fn a_simulator_left_running_for_five_minutes_does_not_grow_or_slow_down() {
         );
         (sample[0].as_f64().unwrap(), sample[1].as_f64().unwrap())
     };
-    let (first_memory, first_frame_ms) = measure_minute();
-    let (mut last_memory, mut last_frame_ms) = (first_memory, first_frame_ms);
-    for elapsed in 2..=minutes {
-        (last_memory, last_frame_ms) = measure_minute();
+    let (first_memory_mb, first_frame_ms) = measure_minute();
+    let (mut last_memory_mb, mut last_frame_ms) = (first_memory_mb, first_frame_ms);
+    for minute in 2..=minutes {
+        (last_memory_mb, last_frame_ms) = measure_minute();
         println!(
-            "minute {elapsed}: wasm memory {last_memory:.0} MB, frames {last_frame_ms:.1} ms, {:.0} s simulated",
-            page.now()
+            "minute {minute}: wasm memory {last_memory_mb:.0} MB, frames {last_frame_ms:.1} ms, {:.0} s simulated",
+            page.cursor_secs()
         );
     }
     println!(
-        "wasm memory {first_memory:.0} MB after one minute, {last_memory:.0} MB at the end; frames {first_frame_ms:.1} and {last_frame_ms:.1} ms"
+        "wasm memory {first_memory_mb:.0} MB after one minute, {last_memory_mb:.0} MB at the end; frames {first_frame_ms:.1} and {last_frame_ms:.1} ms"
     );
     assert!(
-        last_memory <= first_memory * 1.25 + 16.0,
-        "{first_memory:.0} MB after one minute, {last_memory:.0} MB at the end"
+        last_memory_mb <= first_memory_mb * 1.25 + 16.0,
+        "{first_memory_mb:.0} MB after one minute, {last_memory_mb:.0} MB at the end"
     );
     assert!(
         last_frame_ms <= first_frame_ms * 1.5 + 3.0,
         "frames took {first_frame_ms:.1} ms, and {last_frame_ms:.1} ms at the end"
     );
-    assert!(page.now() > 600.0, "{} s have passed", page.now());
+    assert!(page.cursor_secs() > 600.0, "{} s have passed", page.cursor_secs());
     page.assert_console_is_clean();
 }

@@ -4,12 +4,12 @@
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const CAPTION: &str = "[data-testid=caption]";
-const NOW: &str = "[data-testid=now]";
-const REMEDY: &str = "[data-testid=remedy]";
+const CAPTION_SELECTOR: &str = "[data-testid=caption]";
+const CLOCK_SELECTOR: &str = "[data-testid=now]";
+const REMEDY_SELECTOR: &str = "[data-testid=remedy]";
 
 /// A script that kills the nodes in the given rows of the table.
-const KILL_ROWS: &str = "const rows = document.querySelectorAll('[data-testid=node-row]');
+const KILL_ROWS_SCRIPT: &str = "const rows = document.querySelectorAll('[data-testid=node-row]');
     for (const place of arguments) {
         rows[place].click();
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'k', bubbles: true }));
@@ -22,76 +22,76 @@ fn run_palette_command(page: &Page, text: &str) {
     page.press("Enter");
 }
 
-fn focus(page: &Page, pane: &str) {
-    page.eval("document.querySelector(`[data-testid=${arguments[0]}] canvas`).focus()", &[pane.into()]);
+fn focus_canvas(page: &Page, pane_test_id: &str) {
+    page.eval("document.querySelector(`[data-testid=${arguments[0]}] canvas`).focus()", &[pane_test_id.into()]);
 }
 
 /// Checks that a link to a scenario plays from shortly before the first kill, and offers a remedy for the
 /// dead ingester.
 fn check_autoplay(page: &Page) {
     page.navigate("#/simulate?scenario=second-ghost");
-    page.wait_for_text(CAPTION, "ingester-4 is killed.");
-    page.wait_for_text(CAPTION, "ingester-4 was killed ");
-    page.wait_for_text(CAPTION, "The ring still shows it as ACTIVE for another ");
-    // The ingester's node is lost for good.
-    page.wait_for_text(REMEDY, "Forget the entry of ingester-4");
-    page.click(REMEDY);
+    page.wait_for_text(CAPTION_SELECTOR, "ingester-4 is killed.");
+    page.wait_for_text(CAPTION_SELECTOR, "ingester-4 was killed ");
+    page.wait_for_text(CAPTION_SELECTOR, "The ring still shows it as ACTIVE for another ");
+    // The ingester's node is lost for good, so the remedy is to forget its entry.
+    page.wait_for_text(REMEDY_SELECTOR, "Forget the entry of ingester-4");
+    page.click(REMEDY_SELECTOR);
     page.wait_until("the remedy is gone", |page| {
-        page.eval("return document.querySelector(arguments[0]) === null", &[REMEDY.into()]) == true
+        page.eval("return document.querySelector(arguments[0]) === null", &[REMEDY_SELECTOR.into()]) == true
     });
     // A link with a time opens paused at that time.
     page.navigate("#/simulate?scenario=second-ghost&t=58s");
-    page.wait_for_text(NOW, "0:58.000");
+    page.wait_for_text(CLOCK_SELECTOR, "0:58.000");
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Play");
 }
 
 /// Checks that a single click ends an outage after 2 of 6 ingesters die, and also heals a network cut.
 fn check_remedies(page: &Page) {
     page.navigate("#/simulate?scenario=six-ingesters&t=1m");
-    page.wait_for_text(NOW, "1:00.000");
+    page.wait_for_text(CLOCK_SELECTOR, "1:00.000");
     page.click("[data-testid=open-log]");
     page.click("[data-testid=show-nodes]");
     page.wait_until("six nodes", |page| {
         page.eval("return document.querySelectorAll('[data-testid=node-row]').length", &[]) == 6
     });
-    page.eval(KILL_ROWS, &[4.into(), 5.into()]);
-    page.wait_for_text(CAPTION, "Queries and some pushes fail.");
+    page.eval(KILL_ROWS_SCRIPT, &[4.into(), 5.into()]);
+    page.wait_for_text(CAPTION_SELECTOR, "Queries and some pushes fail.");
     page.press("l");
-    page.wait_for_text(NOW, "1:10.000");
+    page.wait_for_text(CLOCK_SELECTOR, "1:10.000");
     page.press("w");
     page.click("[data-testid=offer]");
-    page.wait_for_text(CAPTION, "work again");
-    page.wait_for_text(CAPTION, "is still down, so one more loss breaks ");
+    page.wait_for_text(CAPTION_SELECTOR, "work again");
+    page.wait_for_text(CAPTION_SELECTOR, "is still down, so one more loss breaks ");
 
     page.navigate("#/simulate?scenario=six-ingesters&t=1m1s");
-    page.wait_for_text(NOW, "1:01.000");
+    page.wait_for_text(CLOCK_SELECTOR, "1:01.000");
     // Close the drawer, so that the diagram has its full size again.
     page.click(".lab-shut");
-    focus(page, "pane-cluster");
+    focus_canvas(page, "pane-cluster");
     page.open_menu();
     page.press("x");
     page.wait_until("the question", |page| {
         page.eval("return document.activeElement?.dataset.testid", &[]) == "menu-item-answer"
     });
     page.press("Enter");
-    page.wait_for_text(CAPTION, "The network is cut in two.");
-    page.wait_for_text(REMEDY, "Heal the network");
-    page.click(REMEDY);
-    page.wait_until("one network", |page| !page.text(CAPTION).contains("is cut"));
+    page.wait_for_text(CAPTION_SELECTOR, "The network is cut in two.");
+    page.wait_for_text(REMEDY_SELECTOR, "Heal the network");
+    page.click(REMEDY_SELECTOR);
+    page.wait_until("one network", |page| !page.text(CAPTION_SELECTOR).contains("is cut"));
 }
 
 fn check_keyboard_seeking(page: &Page) {
     page.navigate("#/simulate?scenario=six-ingesters&t=1m2s");
-    page.wait_for_text(NOW, "1:02.000");
+    page.wait_for_text(CLOCK_SELECTOR, "1:02.000");
     run_palette_command(page, "0:50");
-    page.wait_for_text(NOW, "0:50.000");
-    focus(page, "pane-timeline");
+    page.wait_for_text(CLOCK_SELECTOR, "0:50.000");
+    focus_canvas(page, "pane-timeline");
     page.press("ArrowRight");
-    page.wait_for_text(NOW, "0:51.000");
+    page.wait_for_text(CLOCK_SELECTOR, "0:51.000");
     page.press("Shift+ArrowLeft");
-    page.wait_for_text(NOW, "0:41.000");
+    page.wait_for_text(CLOCK_SELECTOR, "0:41.000");
     run_palette_command(page, "heartbeat");
-    page.wait_for_text(CAPTION, "All 6 have heard it");
+    page.wait_for_text(CAPTION_SELECTOR, "All 6 have heard it");
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! Checks every page with axe-core, in the light and the dark theme.
 
 use super::screens::ROUTES;
-use crate::doctor::reader::WAIT_FOR_PAINT;
+use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const AXE: &str = include_str!("../../fixtures/axe/axe.min.js");
+const AXE_SCRIPT: &str = include_str!("../../fixtures/axe/axe.min.js");
 
 /// A script that returns one line for each element that violates a rule.
 const VIOLATIONS_SCRIPT: &str = "
@@ -32,8 +32,8 @@ fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
 /// Fails if axe-core finds a violation in the page's current state.
 #[track_caller]
 pub(crate) fn assert_no_violation(page: &Page, context: &str) {
-    page.eval(WAIT_FOR_PAINT, &[]);
-    page.eval(AXE, &[]);
+    page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
+    page.eval(AXE_SCRIPT, &[]);
     let violations = page.eval(VIOLATIONS_SCRIPT, &[]);
     let violations = violations.as_array().cloned().unwrap_or_default();
     let lines: Vec<_> = violations.iter().filter_map(|line| line.as_str()).collect();

@@ -5,10 +5,10 @@ use serde_json::json;
 use crate::page::Page;
 use crate::server::Site;
 
-const FAST_JOIN: &str = include_str!("../../../public/samples/doctor/fast-join.log");
+const FAST_JOIN_LOG: &str = include_str!("../../../public/samples/doctor/fast-join.log");
 
 #[test]
-fn figures_run_can_be_broken_and_follow_a_lesson() {
+fn figures_accept_faults_and_lessons_and_search_work() {
     let site = Site::start();
     let page = Page::open_in_firefox(&site.address);
     page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
@@ -39,9 +39,9 @@ fn the_simulator_plays_kills_goes_back_and_shares() {
     page.press("u");
     page.wait_for_text("[data-testid=verdict-0]", "pushes work");
     page.click("[data-testid=play]");
-    let now = |page: &Page| page.text("[data-testid=now]");
-    let before = now(&page);
-    page.wait_until("time passes", |page| now(page) != before);
+    let clock_text = |page: &Page| page.text("[data-testid=now]");
+    let before = clock_text(&page);
+    page.wait_until("time passes", |page| clock_text(page) != before);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn rings_logs_and_configurations_are_read() {
     });
     page.click("#start-over");
     page.wait_for_text("#application h1", "?");
-    page.eval("const field = document.querySelector('#given'); field.value = arguments[0]; field.dispatchEvent(new Event('input', { bubbles: true }))", &[json!(FAST_JOIN)]);
+    page.eval("const field = document.querySelector('#given'); field.value = arguments[0]; field.dispatchEvent(new Event('input', { bubbles: true }))", &[json!(FAST_JOIN_LOG)]);
     page.click("#take");
     page.wait_for_text("#verdict-headline", "join");
     page.click("#theme-switch");

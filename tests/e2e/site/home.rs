@@ -8,7 +8,7 @@ use crate::server::Site;
 const CANVAS_DATA_SCRIPT: &str =
     "return document.querySelector('ringside-figure').shadowRoot.querySelector('canvas')?.toDataURL() ?? ''";
 
-fn open(site: &Site) -> Page {
+fn open_home(site: &Site) -> Page {
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
     page
@@ -17,7 +17,7 @@ fn open(site: &Site) -> Page {
 #[test]
 fn killing_an_ingester_shows_the_consequences() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_home(&site);
     page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters, simulated on this page.");
     page.click("ringside-figure >> [data-action=kill]");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "2 of 3 copies, no spare");
@@ -35,7 +35,7 @@ fn killing_an_ingester_shows_the_consequences() {
 #[test]
 fn network_cut_and_followed_heartbeat_are_narrated() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_home(&site);
     page.click("ringside-figure >> [data-action=cut]");
     page.wait_for_text("ringside-figure >> .figure-sentence", "The network is cut in two.");
     page.click("ringside-figure >> [data-action=cut]");
@@ -50,7 +50,7 @@ fn network_cut_and_followed_heartbeat_are_narrated() {
 #[test]
 fn figure_works_with_the_keyboard() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_home(&site);
     page.eval("document.querySelector('ringside-figure').shadowRoot.querySelector('canvas').focus()", &[]);
     page.press("ArrowRight");
     page.press("Enter");
@@ -63,7 +63,7 @@ fn figure_works_with_the_keyboard() {
 #[test]
 fn cluster_animates_unless_paused_or_motion_is_reduced() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_home(&site);
     let first_frame = page.eval(CANVAS_DATA_SCRIPT, &[]);
     page.wait_until("something moves", |page| page.eval(CANVAS_DATA_SCRIPT, &[]) != first_frame);
     page.click("ringside-figure >> [data-action=play]");
@@ -88,16 +88,16 @@ fn assert_not_animating(page: &Page) {
         next();
     })";
     page.eval(wait_frames_script, &[]);
-    let still = page.eval(CANVAS_DATA_SCRIPT, &[]);
-    assert_ne!(still, Value::from(""));
+    let paused_frame = page.eval(CANVAS_DATA_SCRIPT, &[]);
+    assert_ne!(paused_frame, Value::from(""));
     page.eval(wait_frames_script, &[]);
-    assert_eq!(page.eval(CANVAS_DATA_SCRIPT, &[]), still);
+    assert_eq!(page.eval(CANVAS_DATA_SCRIPT, &[]), paused_frame);
 }
 
 #[test]
 fn pasted_text_is_diagnosed_and_passwords_do_not_leak() {
     let site = Site::start();
-    let page = open(&site);
+    let page = open_home(&site);
     page.fill("#home-paste", "http://bob:s3cret@loki:3100/ring");
     page.click("#home-check");
     page.wait_until("the address is refused", |page| !page.text("#home-refused").is_empty());

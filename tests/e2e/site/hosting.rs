@@ -11,7 +11,8 @@ use crate::server::{dist_dir, fetch_text};
 
 const MANUAL: &str = include_str!("../../../docs/hosting.md");
 
-/// The manual's code block in this language, pointed at the built site.
+/// Returns the code block in this language from docs/hosting.md, with its root folder replaced by that of the
+/// built site.
 fn config_from_manual(language: &str) -> String {
     let (_, text) = MANUAL.split_once(&format!("```{language}\n")).unwrap();
     let (text, _) = text.split_once("```").unwrap();
@@ -26,27 +27,27 @@ fn assert_serves_site(address: &str, encoding: &str) {
     page.navigate("learn/index.html");
     page.wait_for_text("h1", "How the ring works");
     page.assert_console_is_clean();
-    let index = fetch_text(&format!("http://{address}/"));
+    let index_html = fetch_text(&format!("http://{address}/"));
     let wasm_path =
-        index.split('"').find(|part| part.ends_with("_bg.wasm")).unwrap().trim_start_matches("./");
+        index_html.split('"').find(|part| part.ends_with("_bg.wasm")).unwrap().trim_start_matches("./");
     let get = |path: &str| {
         ureq::get(format!("http://{address}/{path}")).header("accept-encoding", encoding).call().unwrap()
     };
-    let (hashed, unhashed) = (get(wasm_path), get("ringside.js"));
+    let (hashed_response, unhashed_response) = (get(wasm_path), get("ringside.js"));
     let header = |response: &ureq::http::Response<ureq::Body>, name: &str| {
         response.headers().get(name).map(|value| value.to_str().unwrap().to_owned()).unwrap_or_default()
     };
-    assert_eq!(header(&hashed, "content-type"), "application/wasm");
-    assert_eq!(header(&hashed, "content-encoding"), encoding);
-    assert!(header(&hashed, "cache-control").contains("immutable"), "{}", header(&hashed, "cache-control"));
-    assert_eq!(header(&unhashed, "cache-control"), "no-cache");
-    assert_eq!(header(&unhashed, "access-control-allow-origin"), "*");
+    assert_eq!(header(&hashed_response, "content-type"), "application/wasm");
+    assert_eq!(header(&hashed_response, "content-encoding"), encoding);
+    assert!(header(&hashed_response, "cache-control").contains("immutable"), "{}", header(&hashed_response, "cache-control"));
+    assert_eq!(header(&unhashed_response, "cache-control"), "no-cache");
+    assert_eq!(header(&unhashed_response, "access-control-allow-origin"), "*");
 }
 
 #[test]
 fn nginx_serves_the_site_as_the_manual_says() {
     let text = config_from_manual("nginx").replace("listen 8080;", &format!("listen {LISTEN_ADDRESS};"));
-    assert_serves_site(&Proxy::nginx("site", &text).address, "gzip");
+    assert_serves_site(&Proxy::start_nginx("site", &text).address, "gzip");
 }
 
 #[test]

@@ -3,14 +3,15 @@
 use crate::doctor::reader::{ClusterPage, from_json};
 use crate::server::Site;
 
-/// Presses Tab until `target` has the focus, and asserts that every stop on the way shows a focus outline.
+/// Presses Tab until `target` has the focus, and asserts that every element focused on the way shows a focus
+/// outline.
 #[track_caller]
 fn tab_to(page: &ClusterPage, target: &str) {
     let mut stops = Vec::new();
     for _ in 0..80 {
         page.press("Tab");
-        let stop = page.focused();
-        assert!(shows_focus(page), "{stop} does not show that it has the keyboard");
+        let stop = page.focused_element();
+        assert!(has_focus_outline(page), "{stop} does not show that it has the keyboard");
         if stop == target {
             return;
         }
@@ -21,7 +22,7 @@ fn tab_to(page: &ClusterPage, target: &str) {
 
 /// Whether the focused element has an outline. For a file input, the outline is on its label.
 #[track_caller]
-fn shows_focus(page: &ClusterPage) -> bool {
+fn has_focus_outline(page: &ClusterPage) -> bool {
     let script = "const at = document.activeElement;
         const drawn = at.type === 'file' ? document.querySelector(`label[for=${at.id}]`) : at;
         const { outlineStyle, outlineWidth } = getComputedStyle(drawn);
@@ -35,11 +36,11 @@ fn everything_can_be_done_with_the_keyboard() {
     let page = ClusterPage::open(&site);
 
     page.press("Tab");
-    assert_eq!(page.focused(), "Skip to the content");
-    assert!(shows_focus(&page));
+    assert_eq!(page.focused_element(), "Skip to the content");
+    assert!(has_focus_outline(&page));
     page.press("Enter");
     assert_eq!(
-        (page.focused(), page.eval("return location.hash", &[])),
+        (page.focused_element(), page.eval("return location.hash", &[])),
         ("main".to_owned(), "#/cluster?sample=three-healthy".into())
     );
 
@@ -52,16 +53,16 @@ fn everything_can_be_done_with_the_keyboard() {
     tab_to(&page, "ring-canvas");
     page.press("ArrowRight");
     page.wait_for_text("#readout", "token ");
-    let first = page.text("#readout");
+    let first_readout = page.text("#readout");
     page.wait_for_text("#said", "Token ");
     page.press("ArrowRight");
-    page.wait_until("the next token", |page| page.text("#readout") != first);
-    let second = page.text("#readout");
+    page.wait_until("the next token", |page| page.text("#readout") != first_readout);
+    let second_readout = page.text("#readout");
     page.press("ArrowLeft");
-    page.wait_until("the first token", |page| page.text("#readout") == first);
+    page.wait_until("the first token", |page| page.text("#readout") == first_readout);
     // The selection wraps around from the first token to the last.
     page.press("ArrowLeft");
-    page.wait_until("the last token", |page| ![&*first, &*second].contains(&&*page.text("#readout")));
+    page.wait_until("the last token", |page| ![&*first_readout, &*second_readout].contains(&&*page.text("#readout")));
 
     page.press("Escape");
     page.wait_for_text("#readout", "Point at an arc");
@@ -82,13 +83,13 @@ fn everything_can_be_done_with_the_keyboard() {
     );
 
     let is_zoomed_script = "return !document.querySelector('#zoom-reset').disabled";
-    for (zoom_in, zoom_out) in [("Enter", "0"), ("Plus", "-"), ("=", "0")] {
-        page.press(zoom_in);
-        page.wait_until(zoom_in, |page| page.eval(is_zoomed_script, &[]) == true);
-        page.press(zoom_out);
-        page.wait_until(zoom_out, |page| page.eval(is_zoomed_script, &[]) == false);
+    for (zoom_in_key, zoom_out_key) in [("Enter", "0"), ("Plus", "-"), ("=", "0")] {
+        page.press(zoom_in_key);
+        page.wait_until(zoom_in_key, |page| page.eval(is_zoomed_script, &[]) == true);
+        page.press(zoom_out_key);
+        page.wait_until(zoom_out_key, |page| page.eval(is_zoomed_script, &[]) == false);
     }
-    assert_eq!(page.focused(), "ring-canvas");
+    assert_eq!(page.focused_element(), "ring-canvas");
     page.press("Escape");
     page.wait_for_text("#readout", "Point at an arc");
 
@@ -104,11 +105,11 @@ fn everything_can_be_done_with_the_keyboard() {
     page.wait_until("sorted", |page| {
         page.attribute("th:has([data-testid=sort-ownership])", "aria-sort") == "descending"
     });
-    assert_eq!(page.focused(), "sort-ownership");
-    let largest = page.rows()[0].id.clone();
-    tab_to(&page, &largest);
+    assert_eq!(page.focused_element(), "sort-ownership");
+    let largest_owner = page.rows()[0].id.clone();
+    tab_to(&page, &largest_owner);
     page.press("Enter");
-    page.wait_for_text("#readout", &largest);
+    page.wait_for_text("#readout", &largest_owner);
     tab_to(&page, &page.text("#tokens-details summary"));
     page.press("Enter");
     page.wait_until("tokens", |page| !page.texts("[data-testid=token-row]").is_empty());

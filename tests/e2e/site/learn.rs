@@ -3,13 +3,13 @@
 use serde_json::json;
 
 use crate::page::{Page, Screen};
-use crate::server::{Site, fetch_text, static_host};
+use crate::server::{Site, fetch_text, serve_as_static_host};
 
-const SENTENCE: &str = "ringside-figure >> .figure-sentence";
+const SENTENCE_SELECTOR: &str = "ringside-figure >> .figure-sentence";
 
-fn open(address: &str, lesson: &str, screen: Screen) -> Page {
+fn open_lesson(address: &str, lesson: &str, screen: Screen) -> Page {
     let page = Page::open(&format!("{address}learn/{lesson}.html"), screen);
-    // The status badge only appears once the figure runs.
+    // Wait for the status badge, which only appears once the figure runs.
     page.text("ringside-figure >> .figure-chip");
     page
 }
@@ -19,10 +19,10 @@ fn scroll_to_step(page: &Page, step: &str) {
 }
 
 #[test]
-fn the_figure_follows_the_text_and_a_wrong_guess_gets_its_reason() {
+fn figure_follows_the_text_and_a_wrong_prediction_is_explained() {
     let site = Site::start();
-    let page = open(&site.address, "what-can-i-lose", Screen::DESKTOP);
-    page.wait_for_text(SENTENCE, "ingester-3 was killed");
+    let page = open_lesson(&site.address, "what-can-i-lose", Screen::DESKTOP);
+    page.wait_for_text(SENTENCE_SELECTOR, "ingester-3 was killed");
     scroll_to_step(&page, "and-a-second-one");
     page.click(".predict label");
     page.click(".predict button");
@@ -30,14 +30,14 @@ fn the_figure_follows_the_text_and_a_wrong_guess_gets_its_reason() {
     page.wait_for_text(".predict .chosen + .reason", "Queries are stricter");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
     scroll_to_step(&page, "fewer-ingesters-than-copies");
-    page.wait_for_text(SENTENCE, "2 ingesters");
+    page.wait_for_text(SENTENCE_SELECTOR, "2 ingesters");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_lesson_is_read_by_keyboard_and_remembered() {
+fn lesson_works_by_keyboard_and_is_marked_as_read() {
     let site = Site::start();
-    let page = open(&site.address, "ingester-states", Screen::DESKTOP);
+    let page = open_lesson(&site.address, "ingester-states", Screen::DESKTOP);
     scroll_to_step(&page, "one-dies");
     page.eval("document.querySelector('.predict input').focus()", &[]);
     page.press("Space");
@@ -63,16 +63,16 @@ fn a_lesson_is_read_by_keyboard_and_remembered() {
 }
 
 #[test]
-fn readers_try_their_own_labels_and_sizes() {
+fn lessons_accept_custom_labels_and_cluster_sizes() {
     let site = Site::start();
-    let page = open(&site.address, "who-keeps-my-logs", Screen::DESKTOP);
+    let page = open_lesson(&site.address, "who-keeps-my-logs", Screen::DESKTOP);
     page.fill("#stream-labels", "{app=\"api\"}");
     page.wait_for_text(".stream [role=status]", "goes to ingester-");
     page.fill("#stream-labels", "{app=");
     page.wait_until("the mistake is named", |page| {
         page.eval("return document.querySelector('#stream-labels').ariaInvalid", &[]) == "true"
     });
-    let page = open(&site.address, "what-can-i-lose", Screen::PHONE);
+    let page = open_lesson(&site.address, "what-can-i-lose", Screen::PHONE);
     let slide_script = "const slider = document.querySelector('.losses [name=ingesters]'); slider.value = 10;
         slider.dispatchEvent(new Event('input', { bubbles: true }))";
     page.eval(slide_script, &[]);
@@ -80,8 +80,8 @@ fn readers_try_their_own_labels_and_sizes() {
 }
 
 #[test]
-fn a_pasted_line_finds_its_message() {
-    let page = Page::open(&format!("{}learn/index.html", static_host("/a/b")), Screen::DESKTOP);
+fn searching_for_a_log_line_finds_the_page_of_its_message() {
+    let page = Page::open(&format!("{}learn/index.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
     page.fill("#search", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
     page.wait_for_text("#found", "failed to fast-join");
     page.press("Enter");
@@ -92,7 +92,7 @@ fn a_pasted_line_finds_its_message() {
 }
 
 #[test]
-fn without_scripts_and_in_print_a_lesson_has_its_text_its_answers_and_its_pictures() {
+fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::PHONE);
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
@@ -109,10 +109,10 @@ fn lesson_is_small_before_its_figure_loads() {
     let site = Site::start();
     let gzipped_size = |file: &str| site.transfer_size(file, "gzip");
     let lesson = "learn/failed-to-fast-join.html";
-    let page = fetch_text(&format!("{}{lesson}", site.address));
-    let files = page
+    let html = fetch_text(&format!("{}{lesson}", site.address));
+    let files = html
         .split('"')
         .filter(|part| part.starts_with("../") && (part.ends_with(".css") || part.ends_with(".js")));
-    let total = gzipped_size(lesson) + files.map(|file| gzipped_size(&file[3..])).sum::<u32>();
-    assert!((5_000..60_000).contains(&total), "{total}");
+    let total_bytes = gzipped_size(lesson) + files.map(|file| gzipped_size(&file[3..])).sum::<u32>();
+    assert!((5_000..60_000).contains(&total_bytes), "{total_bytes}");
 }

@@ -1,4 +1,4 @@
-//! What holds for all pages of the site.
+//! End-to-end tests that apply to the whole site, and tests of the home page and the lessons.
 
 pub(crate) mod accessibility;
 mod display;

@@ -9,7 +9,7 @@ use ringside::sim::Scenario;
 use ringside::simulator::share::Permalink;
 use serde_json::json;
 
-use crate::doctor::reader::WAIT_FOR_PAINT;
+use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
@@ -41,11 +41,11 @@ fn every_route_fits_every_screen() {
 
 #[test]
 #[ignore = "`make screenshots` takes them for people to look at"]
-fn every_picture_of_a_cluster_fits_every_screen() {
-    let route_for = |nodes: u32, picture: &str| {
+fn every_cluster_diagram_fits_every_screen() {
+    let route_for = |node_count: u32, diagram: &str| {
         let scenario = json!({
-            "name": format!("of-{nodes}"), "title": format!("{nodes} pods"), "until": "5m",
-            "options": { "groups": [{ "name": "loki", "count": nodes, "zones": ["zone-a", "zone-b", "zone-c"] }] },
+            "name": format!("of-{node_count}"), "title": format!("{node_count} pods"), "until": "5m",
+            "options": { "groups": [{ "name": "loki", "count": node_count, "zones": ["zone-a", "zone-b", "zone-c"] }] },
             "steps": [
                 { "at": "15s", "do": { "workload": { "pushes_per_second": 5, "queries_per_second": 2 } } },
                 { "at": "19.5s", "do": { "kill": { "pod": "loki-1" } } },
@@ -53,14 +53,16 @@ fn every_picture_of_a_cluster_fits_every_screen() {
         });
         let at = Instant::from_nanos(20_500_000_000);
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
-        let permalink = Permalink { at, picture: picture.to_owned(), ..Permalink::new(scenario) };
-        (format!("#/simulate?{}", permalink.to_link().unwrap()), format!("simulate-{nodes}-{picture}"))
+        let permalink = Permalink { at, picture: diagram.to_owned(), ..Permalink::new(scenario) };
+        (format!("#/simulate?{}", permalink.to_query_string().unwrap()), format!("simulate-{node_count}-{diagram}"))
     };
-    let pictures = ["cluster", "beliefs"];
-    let routes = [3, 30, 300].iter().flat_map(|nodes| pictures.map(|picture| route_for(*nodes, picture)));
+    let diagrams = ["cluster", "beliefs"];
+    let routes = [3, 30, 300].iter().flat_map(|node_count| diagrams.map(|diagram| route_for(*node_count, diagram)));
     assert_routes_fit(&routes.into_iter().collect::<Vec<_>>());
 }
 
+/// Saves screenshots of the home page for the README and for link previews. `make pictures` selects this test
+/// by its name.
 #[test]
 #[ignore = "`make pictures` takes them for the README and for links to the page"]
 fn the_home_page_for_those_who_have_not_opened_it() {
@@ -73,7 +75,7 @@ fn the_home_page_for_those_who_have_not_opened_it() {
         page.eval("document.documentElement.style.scrollbarWidth = 'none'", &[]);
         // Let the cluster run for a moment, so that messages are in flight.
         thread::sleep(Duration::from_secs(2));
-        page.screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file));
+        page.save_screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file));
     }
     page.assert_console_is_clean();
 }
@@ -93,7 +95,7 @@ fn assert_routes_fit(routes: &[(String, String)]) {
         });
         for screen in SCREENS {
             page.set_screen(screen);
-            page.eval(WAIT_FOR_PAINT, &[]);
+            page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
             assert_fits(&page, name, screen);
             page.assert_console_is_clean();
         }
@@ -104,7 +106,7 @@ fn assert_routes_fit(routes: &[(String, String)]) {
 #[track_caller]
 pub(crate) fn assert_fits(page: &Page, name: &str, Screen { width, height, scheme }: Screen) {
     let file = format!("{name}-{width}x{height}-{}.png", scheme.name());
-    page.screenshot(&artefact_dir("screenshots").join(&file));
-    let needed = page.eval("return document.documentElement.scrollWidth", &[]).as_u64().unwrap();
-    assert!(needed <= u64::from(width), "{file} needs {needed} pixels");
+    page.save_screenshot(&artefact_dir("screenshots").join(&file));
+    let scroll_width = page.eval("return document.documentElement.scrollWidth", &[]).as_u64().unwrap();
+    assert!(scroll_width <= u64::from(width), "{file} needs {scroll_width} pixels");
 }

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::screens::ROUTES;
 use crate::page::{Page, Screen};
-use crate::server::{Site, fetch_text, static_host};
+use crate::server::{Site, fetch_text, serve_as_static_host};
 
 #[test]
 fn site_starts_with_a_clean_console() {
@@ -17,7 +17,7 @@ fn site_starts_with_a_clean_console() {
 
 #[test]
 fn the_page_starts_below_any_path_of_a_plain_static_host() {
-    let page = Page::open(&static_host("/tools/ring"), Screen::PHONE);
+    let page = Page::open(&serve_as_static_host("/tools/ring"), Screen::PHONE);
     wait_for_start(&page);
     page.assert_console_is_clean();
 }
@@ -41,8 +41,8 @@ fn site_contacts_no_other_host() {
 fn figure_and_home_page_stay_within_their_size_limits() {
     let site = Site::start();
     // The limits are in bytes. Lower a limit if its file becomes much smaller.
-    let loader = fetch_text(&format!("{}ringside.js", site.address));
-    let wasm_path = loader.split('"').find(|text| text.ends_with("_bg.wasm")).unwrap();
+    let loader_script = fetch_text(&format!("{}ringside.js", site.address));
+    let wasm_path = loader_script.split('"').find(|text| text.ends_with("_bg.wasm")).unwrap();
     let wasm_size = |encoding| site.transfer_size(wasm_path, encoding);
     assert!(
         site.transfer_size("ringside.js", "gzip") < 4_000,
@@ -57,13 +57,13 @@ fn figure_and_home_page_stay_within_their_size_limits() {
     );
     let html = fetch_text(&site.address);
     let files = html.split('"').filter(|text| text.ends_with(".css") || text.ends_with("start.js"));
-    let total = site.transfer_size("index.html", "gzip")
+    let total_bytes = site.transfer_size("index.html", "gzip")
         + files.map(|file| site.transfer_size(file, "gzip")).sum::<u32>();
-    assert!(total < 40_000, "{total}");
+    assert!(total_bytes < 40_000, "{total_bytes}");
 }
 
 /// A script that records violations of the content security policy. It runs before the page's own scripts.
-const RECORD_CSP_VIOLATIONS: &str = "window.__refused = []; document.addEventListener('securitypolicyviolation', event =>
+const CSP_RECORDER_SCRIPT: &str = "window.__refused = []; document.addEventListener('securitypolicyviolation', event =>
     window.__refused.push(`${event.violatedDirective}: ${event.blockedURI} ${event.sourceFile}:${event.lineNumber}`));";
 
 #[test]
@@ -72,7 +72,7 @@ fn no_page_violates_the_strict_content_security_policy() {
     let policy = ureq::get(&site.address).call().unwrap().headers()["content-security-policy"].clone();
     assert!(policy.to_str().unwrap().starts_with("default-src 'none'"), "{policy:?}");
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_CSP_VIOLATIONS }));
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": CSP_RECORDER_SCRIPT }));
     for (route, _) in ROUTES {
         page.navigate(route);
         page.eval("location.reload()", &[]);
@@ -90,9 +90,9 @@ fn no_page_violates_the_strict_content_security_policy() {
 #[test]
 fn wasm_is_served_compressed_typed_and_cacheable() {
     let site = Site::start();
-    let index = fetch_text(&site.address);
-    let wasm = index.split(['"', '\'']).find(|part| part.ends_with(".wasm")).unwrap();
-    let address = format!("{}{}", site.address, wasm.trim_start_matches("./"));
+    let index_html = fetch_text(&site.address);
+    let wasm_path = index_html.split(['"', '\'']).find(|part| part.ends_with(".wasm")).unwrap();
+    let address = format!("{}{}", site.address, wasm_path.trim_start_matches("./"));
     let response = ureq::get(address).header("accept-encoding", "gzip, br").call().unwrap();
     let header = |name: &str| response.headers()[name].to_str().unwrap();
     assert_eq!(header("content-type"), "application/wasm");

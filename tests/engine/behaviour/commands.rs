@@ -1,3 +1,6 @@
+//! Tests the simulation's commands: pod selectors, validation errors, live changes of settings, and faults on
+//! single messages and links.
+
 use std::collections::BTreeSet;
 
 use ringside::base::time::Instant;
@@ -11,7 +14,7 @@ use crate::cluster::{Cluster, ms, secs};
 
 fn zoned_cluster(count: usize) -> Cluster {
     let zones = ["zone-a", "zone-b", "zone-c"].map(String::from);
-    Cluster::new(count).with(|options| options.groups[0].zones = zones.into()).settled()
+    Cluster::new(count).with_options(|options| options.groups[0].zones = zones.into()).settled()
 }
 
 fn running_pods(cluster: &Cluster) -> Vec<String> {
@@ -20,44 +23,44 @@ fn running_pods(cluster: &Cluster) -> Vec<String> {
 }
 
 #[test]
-fn a_whole_zone_and_a_whole_group_can_be_named_at_once() {
+fn commands_can_target_a_whole_zone_or_group() {
     let mut cluster = zoned_cluster(6);
     cluster.kill("zone:zone-b");
     assert_eq!(running_pods(&cluster), ["loki-0", "loki-2", "loki-3", "loki-5"]);
     cluster.pause("zone:zone-a");
     assert_eq!(running_pods(&cluster), ["loki-2", "loki-5"]);
-    cluster.resume("group:loki").start("zone:zone-b").run(secs(30));
+    cluster.resume("group:loki").start("zone:zone-b").run_for(secs(30));
     assert_eq!(running_pods(&cluster).len(), 6);
-    cluster.terminate("group:loki").run(secs(30));
+    cluster.terminate("group:loki").run_for(secs(30));
     assert_eq!(running_pods(&cluster), [""; 0]);
 }
 
 #[test]
 fn invalid_command_lists_the_valid_choices() {
     let cluster = zoned_cluster(6);
-    let error = |command: Command| cluster.sim.clone().apply(command).unwrap_err().to_string();
+    let error_for = |command: Command| cluster.sim.clone().apply(command).unwrap_err().to_string();
     let kill = |pod: &str| Command::Kill { pod: pod.into(), dark: false };
-    assert_eq!(error(kill("zone:zone-x")), "there is no zone \"zone-x\"; zones are zone-a, zone-b, zone-c");
-    assert_eq!(error(kill("group:x")), "there is no group \"x\"; groups are loki");
-    assert!(error(kill("loki-6")).starts_with("there is no pod \"loki-6\"; pods are loki-0, "));
-    let renamed = Command::Start { pod: "group:loki".into(), rename: Some("x".into()), address: None };
-    assert_eq!(error(renamed), "rename: x is not allowed; expected with the name of one pod");
+    assert_eq!(error_for(kill("zone:zone-x")), "there is no zone \"zone-x\"; zones are zone-a, zone-b, zone-c");
+    assert_eq!(error_for(kill("group:x")), "there is no group \"x\"; groups are loki");
+    assert!(error_for(kill("loki-6")).starts_with("there is no pod \"loki-6\"; pods are loki-0, "));
+    let rename_group = Command::Start { pod: "group:loki".into(), rename: Some("x".into()), address: None };
+    assert_eq!(error_for(rename_group), "rename: x is not allowed; expected with the name of one pod");
     let address_in_use =
         Command::Start { pod: "loki-1".into(), rename: None, address: Some("10.244.0.10".into()) };
-    assert_eq!(error(address_in_use), "address \"10.244.0.10\" is not a free IPv4 address");
-    assert_eq!(error(Command::Drop { message: u64::MAX }), format!("message {} is not in flight", u64::MAX));
-    let network = Command::Network {
+    assert_eq!(error_for(address_in_use), "address \"10.244.0.10\" is not a free IPv4 address");
+    assert_eq!(error_for(Command::Drop { message: u64::MAX }), format!("message {} is not in flight", u64::MAX));
+    let inverted_latencies = Command::Network {
         latency_min: Some(GoDuration::millis(5)),
         latency_max: Some(GoDuration::millis(1)),
         latency_between_zones: None,
         duplication: None,
     };
     assert_eq!(
-        error(network),
+        error_for(inverted_latencies),
         "options.network.latency_max: 1ms is not allowed; expected at least the minimum, 5ms"
     );
-    let streams = Command::Workload(WorkloadChange { streams: Some(0), ..WorkloadChange::default() });
-    assert_eq!(error(streams), "options.workload.streams: 0 is not allowed; expected 1 to 1000000");
+    let zero_streams = Command::Workload(WorkloadChange { streams: Some(0), ..WorkloadChange::default() });
+    assert_eq!(error_for(zero_streams), "options.workload.streams: 0 is not allowed; expected 1 to 1000000");
 }
 
 #[test]
@@ -88,28 +91,28 @@ fn command_that_comes_too_late_is_logged_as_having_no_effect() {
     );
 }
 
-fn workload(pushes: u32) -> Command {
-    Command::Workload(WorkloadChange { pushes_per_second: Some(pushes), ..WorkloadChange::default() })
+fn set_push_rate(pushes_per_second: u32) -> Command {
+    Command::Workload(WorkloadChange { pushes_per_second: Some(pushes_per_second), ..WorkloadChange::default() })
 }
 
 #[test]
 fn workload_can_start_change_and_stop_and_never_runs_twice() {
     let mut cluster = Cluster::new(3).settled();
-    let count_pushes = |cluster: &mut Cluster, time| {
-        let before = cluster.tally();
-        cluster.run(time);
-        let after = cluster.tally();
+    let count_pushes = |cluster: &mut Cluster, duration| {
+        let before = cluster.request_totals();
+        cluster.run_for(duration);
+        let after = cluster.request_totals();
         after.pushes_ok + after.pushes_failed - before.pushes_ok - before.pushes_failed
     };
     assert_eq!(count_pushes(&mut cluster, secs(10)), 0);
-    cluster.apply(workload(5));
+    cluster.apply(set_push_rate(5));
     assert!((49..=51).contains(&count_pushes(&mut cluster, secs(10))));
     // Turn the workload off and on again before the next push is due.
-    cluster.apply(workload(0)).run(ms(10)).apply(workload(5));
+    cluster.apply(set_push_rate(0)).run_for(ms(10)).apply(set_push_rate(5));
     assert!((49..=51).contains(&count_pushes(&mut cluster, secs(10))));
-    cluster.apply(workload(20));
+    cluster.apply(set_push_rate(20));
     assert!((195..=201).contains(&count_pushes(&mut cluster, secs(10))));
-    cluster.apply(workload(0)).run(secs(5));
+    cluster.apply(set_push_rate(0)).run_for(secs(5));
     assert_eq!(count_pushes(&mut cluster, secs(10)), 0);
 }
 
@@ -118,15 +121,15 @@ fn live_setting_changes_replay_identically_from_an_export() {
     let mut live = Timeline::new(Scenario::parse(r#"{"name": "t", "until": "2m"}"#).unwrap()).unwrap();
     let at = |seconds| Instant::START + secs(seconds);
     live.seek(at(20));
-    live.apply(workload(5)).unwrap();
+    live.apply(set_push_rate(5)).unwrap();
     live.seek(at(30));
-    let slower = Command::Network {
+    let raise_latency = Command::Network {
         latency_min: Some(GoDuration::millis(40)),
         latency_max: None,
         latency_between_zones: None,
         duplication: Some(10_000),
     };
-    live.apply(slower).unwrap();
+    live.apply(raise_latency).unwrap();
     live.seek(at(50));
     let network = &live.simulation().world.options.network;
     assert_eq!((network.latency_min, network.latency_max), (GoDuration::millis(40), GoDuration::millis(40)));
@@ -143,7 +146,7 @@ fn live_setting_changes_replay_identically_from_an_export() {
 #[test]
 fn every_message_is_counted_and_watched_ones_record_their_arrival() {
     let mut cluster = Cluster::new(3);
-    cluster.run(secs(60));
+    cluster.run_for(secs(60));
     assert!(
         cluster
             .events("loki-0", |event| matches!(event, JournalEvent::Packet { .. }).then_some(()))
@@ -151,39 +154,39 @@ fn every_message_is_counted_and_watched_ones_record_their_arrival() {
     );
     let before = cluster.sim.world.traffic;
     assert!(
-        before.by_kind(MessageKind::Ping).messages > 0 && before.by_kind(MessageKind::PushPull).bytes > 0
+        before.totals_for(MessageKind::Ping).messages > 0 && before.totals_for(MessageKind::PushPull).bytes > 0
     );
     cluster.sim.world.watch_packets = true;
-    cluster.kill("loki-2").run(secs(60));
+    cluster.kill("loki-2").run_for(secs(60));
     let after = cluster.sim.world.traffic;
-    let mut seen = BTreeSet::new();
-    let (mut bytes, mut refused, mut answers) = (0, 0, 0);
+    let mut seen_ids = BTreeSet::new();
+    let (mut total_bytes, mut refused_count, mut reply_count) = (0, 0, 0);
     for entry in cluster.sim.world.journal.entries() {
         let (id, to, arrives, size) = match &entry.what {
             JournalEvent::Packet { id, to, arrives, bytes, .. } => (*id, *to, *arrives, *bytes),
             JournalEvent::PushPull { id, to, arrives, bytes, answer, .. } => {
-                answers += u32::from(*answer);
+                reply_count += u32::from(*answer);
                 (*id, *to, *arrives, *bytes)
             }
             _ => continue,
         };
-        assert!(seen.insert(id), "{id} twice");
+        assert!(seen_ids.insert(id), "{id} twice");
         assert_eq!(arrives.is_none(), to == 2, "the process of loki-2 is gone, its machine refuses");
         assert!(arrives.is_none_or(|at| at > entry.at));
-        refused += u32::from(arrives.is_none());
-        bytes += u64::from(size);
+        refused_count += u32::from(arrives.is_none());
+        total_bytes += u64::from(size);
     }
-    assert!(seen.into_iter().eq(before.message_count()..after.message_count()));
-    assert_eq!(bytes, after.total().bytes - before.total().bytes);
-    assert!(refused > 10 && answers > 1, "{refused} {answers}");
+    assert!(seen_ids.into_iter().eq(before.message_count()..after.message_count()));
+    assert_eq!(total_bytes, after.total().bytes - before.total().bytes);
+    assert!(refused_count > 10 && reply_count > 1, "{refused_count} {reply_count}");
 }
 
 #[test]
 fn watching_packets_changes_nothing() {
-    let fingerprint = |watch: bool| {
+    let fingerprint = |watches_packets: bool| {
         let mut cluster = Cluster::new(5);
-        cluster.sim.world.watch_packets = watch;
-        cluster.run(secs(60));
+        cluster.sim.world.watch_packets = watches_packets;
+        cluster.run_for(secs(60));
         cluster.sim.fingerprint()
     };
     assert_eq!(fingerprint(true), fingerprint(false));
@@ -193,7 +196,7 @@ fn watching_packets_changes_nothing() {
 fn push_pull_that_loses_its_request_or_its_reply_times_out() {
     for drops_reply in [false, true] {
         let mut cluster = Cluster::new(2)
-            .with(|options| {
+            .with_options(|options| {
                 options.journal_packets = true;
                 options.network.latency_min = GoDuration::millis(50);
                 options.network.latency_max = GoDuration::millis(50);
@@ -210,13 +213,13 @@ fn push_pull_that_loses_its_request_or_its_reply_times_out() {
                 break id;
             }
         };
-        cluster.apply(Command::Drop { message: message_id }).run(secs(3));
-        let failed =
+        cluster.apply(Command::Drop { message: message_id }).run_for(secs(3));
+        let failure_lines =
             ["loki-0", "loki-1"].map(|via| cluster.logged_lines(via, "Push/Pull with loki-")).concat();
-        assert_eq!(failed.len(), 1, "{failed:?}");
+        assert_eq!(failure_lines.len(), 1, "{failure_lines:?}");
         assert!(
-            failed[0].1.contains("failed: read tcp") && failed[0].1.contains("i/o timeout"),
-            "{failed:?}"
+            failure_lines[0].1.contains("failed: read tcp") && failure_lines[0].1.contains("i/o timeout"),
+            "{failure_lines:?}"
         );
     }
 }
@@ -230,18 +233,18 @@ fn blocked_port_cut_and_lossy_link_can_be_undone_one_by_one() {
     cluster.apply(block(true)).apply(Command::Cut { from: from.clone(), to: to.clone() }).apply(loss);
     let network = &cluster.sim.world.network;
     assert!(
-        network.blocked_ports().eq([2]) && network.cuts().eq([(0, 1)]) && network.link_losses().count() == 1
+        network.hosts_with_blocked_port().eq([2]) && network.cuts().eq([(0, 1)]) && network.link_losses().count() == 1
     );
     cluster.apply(block(false)).apply(Command::Mend { from, to });
     assert!(cluster.sim.world.network.is_healthy());
 }
 
 #[test]
-fn a_lossy_link_brings_suspicion_and_refutation_but_no_deaths() {
+fn lossy_link_causes_suspicion_and_refutation() {
     let mut cluster = Cluster::new(5).settled();
     let loss = Command::LinkLoss { from: "loki-0".into(), to: "group:loki".into(), millionths: 600_000 };
-    cluster.apply(loss).run(secs(180));
-    let states = cluster.pod_names().into_iter().flat_map(|via| cluster.member_states(&via, "loki-0-"));
+    cluster.apply(loss).run_for(secs(180));
+    let states = cluster.pod_names().into_iter().flat_map(|via| cluster.member_state_changes(&via, "loki-0-"));
     let states: Vec<_> = states.map(|(_, state)| state).collect();
     assert!(states.contains(&MemberState::Suspect), "{states:?}");
     assert!(!cluster.log_times("loki-0", "Refuting a suspect message").is_empty());
@@ -250,30 +253,30 @@ fn a_lossy_link_brings_suspicion_and_refutation_but_no_deaths() {
 #[test]
 fn memberlist_name_maps_to_its_pod_and_process() {
     let mut cluster = Cluster::new(3).settled();
-    let name = cluster.process("loki-2").swim.as_ref().unwrap().name();
-    assert_eq!(cluster.sim.world.pod_of_name(name), Some((2, 1)));
-    cluster.kill("loki-2").start("loki-2").run(secs(5));
-    let next = cluster.process("loki-2").swim.as_ref().unwrap().name();
-    assert_eq!(cluster.sim.world.pod_of_name(next), Some((2, 2)));
-    assert_eq!(cluster.sim.world.pod_of_name(name), Some((2, 1)), "an old one is of the old process");
+    let old_name = cluster.process("loki-2").swim.as_ref().unwrap().name();
+    assert_eq!(cluster.sim.world.owner_of_node_name(old_name), Some((2, 1)));
+    cluster.kill("loki-2").start("loki-2").run_for(secs(5));
+    let new_name = cluster.process("loki-2").swim.as_ref().unwrap().name();
+    assert_eq!(cluster.sim.world.owner_of_node_name(new_name), Some((2, 2)));
+    assert_eq!(cluster.sim.world.owner_of_node_name(old_name), Some((2, 1)), "an old one is of the old process");
 }
 
 #[test]
 fn delayed_message_stays_in_flight_until_it_arrives() {
     let mut cluster =
-        Cluster::new(2).with(|options| options.network.latency_min = GoDuration::millis(1)).settled();
-    let last = loop {
+        Cluster::new(2).with_options(|options| options.network.latency_min = GoDuration::millis(1)).settled();
+    let message_id = loop {
         cluster.sim.step();
-        let last = cluster.sim.world.traffic.message_count() - 1;
-        if cluster.sim.check_now(&Command::Drop { message: last }).is_ok() {
-            break last;
+        let latest_id = cluster.sim.world.traffic.message_count() - 1;
+        if cluster.sim.check_now(&Command::Drop { message: latest_id }).is_ok() {
+            break latest_id;
         }
     };
-    cluster.apply(Command::Delay { message: last, by: GoDuration::secs(30) }).run(secs(29));
-    cluster.sim.check_now(&Command::Drop { message: last }).unwrap();
-    cluster.run(secs(2));
+    cluster.apply(Command::Delay { message: message_id, by: GoDuration::secs(30) }).run_for(secs(29));
+    cluster.sim.check_now(&Command::Drop { message: message_id }).unwrap();
+    cluster.run_for(secs(2));
     assert_eq!(
-        cluster.sim.check_now(&Command::Drop { message: last }),
-        Err(CommandError::NoSuchMessage { message: last })
+        cluster.sim.check_now(&Command::Drop { message: message_id }),
+        Err(CommandError::NoSuchMessage { message: message_id })
     );
 }

@@ -5,36 +5,36 @@ use ringside::dskit::ring::InstanceState::{Active, Joining, Pending};
 use ringside::sim::{GoDuration, JournalEvent, MessageKind};
 use serde_json::Value;
 
-use crate::cluster::{Cluster, each_seed, ms, secs};
+use crate::cluster::{Cluster, for_each_seed, ms, secs};
 
 #[test]
-fn death_in_memberlist_does_not_touch_the_ring_nor_the_reverse() {
+fn memberlist_state_and_ring_health_are_independent() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.kill("loki-2").run(secs(45));
+    cluster.kill("loki-2").run_for(secs(45));
     assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Dead));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
-    cluster.run(secs(30));
+    cluster.run_for(secs(30));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().tokens.len(), 128, "it still owns its ranges");
     // Conversely, a live process can have a heartbeat that is too old.
     let mut cluster =
-        Cluster::new(3).with(|options| options.lifecycler.heartbeat_timeout = GoDuration::secs(20)).settled();
-    cluster.step_clock("loki-2", -18_000).run(secs(8));
+        Cluster::new(3).with_options(|options| options.lifecycler.heartbeat_timeout = GoDuration::secs(20)).settled();
+    cluster.step_clock("loki-2", -18_000).run_for(secs(8));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
-    cluster.step_clock("loki-2", -18_000).run(secs(15));
+    cluster.step_clock("loki-2", -18_000).run_for(secs(15));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Alive));
 }
 
 #[test]
-fn readers_never_see_a_tombstone_but_the_raw_view_does() {
+fn tombstone_is_hidden_on_the_ring_page_but_shown_in_the_raw_kv_view() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.terminate("loki-2").run(secs(5));
-    let ring: Value = serde_json::from_str(&cluster.page("loki-0", "/ring").body).unwrap();
+    cluster.terminate("loki-2").run_for(secs(5));
+    let ring: Value = serde_json::from_str(&cluster.http_get_from("loki-0", "/ring").body).unwrap();
     let ids: Vec<_> =
         ring["shards"].as_array().unwrap().iter().map(|shard| shard["id"].as_str().unwrap()).collect();
     assert_eq!(ids, ["loki-0", "loki-1"]);
-    let raw = cluster.page("loki-0", "/memberlist?viewKey=collectors/ring&format=json").body;
+    let raw = cluster.http_get_from("loki-0", "/memberlist?viewKey=collectors/ring&format=json").body;
     let raw: Value = serde_json::from_str(&raw).unwrap();
     assert_eq!(raw["ingesters"]["loki-2"]["state"], 4);
     assert_eq!(raw["ingesters"]["loki-2"].get("tokens").and_then(Value::as_array).map_or(0, Vec::len), 0);
@@ -44,9 +44,9 @@ fn readers_never_see_a_tombstone_but_the_raw_view_does() {
 fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
     let states = |observe_secs: u64| {
         let mut cluster = Cluster::new(1)
-            .with(|options| options.lifecycler.observe_period = GoDuration::secs(observe_secs));
-        cluster.run(secs(20));
-        cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state).collect::<Vec<_>>()
+            .with_options(|options| options.lifecycler.observe_period = GoDuration::secs(observe_secs));
+        cluster.run_for(secs(20));
+        cluster.ring_state_changes("loki-0", "loki-0").into_iter().map(|(_, state)| state).collect::<Vec<_>>()
     };
     assert_eq!(states(0), [Pending, Active]);
     assert_eq!(states(4), [Pending, Joining, Active]);
@@ -54,12 +54,12 @@ fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
 
 #[test]
 fn every_heartbeat_carries_all_tokens() {
-    let size = |tokens: usize| {
-        let mut cluster = Cluster::new(2).with(|options| {
-            options.lifecycler.num_tokens = tokens;
+    let max_packet_bytes = |token_count: usize| {
+        let mut cluster = Cluster::new(2).with_options(|options| {
+            options.lifecycler.num_tokens = token_count;
             options.journal_packets = true;
         });
-        cluster.run(secs(60));
+        cluster.run_for(secs(60));
         let sizes = cluster.events("loki-0", |event| match event {
             JournalEvent::Packet { kind: MessageKind::Gossip, bytes, messages: 1, .. } => Some(*bytes),
             _ => None,
@@ -67,16 +67,16 @@ fn every_heartbeat_carries_all_tokens() {
         assert!(!sizes.is_empty());
         sizes.into_iter().map(|(_, bytes)| bytes).max().unwrap()
     };
-    assert!((700..850).contains(&size(128)), "{}", size(128));
-    assert!(size(8) < 250);
+    assert!((700..850).contains(&max_packet_bytes(128)), "{}", max_packet_bytes(128));
+    assert!(max_packet_bytes(8) < 250);
 }
 
 #[test]
 fn refused_probe_takes_as_long_as_an_unanswered_one() {
-    let time_to_suspect = |dark: bool| {
-        let times = each_seed(0..6, |seed| {
+    let time_to_suspect = |drops_packets: bool| {
+        let times = for_each_seed(0..6, |seed| {
             let mut cluster = Cluster::new(3).with_seed(seed).settled();
-            cluster.apply(ringside::sim::Command::Kill { pod: "loki-2".into(), dark });
+            cluster.apply(ringside::sim::Command::Kill { pod: "loki-2".into(), dark: drops_packets });
             cluster.run_until(secs(25), "suspect", |cluster| {
                 cluster.member_state("loki-0", "loki-2") == Some(MemberState::Suspect)
             })
@@ -89,71 +89,71 @@ fn refused_probe_takes_as_long_as_an_unanswered_one() {
 
 #[test]
 fn gossip_tick_reaches_at_most_three_nodes_and_sometimes_fewer() {
-    let mut cluster = Cluster::new(4).with(|options| {
+    let mut cluster = Cluster::new(4).with_options(|options| {
         options.journal_packets = true;
         options.network.latency_min = GoDuration::millis(1);
     });
-    cluster.run(secs(600));
-    let ticks = cluster.events("loki-0", |event| match event {
+    cluster.run_for(secs(600));
+    let gossip_packets = cluster.events("loki-0", |event| match event {
         JournalEvent::Packet { to, kind: MessageKind::Gossip, .. } => Some(*to),
         _ => None,
     });
-    let mut counts = [0; 5];
-    for tick in ticks.chunk_by(|(a, _), (b, _)| a == b) {
-        counts[tick.len()] += 1;
+    let mut ticks_by_fanout = [0; 5];
+    for tick_packets in gossip_packets.chunk_by(|(a, _), (b, _)| a == b) {
+        ticks_by_fanout[tick_packets.len()] += 1;
     }
-    assert!(counts[3] > counts[2] && counts[2] > 0 && counts[4] == 0, "{counts:?}");
+    assert!(ticks_by_fanout[3] > ticks_by_fanout[2] && ticks_by_fanout[2] > 0 && ticks_by_fanout[4] == 0, "{ticks_by_fanout:?}");
 }
 
 #[test]
-fn two_unhealthy_of_many_fail_every_query_though_replication_is_three() {
+fn two_unhealthy_of_twelve_ingesters_fail_queries_at_replication_factor_3() {
     let mut cluster = Cluster::new(12).settled();
-    cluster.kill("loki-10").run(secs(70));
+    cluster.kill("loki-10").run_for(secs(70));
     assert_eq!(cluster.query("loki-0"), None);
-    cluster.kill("loki-11").run(secs(70));
+    cluster.kill("loki-11").run_for(secs(70));
     assert_eq!(cluster.query("loki-0").unwrap(), "too many unhealthy instances in the ring");
 }
 
 #[test]
 fn a_members_name_is_not_the_instances_id_and_changes_with_every_start() {
     let mut cluster = Cluster::new(2).settled();
-    let name = |cluster: &Cluster| {
+    let member_name = |cluster: &Cluster| {
         let swim = cluster.process("loki-1").swim.as_ref().unwrap();
         cluster.sim.world.names[swim.name().0 as usize].to_string()
     };
-    let first = name(&cluster);
-    assert_eq!(first.strip_prefix("loki-1-").unwrap().len(), 8);
-    cluster.kill("loki-1").start("loki-1").run(secs(5));
-    assert_ne!(name(&cluster), first);
+    let first_name = member_name(&cluster);
+    assert_eq!(first_name.strip_prefix("loki-1-").unwrap().len(), 8);
+    cluster.kill("loki-1").start("loki-1").run_for(secs(5));
+    assert_ne!(member_name(&cluster), first_name);
     assert_eq!(cluster.displayed_state("loki-0", "loki-1"), "ACTIVE");
 }
 
 #[test]
 fn ingester_that_starts_isolated_registers_anew_and_overwrites_its_old_entry() {
     let mut cluster = Cluster::new(3).settled();
-    let old = cluster.entry("loki-0", "loki-2").unwrap();
-    // For up to half a minute after its death, the others would still gossip to its address.
-    cluster.kill("loki-2").run(secs(120));
-    cluster.apply(ringside::sim::Command::Dns { down: true }).start("loki-2").run(secs(90));
+    let old_entry = cluster.entry("loki-0", "loki-2").unwrap();
+    // Wait, because the other members keep gossiping to a dead member's address for up to half a minute.
+    cluster.kill("loki-2").run_for(secs(120));
+    cluster.apply(ringside::sim::Command::Dns { down: true }).start("loki-2").run_for(secs(90));
     assert_eq!(cluster.ring_size("loki-2"), 1);
-    cluster.apply(ringside::sim::Command::Dns { down: false }).run(secs(120));
-    let new = cluster.entry("loki-0", "loki-2").unwrap();
+    cluster.apply(ringside::sim::Command::Dns { down: false }).run_for(secs(120));
+    let new_entry = cluster.entry("loki-0", "loki-2").unwrap();
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
-    assert_ne!(new.tokens, old.tokens);
-    assert!(new.registered_timestamp > old.registered_timestamp);
+    assert_ne!(new_entry.tokens, old_entry.tokens);
+    assert!(new_entry.registered_timestamp > old_entry.registered_timestamp);
 }
 
 #[test]
 fn restart_after_a_crash_keeps_the_entry_and_only_writes_at_the_next_heartbeat() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.kill("loki-2").run(secs(70));
-    let old = cluster.entry("loki-0", "loki-2").unwrap();
-    cluster.start("loki-2").run(secs(4));
+    cluster.kill("loki-2").run_for(secs(70));
+    let old_entry = cluster.entry("loki-0", "loki-2").unwrap();
+    cluster.start("loki-2").run_for(secs(4));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
-    cluster.run(secs(3));
-    let new = cluster.entry("loki-0", "loki-2").unwrap();
-    assert_eq!((cluster.displayed_state("loki-0", "loki-2"), &new.tokens), ("ACTIVE", &old.tokens));
-    assert_eq!(new.registered_timestamp, old.registered_timestamp);
+    cluster.run_for(secs(3));
+    let new_entry = cluster.entry("loki-0", "loki-2").unwrap();
+    assert_eq!((cluster.displayed_state("loki-0", "loki-2"), &new_entry.tokens), ("ACTIVE", &old_entry.tokens));
+    assert_eq!(new_entry.registered_timestamp, old_entry.registered_timestamp);
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn a_renamed_pod_leaves_its_old_entry_behind() {
         rename: Some("loki-x".into()),
         address: None,
     });
-    cluster.run(secs(70));
+    cluster.run_for(secs(70));
     assert_eq!(cluster.ring_size("loki-0"), 4);
     assert_eq!(
         (cluster.displayed_state("loki-0", "loki-2"), cluster.displayed_state("loki-0", "loki-x")),
@@ -173,37 +173,37 @@ fn a_renamed_pod_leaves_its_old_entry_behind() {
 }
 
 #[test]
-fn only_the_rings_of_basic_lifecyclers_forget_their_dead_by_themselves() {
+fn only_rings_with_a_basic_lifecycler_forget_dead_instances_automatically() {
     let mut cluster = Cluster::new(3)
-        .with(|options| {
+        .with_options(|options| {
             options.lifecycler.rings = ["distributor", "scheduler"].map(String::from).into();
         })
         .settled();
-    let size = |cluster: &Cluster, ring| {
-        let desc = cluster.process("loki-0").desc(ring).unwrap();
+    let entry_count = |cluster: &Cluster, ring| {
+        let desc = cluster.process("loki-0").ring_desc(ring).unwrap();
         desc.ingesters
             .values()
             .filter(|entry| entry.state != ringside::dskit::ring::InstanceState::Left)
             .count()
     };
     use ringside::dskit::lifecycle::RingKind::{Distributor, Ingester, Scheduler};
-    cluster.kill("loki-2").run(secs(110));
-    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| size(&cluster, ring)), [3, 3, 3]);
-    cluster.run(secs(25));
-    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| size(&cluster, ring)), [3, 2, 3]);
-    cluster.run(secs(500));
-    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| size(&cluster, ring)), [3, 2, 2]);
+    cluster.kill("loki-2").run_for(secs(110));
+    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| entry_count(&cluster, ring)), [3, 3, 3]);
+    cluster.run_for(secs(25));
+    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| entry_count(&cluster, ring)), [3, 2, 3]);
+    cluster.run_for(secs(500));
+    assert_eq!([Ingester, Distributor, Scheduler].map(|ring| entry_count(&cluster, ring)), [3, 2, 2]);
 }
 
 #[test]
 fn ring_pages_may_differ_for_as_long_as_the_network_is_cut() {
     let mut cluster = Cluster::new(3).settled();
-    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-1").run(ms(900));
+    cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-1").run_for(ms(900));
     assert_eq!(
         (cluster.displayed_state("loki-0", "loki-1"), cluster.displayed_state("loki-2", "loki-1")),
         ("absent", "ACTIVE")
     );
-    cluster.run(secs(70));
+    cluster.run_for(secs(70));
     assert_eq!(
         (cluster.displayed_state("loki-0", "loki-1"), cluster.displayed_state("loki-2", "loki-1")),
         ("ACTIVE", "UNHEALTHY")
@@ -212,9 +212,9 @@ fn ring_pages_may_differ_for_as_long_as_the_network_is_cut() {
 
 #[test]
 fn first_periodic_push_pull_comes_after_30_to_60_seconds() {
-    let delays = each_seed(0..10, |seed| {
-        let mut cluster = Cluster::new(2).with_seed(seed).with(|options| options.journal_packets = true);
-        cluster.run(secs(70));
+    let delays = for_each_seed(0..10, |seed| {
+        let mut cluster = Cluster::new(2).with_seed(seed).with_options(|options| options.journal_packets = true);
+        cluster.run_for(secs(70));
         let started_at = cluster
             .events("loki-0", |event| matches!(event, JournalEvent::Started { .. }).then_some(()))[0]
             .0;
@@ -230,12 +230,12 @@ fn first_periodic_push_pull_comes_after_30_to_60_seconds() {
 
 #[test]
 fn with_a_shared_tokens_file_the_smaller_id_wins_all_tokens() {
-    let mut cluster = Cluster::new(3).with(|options| options.lifecycler.persist_tokens = true);
+    let mut cluster = Cluster::new(3).with_options(|options| options.lifecycler.persist_tokens = true);
     let tokens: ringside::dskit::ring::Tokens = (1..=128).map(|token| token * 1000).collect();
     for pod in [1, 2] {
         cluster.sim.pods[pod].tokens.insert(ringside::dskit::lifecycle::RingKind::Ingester, tokens.clone());
     }
-    cluster.run(secs(60));
+    cluster.run_for(secs(60));
     for via in ["loki-0", "loki-1", "loki-2"] {
         assert_eq!(cluster.entry(via, "loki-1").unwrap().tokens, tokens, "{via}");
         assert_eq!(cluster.entry(via, "loki-2").unwrap().tokens.len(), 0, "{via}");

@@ -9,7 +9,8 @@ use super::run::ProcessLogs;
 pub(super) struct KnownDifference {
     pub(super) description: &'static str,
     pub(super) reason: &'static str,
-    /// Removes the difference from all processes of a capture. Returns whether it was present.
+    /// Removes the difference from the logs of all processes of a capture. Returns whether the logs had this
+    /// difference.
     pub(super) normalize: fn(&mut [ProcessLogs]) -> bool,
 }
 
@@ -50,76 +51,76 @@ pub(super) const KNOWN_DIFFERENCES: &[KnownDifference] = &[
         description: "which rings loki-2 of capture 02 finds when it starts",
         reason: "it finds those that a join brought, and joins come before or after another process's first entry; \
               three processes began within 100 ms on a machine that was busy, where a join took up to 92 ms",
-        normalize: |runs| ignore_missing_ring_lines(runs, "loki-2.run1"),
+        normalize: |all_logs| ignore_missing_ring_lines(all_logs, "loki-2.run1"),
     },
     KnownDifference {
         description: "an index gateway that does not miss its ring",
         reason: "its ring client starts beside the lifecycler that creates the ring, and may come second",
-        normalize: |runs| ignore_missing_ring_lines(runs, "igw-4.run1"),
+        normalize: |all_logs| ignore_missing_ring_lines(all_logs, "igw-4.run1"),
     },
 ];
 
-fn ignore_fast_join_order(runs: &mut [ProcessLogs]) -> bool {
+fn ignore_fast_join_order(all_logs: &mut [ProcessLogs]) -> bool {
     let is_join_failure = |line: &CapturedLine| line.caller == "memberlist_client.go:782";
-    let mut applied = false;
-    for run in runs {
-        let mut loki: Vec<_> = run.loki.iter().filter(|line| is_join_failure(line)).cloned().collect();
-        let mut ours: Vec<_> = run.ours.iter().filter(|line| is_join_failure(line)).cloned().collect();
-        if loki != ours {
-            loki.sort();
-            ours.sort();
-            applied |= loki == ours && run.remove_from_both(is_join_failure);
+    let mut was_applied = false;
+    for logs in all_logs {
+        let mut loki_lines: Vec<_> = logs.loki_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
+        let mut simulated_lines: Vec<_> = logs.simulated_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
+        if loki_lines != simulated_lines {
+            loki_lines.sort();
+            simulated_lines.sort();
+            was_applied |= loki_lines == simulated_lines && logs.remove_from_both(is_join_failure);
         }
     }
-    applied
+    was_applied
 }
 
-fn ignore_suspicion_counts(runs: &mut [ProcessLogs]) -> bool {
+fn ignore_suspicion_counts(all_logs: &mut [ProcessLogs]) -> bool {
     let is_suspicion = |line: &CapturedLine| {
-        line.file() == "memberlist_logger"
-            && ["Suspect ", "Marking "].iter().any(|start| line.message().starts_with(start))
+        line.caller_file() == "memberlist_logger"
+            && ["Suspect ", "Marking "].iter().any(|prefix| line.message().starts_with(prefix))
     };
-    let distinct_lines = |logs: Vec<&Vec<CapturedLine>>| {
-        let lines = logs.into_iter().flatten().filter(|line| is_suspicion(line)).cloned();
+    let distinct_lines = |line_lists: Vec<&Vec<CapturedLine>>| {
+        let lines = line_lists.into_iter().flatten().filter(|line| is_suspicion(line)).cloned();
         lines.collect::<BTreeSet<_>>()
     };
-    let loki = distinct_lines(runs.iter().map(|run| &run.loki).collect());
-    let ours = distinct_lines(runs.iter().map(|run| &run.ours).collect());
-    let mut applied = false;
-    if loki == ours {
-        runs.iter_mut().for_each(|run| applied |= run.remove_from_both(is_suspicion));
+    let loki_lines = distinct_lines(all_logs.iter().map(|logs| &logs.loki_lines).collect());
+    let simulated_lines = distinct_lines(all_logs.iter().map(|logs| &logs.simulated_lines).collect());
+    let mut was_applied = false;
+    if loki_lines == simulated_lines {
+        all_logs.iter_mut().for_each(|logs| was_applied |= logs.remove_from_both(is_suspicion));
     }
-    applied
+    was_applied
 }
 
-fn ignore_drain_progress(runs: &mut [ProcessLogs]) -> bool {
+fn ignore_drain_progress(all_logs: &mut [ProcessLogs]) -> bool {
     let is_drain_wait = |line: &CapturedLine| line.caller == "memberlist_client.go:1006";
-    let mut applied = false;
-    for run in runs {
-        if run.loki.iter().any(is_drain_wait) == run.ours.iter().any(is_drain_wait) {
-            applied |= run.remove_from_both(is_drain_wait);
+    let mut was_applied = false;
+    for logs in all_logs {
+        if logs.loki_lines.iter().any(is_drain_wait) == logs.simulated_lines.iter().any(is_drain_wait) {
+            was_applied |= logs.remove_from_both(is_drain_wait);
         }
     }
-    applied
+    was_applied
 }
 
-fn ignore_leave_timeouts(runs: &mut [ProcessLogs]) -> bool {
+fn ignore_leave_timeouts(all_logs: &mut [ProcessLogs]) -> bool {
     let is_leaving =
-        |run: &&mut ProcessLogs| run.loki.iter().any(|line| line.message() == "leaving memberlist cluster");
-    let mut applied = false;
-    if runs.iter_mut().filter(|run| is_leaving(run)).count() > 1 {
-        for run in runs {
-            applied |= run.remove_from_both(|line| line.caller == "memberlist_client.go:1019");
+        |logs: &&mut ProcessLogs| logs.loki_lines.iter().any(|line| line.message() == "leaving memberlist cluster");
+    let mut was_applied = false;
+    if all_logs.iter_mut().filter(|logs| is_leaving(logs)).count() > 1 {
+        for logs in all_logs {
+            was_applied |= logs.remove_from_both(|line| line.caller == "memberlist_client.go:1019");
         }
     }
-    applied
+    was_applied
 }
 
-fn ignore_dependency_names(runs: &mut [ProcessLogs]) -> bool {
-    let mut applied = false;
-    for run in runs {
-        let was_equal = run.loki == run.ours;
-        for line in run.loki.iter_mut().chain(&mut run.ours) {
+fn ignore_dependency_names(all_logs: &mut [ProcessLogs]) -> bool {
+    let mut was_applied = false;
+    for logs in all_logs {
+        let was_equal = logs.loki_lines == logs.simulated_lines;
+        for line in logs.loki_lines.iter_mut().chain(&mut logs.simulated_lines) {
             let Some((message, reason)) = line.field("error").split_once(", because it depends on module ")
             else {
                 continue;
@@ -130,36 +131,37 @@ fn ignore_dependency_names(runs: &mut [ProcessLogs]) -> bool {
             {
                 let message = message.to_owned();
                 line.set_field("error", &message);
-                applied |= !was_equal;
+                was_applied |= !was_equal;
             }
         }
     }
-    applied
+    was_applied
 }
 
-fn ignore_missing_last_lines(runs: &mut [ProcessLogs]) -> bool {
+fn ignore_missing_last_lines(all_logs: &mut [ProcessLogs]) -> bool {
+    /// The processes that exited before Loki had written their last lines, as (capture, process).
     const EXITED_EARLY: [(&str, &str); 3] = [
         ("02_three_rf3_healthy", "loki-1.run1"),
         ("10_malformed_ip", "loki-1-malformed-ip.run1"),
         ("11_abort_if_fast_join_fails", "loki-2-fast-join-abort.run1"),
     ];
-    let mut applied = false;
-    for run in runs.iter_mut().filter(|run| EXITED_EARLY.contains(&(&run.capture, &run.process))) {
-        let loki_lines = run.loki.clone();
-        let count_before = run.ours.len();
+    let mut was_applied = false;
+    for logs in all_logs.iter_mut().filter(|logs| EXITED_EARLY.contains(&(&logs.capture, &logs.process))) {
+        let loki_lines = logs.loki_lines.clone();
+        let count_before = logs.simulated_lines.len();
         let is_late_line = |line: &CapturedLine| {
             line.caller.starts_with("loki.go:6") || line.caller == "memberlist_client.go:1019"
         };
-        run.ours.retain(|line| !is_late_line(line) || loki_lines.contains(line));
-        applied |= run.ours.len() < count_before;
+        logs.simulated_lines.retain(|line| !is_late_line(line) || loki_lines.contains(line));
+        was_applied |= logs.simulated_lines.len() < count_before;
     }
-    applied
+    was_applied
 }
 
-fn ignore_missing_ring_lines(runs: &mut [ProcessLogs], process: &str) -> bool {
-    let mut applied = false;
-    for run in runs.iter_mut().filter(|run| run.capture == "02_three_rf3_healthy" && run.process == process) {
-        applied |= run.remove_from_both(|line| line.caller == "ring.go:390");
+fn ignore_missing_ring_lines(all_logs: &mut [ProcessLogs], process: &str) -> bool {
+    let mut was_applied = false;
+    for logs in all_logs.iter_mut().filter(|logs| logs.capture == "02_three_rf3_healthy" && logs.process == process) {
+        was_applied |= logs.remove_from_both(|line| line.caller == "ring.go:390");
     }
-    applied
+    was_applied
 }

@@ -28,7 +28,7 @@ impl CapturedLine {
                 "level" => line.level = value,
                 "caller" => line.caller = value,
                 _ if TIME_FIELDS.contains(&key) => line.fields.push((key.into(), "*".into())),
-                _ => line.fields.push((key.into(), mask_suffixes(&value))),
+                _ => line.fields.push((key.into(), mask_random_suffixes(&value))),
             }
         }
         line
@@ -44,13 +44,13 @@ impl CapturedLine {
     }
 
     /// Returns the caller's file name, without `.go`.
-    pub(super) fn file(&self) -> &str {
+    pub(super) fn caller_file(&self) -> &str {
         self.caller.split(".go").next().unwrap_or_default()
     }
 
     /// Replaces a field's value.
     pub(super) fn set_field(&mut self, key: &str, value: &str) {
-        self.fields.iter_mut().filter(|(name, _)| name == key).for_each(|(_, old)| *old = value.into());
+        self.fields.iter_mut().filter(|(name, _)| name == key).for_each(|(_, old_value)| *old_value = value.into());
     }
 }
 
@@ -85,20 +85,20 @@ fn parse_value(text: &str) -> (String, &str) {
 }
 
 /// Replaces the eight random hex digits at the end of member names with `*`.
-fn mask_suffixes(text: &str) -> String {
-    let mut out = String::new();
+fn mask_random_suffixes(text: &str) -> String {
+    let mut masked = String::new();
     for (index, part) in text.split('-').enumerate() {
-        let digits = part.chars().take_while(|c| c.is_ascii_hexdigit() && !c.is_uppercase()).count();
-        let ends_word = part[digits..].chars().next().is_none_or(|c| !c.is_alphanumeric());
-        out.push_str(if index > 0 { "-" } else { "" });
-        if index > 0 && digits == 8 && ends_word {
-            out.push('*');
-            out.push_str(&part[digits..]);
+        let hex_digit_count = part.chars().take_while(|c| c.is_ascii_hexdigit() && !c.is_uppercase()).count();
+        let ends_word = part[hex_digit_count..].chars().next().is_none_or(|c| !c.is_alphanumeric());
+        masked.push_str(if index > 0 { "-" } else { "" });
+        if index > 0 && hex_digit_count == 8 && ends_word {
+            masked.push('*');
+            masked.push_str(&part[hex_digit_count..]);
         } else {
-            out.push_str(part);
+            masked.push_str(part);
         }
     }
-    out
+    masked
 }
 
 #[test]

@@ -19,37 +19,37 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use known_differences::KNOWN_DIFFERENCES;
-use observations::{Observation, mismatches};
+use observations::{Observation, find_mismatches};
 use ringside::sim::{Scenario, Simulation};
 use run::ProcessLogs;
 
-/// Seeds are tried in order, starting with the scenario's own.
+/// The number of seeds to try for each capture, counting up from the scenario's own seed.
 const MAX_SEEDS: u64 = 60;
 
 /// The result of replaying a capture with one seed.
 #[derive(Debug)]
-struct Replay {
+struct ReplayResult {
     seed: u64,
-    /// For each of `KNOWN_DIFFERENCES`, whether it was needed.
-    applied: Vec<bool>,
+    /// For each entry of `KNOWN_DIFFERENCES`, whether this replay had that difference.
+    known_differences_found: Vec<bool>,
     /// The remaining differences, in the logs and in the observations.
     differences: Vec<String>,
 }
 
 #[test]
-fn the_simulator_does_what_real_processes_did_and_logs_what_they_logged() {
+fn simulator_reproduces_the_behaviour_and_logs_of_every_capture() {
     let mut use_counts = vec![0; KNOWN_DIFFERENCES.len()];
     let mut failures = Vec::new();
     for folder in capture_folders() {
         let name = folder.file_name().unwrap().to_str().unwrap().to_owned();
-        let replay = best_replay(&name, &folder);
-        println!("{name}: seed {}, {} differences", replay.seed, replay.differences.len());
+        let result = best_replay(&name, &folder);
+        println!("{name}: seed {}, {} differences", result.seed, result.differences.len());
         use_counts
             .iter_mut()
-            .zip(&replay.applied)
+            .zip(&result.known_differences_found)
             .for_each(|(count, was_applied)| *count += usize::from(*was_applied));
         failures
-            .extend(replay.differences.iter().map(|line| format!("{name}, seed {}: {line}", replay.seed)));
+            .extend(result.differences.iter().map(|line| format!("{name}, seed {}: {line}", result.seed)));
     }
     for (count, difference) in use_counts.iter().zip(KNOWN_DIFFERENCES) {
         println!("{count} captures differ in {}: {}", difference.description, difference.reason);
@@ -70,16 +70,16 @@ fn capture_folders() -> Vec<PathBuf> {
 }
 
 /// Returns the replay with the first seed that has no differences, or else the one with the fewest.
-fn best_replay(name: &str, folder: &Path) -> Replay {
+fn best_replay(name: &str, folder: &Path) -> ReplayResult {
     let read = |file: &str| fs::read_to_string(folder.join(file)).unwrap();
     let scenario = Scenario::parse(&read("scenario.json")).unwrap_or_else(|error| panic!("{name}: {error}"));
     let observations: Vec<Observation> = serde_json::from_str(&read("moments.json")).unwrap();
-    let mut best: Option<Replay> = None;
+    let mut best: Option<ReplayResult> = None;
     for seed in scenario.seed..scenario.seed + MAX_SEEDS {
-        let replay = replay(name, folder, &Scenario { seed, ..scenario.clone() }, &observations);
-        let is_exact = replay.differences.is_empty();
-        if best.as_ref().is_none_or(|best| replay.differences.len() < best.differences.len()) {
-            best = Some(replay);
+        let result = replay_capture(name, folder, &Scenario { seed, ..scenario.clone() }, &observations);
+        let is_exact = result.differences.is_empty();
+        if best.as_ref().is_none_or(|best| result.differences.len() < best.differences.len()) {
+            best = Some(result);
         }
         if is_exact {
             break;
@@ -88,12 +88,12 @@ fn best_replay(name: &str, folder: &Path) -> Replay {
     best.unwrap()
 }
 
-fn replay(name: &str, folder: &Path, scenario: &Scenario, observations: &[Observation]) -> Replay {
+fn replay_capture(name: &str, folder: &Path, scenario: &Scenario, observations: &[Observation]) -> ReplayResult {
     let mut simulation =
         Simulation::from_scenario(scenario).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let mut differences = mismatches(observations, &mut simulation, scenario.until);
-    let mut runs = ProcessLogs::load_all(name, folder, &simulation);
-    let applied = KNOWN_DIFFERENCES.iter().map(|difference| (difference.normalize)(&mut runs)).collect();
-    differences.extend(runs.iter().flat_map(ProcessLogs::differences));
-    Replay { seed: scenario.seed, applied, differences }
+    let mut differences = find_mismatches(observations, &mut simulation, scenario.until);
+    let mut all_logs = ProcessLogs::load_all(name, folder, &simulation);
+    let known_differences_found = KNOWN_DIFFERENCES.iter().map(|difference| (difference.normalize)(&mut all_logs)).collect();
+    differences.extend(all_logs.iter().flat_map(ProcessLogs::differences));
+    ReplayResult { seed: scenario.seed, known_differences_found, differences }
 }

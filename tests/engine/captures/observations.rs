@@ -28,26 +28,26 @@ enum ObservedValue {
     Members(usize),
     /// `/memberlist` reaches `count` members between these times.
     MembersBecome { count: usize, not_before: GoDuration, not_after: GoDuration },
-    /// A push's status and text; `None` if the client gave up.
+    /// A push's status and response body; `None` if the client gave up.
     Push(Option<(u16, String)>),
 }
 
-/// Runs a simulation to its end, and returns a message for each observation that it contradicts.
-pub(super) fn mismatches(
+/// Runs a simulation to its end, and returns a message for each observation that the simulation contradicts.
+pub(super) fn find_mismatches(
     observations: &[Observation],
     simulation: &mut Simulation,
     until: GoDuration,
 ) -> Vec<String> {
-    let mut out = Vec::new();
-    let mut checks: Vec<(GoDuration, &str, Check<'_>)> = Vec::new();
-    for Observation { at, via, seen } in observations {
-        match seen {
-            ObservedValue::Ready(status, text) => checks.push((*at, via, Check::Ready(*status, text))),
-            ObservedValue::Ring { name, shows } => checks.push((*at, via, Check::Ring(name, shows))),
-            ObservedValue::Members(count) => checks.push((*at, via, Check::Members(*count, true))),
+    let mut mismatches = Vec::new();
+    let mut checks: Vec<(GoDuration, &str, ObservationCheck<'_>)> = Vec::new();
+    for Observation { at, via, seen: observed } in observations {
+        match observed {
+            ObservedValue::Ready(status, text) => checks.push((*at, via, ObservationCheck::Ready(*status, text))),
+            ObservedValue::Ring { name, shows } => checks.push((*at, via, ObservationCheck::Ring(name, shows))),
+            ObservedValue::Members(count) => checks.push((*at, via, ObservationCheck::Members(*count, true))),
             ObservedValue::MembersBecome { count, not_before, not_after } => {
-                checks.push((*not_before, via, Check::Members(*count, false)));
-                checks.push((*not_after, via, Check::Members(*count, true)));
+                checks.push((*not_before, via, ObservationCheck::Members(*count, false)));
+                checks.push((*not_after, via, ObservationCheck::Members(*count, true)));
             }
             ObservedValue::Push(_) => {}
         }
@@ -56,23 +56,24 @@ pub(super) fn mismatches(
     for (at, via, check) in checks {
         simulation.run_until(Instant::START + at.0);
         if let Err(actual) = check.verify(simulation, via) {
-            out.push(format!("at {at} through {via}: {check:?}, but here {actual}"));
+            mismatches.push(format!("at {at} through {via}: {check:?}, but here {actual}"));
         }
     }
     simulation.run_until(Instant::START + until.0);
-    out.extend(push_mismatches(observations, simulation));
-    out
+    mismatches.extend(push_mismatches(observations, simulation));
+    mismatches
 }
 
+/// One comparison with the simulation, derived from an `Observation`.
 #[derive(Debug)]
-enum Check<'a> {
+enum ObservationCheck<'a> {
     Ready(u16, &'a str),
     Ring(&'a str, &'a BTreeMap<String, (String, usize)>),
     /// A member count, and whether the actual count must equal it or differ from it.
     Members(usize, bool),
 }
 
-impl Check<'_> {
+impl ObservationCheck<'_> {
     fn verify(&self, simulation: &Simulation, via: &str) -> Result<(), String> {
         let pod = simulation.pod(via).ok_or("there is no such pod")?;
         let process = pod.process.as_deref().ok_or("it is down")?;
@@ -104,7 +105,7 @@ impl Check<'_> {
     }
 }
 
-/// The states come from a Go map, so their order is random.
+/// Sorts the lines of a `/ready` response, which lists service states in the random order of a Go map.
 fn sorted_lines(text: &str) -> Vec<&str> {
     let mut lines: Vec<_> = text.trim_end().lines().collect();
     lines.sort_unstable();
@@ -119,19 +120,19 @@ fn ring_rows(
 ) -> BTreeMap<String, (String, usize)> {
     let timeout = simulation.world.options.lifecycler.heartbeat_timeout.0;
     let health = HeartbeatHealth::at(process.wall_time(&simulation.world), timeout);
-    let Some(desc) = process.desc(kind) else { return BTreeMap::new() };
-    let present = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
+    let Some(desc) = process.ring_desc(kind) else { return BTreeMap::new() };
+    let live_entries = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
     let row = |entry: &ringside::dskit::ring::InstanceDesc| {
         (DisplayedState::from_instance(entry, health).to_string(), entry.tokens.len())
     };
-    present.map(|(id, entry)| (id.to_string(), row(entry))).collect()
+    live_entries.map(|(id, entry)| (id.to_string(), row(entry))).collect()
 }
 
 /// Compares the results of the pushes through each process, in order.
 fn push_mismatches(observations: &[Observation], simulation: &Simulation) -> Vec<String> {
     let mut expected: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for Observation { via, seen, .. } in observations {
-        if let ObservedValue::Push(result) = seen {
+    for Observation { via, seen: observed, .. } in observations {
+        if let ObservedValue::Push(result) = observed {
             let response = result.as_ref().map(|(status, text)| format!("{status} {text}"));
             expected.entry(via).or_default().extend(response);
         }

@@ -9,74 +9,72 @@ use ringside::sim::{JournalEvent, Simulation};
 use super::line::CapturedLine;
 use super::threads::{ordering_violations, thread_name};
 
-/// Both logs of one process.
+/// The log of one process, as real Loki wrote it and as the simulator writes it.
 #[derive(Debug)]
 pub(super) struct ProcessLogs {
     /// The name of the capture.
     pub capture: String,
     /// The process, such as `loki-3.run2`.
     pub process: String,
-    /// The lines that Loki logged.
-    pub loki: Vec<CapturedLine>,
-    /// The lines that the simulator logged.
-    pub ours: Vec<CapturedLine>,
+    pub loki_lines: Vec<CapturedLine>,
+    pub simulated_lines: Vec<CapturedLine>,
 }
 
 impl ProcessLogs {
     /// Loads the logs of all processes of a capture.
     pub(super) fn load_all(capture: &str, folder: &Path, simulation: &Simulation) -> Vec<Self> {
-        let mut runs = Vec::new();
+        let mut all_logs = Vec::new();
         for entry in fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_str().unwrap().to_owned();
             let Some(process) = name.strip_prefix("log-").and_then(|name| name.strip_suffix(".txt")) else {
                 continue;
             };
-            let (instance, run) = process.rsplit_once(".run").unwrap();
-            runs.push(Self {
+            let (instance, run_number) = process.rsplit_once(".run").unwrap();
+            all_logs.push(Self {
                 capture: capture.into(),
                 process: process.into(),
-                loki: fs::read_to_string(&path).unwrap().lines().map(CapturedLine::parse).collect(),
-                ours: simulated_lines(simulation, instance, run.parse().unwrap()),
+                loki_lines: fs::read_to_string(&path).unwrap().lines().map(CapturedLine::parse).collect(),
+                simulated_lines: collect_simulated_lines(simulation, instance, run_number.parse().unwrap()),
             });
         }
-        runs.sort_by(|a, b| a.process.cmp(&b.process));
-        runs
+        all_logs.sort_by(|a, b| a.process.cmp(&b.process));
+        all_logs
     }
 
     /// Describes the lines that only one of the two logs has, and the lines that are in a different order.
     pub(super) fn differences(&self) -> Vec<String> {
         let process = &self.process;
-        let mut out = Vec::new();
-        let (loki, ours) = (by_thread(&self.loki), by_thread(&self.ours));
-        for name in loki.keys().chain(ours.keys()).collect::<BTreeSet<_>>() {
-            let lines = |threads: &BTreeMap<String, Vec<CapturedLine>>| {
-                threads.get(name).cloned().unwrap_or_default()
+        let mut differences = Vec::new();
+        let (loki_threads, simulated_threads) = (group_by_thread(&self.loki_lines), group_by_thread(&self.simulated_lines));
+        for thread in loki_threads.keys().chain(simulated_threads.keys()).collect::<BTreeSet<_>>() {
+            let lines_of_thread = |threads: &BTreeMap<String, Vec<CapturedLine>>| {
+                threads.get(thread).cloned().unwrap_or_default()
             };
-            let (theirs, ours) = (lines(&loki), lines(&ours));
-            let count_before = out.len();
-            out.extend(
-                unmatched(&theirs, &ours).map(|line| format!("{process}: Loki has, we don't: {line}")),
+            let (loki_lines, simulated_lines) = (lines_of_thread(&loki_threads), lines_of_thread(&simulated_threads));
+            let count_before = differences.len();
+            differences.extend(
+                unmatched(&loki_lines, &simulated_lines).map(|line| format!("{process}: Loki has, we don't: {line}")),
             );
-            out.extend(
-                unmatched(&ours, &theirs).map(|line| format!("{process}: we have, Loki doesn't: {line}")),
+            differences.extend(
+                unmatched(&simulated_lines, &loki_lines).map(|line| format!("{process}: we have, Loki doesn't: {line}")),
             );
-            if out.len() == count_before && theirs != ours {
-                let index = theirs.iter().zip(&ours).position(|(a, b)| a != b).unwrap();
-                out.push(format!(
-                    "{process}: thread {name:?}, line {index}: Loki wrote {}, we wrote {}",
-                    theirs[index], ours[index]
+            if differences.len() == count_before && loki_lines != simulated_lines {
+                let index = loki_lines.iter().zip(&simulated_lines).position(|(a, b)| a != b).unwrap();
+                differences.push(format!(
+                    "{process}: thread {thread:?}, line {index}: Loki wrote {}, we wrote {}",
+                    loki_lines[index], simulated_lines[index]
                 ));
             }
         }
-        for (whose, lines) in [("Loki's", &self.loki), ("our", &self.ours)] {
-            out.extend(
+        for (log_owner, lines) in [("Loki's", &self.loki_lines), ("our", &self.simulated_lines)] {
+            differences.extend(
                 ordering_violations(lines)
                     .into_iter()
-                    .map(|violation| format!("{process}: in {whose} log {violation}")),
+                    .map(|violation| format!("{process}: in {log_owner} log {violation}")),
             );
         }
-        out
+        differences
     }
 
     /// Removes the matching lines from both logs. Returns whether the removed lines differed.
@@ -84,11 +82,11 @@ impl ProcessLogs {
         let take = |lines: &mut Vec<CapturedLine>| -> Vec<CapturedLine> {
             lines.extract_if(.., |line| predicate(line)).collect()
         };
-        take(&mut self.loki) != take(&mut self.ours)
+        take(&mut self.loki_lines) != take(&mut self.simulated_lines)
     }
 }
 
-fn by_thread(lines: &[CapturedLine]) -> BTreeMap<String, Vec<CapturedLine>> {
+fn group_by_thread(lines: &[CapturedLine]) -> BTreeMap<String, Vec<CapturedLine>> {
     let mut threads: BTreeMap<String, Vec<CapturedLine>> = BTreeMap::new();
     for line in lines {
         threads.entry(thread_name(line)).or_default().push(line.clone());
@@ -111,8 +109,9 @@ fn unmatched<'a>(
     })
 }
 
-/// Returns what run number `run` of a pod logged from the Go files that are compared.
-fn simulated_lines(simulation: &Simulation, instance: &str, run: u32) -> Vec<CapturedLine> {
+/// Returns the lines that a pod logged during its run number `run_number`, limited to the Go files that are
+/// compared.
+fn collect_simulated_lines(simulation: &Simulation, instance: &str, run_number: u32) -> Vec<CapturedLine> {
     const COMPARED_FILES: [&str; 12] = [
         "basic_lifecycler",
         "basic_lifecycler_delegates",
@@ -133,9 +132,9 @@ fn simulated_lines(simulation: &Simulation, instance: &str, run: u32) -> Vec<Cap
     for entry in simulation.world.journal.entries().filter(|entry| entry.pod == Some(pod)) {
         match &entry.what {
             JournalEvent::Started { run } => current_run = *run,
-            JournalEvent::Log { line, clock } if current_run == run => {
+            JournalEvent::Log { line, clock } if current_run == run_number => {
                 let line = CapturedLine::parse(&line.to_logfmt(*clock));
-                if COMPARED_FILES.contains(&line.file()) || line.file() == "tcp_transport" {
+                if COMPARED_FILES.contains(&line.caller_file()) || line.caller_file() == "tcp_transport" {
                     lines.push(line);
                 }
             }

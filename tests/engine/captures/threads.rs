@@ -7,7 +7,7 @@ pub(super) fn thread_name(line: &CapturedLine) -> String {
         ("", component) => component,
         (ring, _) => ring,
     };
-    match line.file() {
+    match line.caller_file() {
         "memberlist_client" | "resolver" => "client of memberlist".into(),
         "memberlist_logger" if line.message().starts_with("failed to resolve ") => {
             "client of memberlist".into()
@@ -26,7 +26,8 @@ pub(super) fn thread_name(line: &CapturedLine) -> String {
         }
         "compactor" => "ring compactor".into(),
         "ruler" => "ring ruler".into(),
-        // Delegates, and failures below them, don't log which ring they are about.
+        // The lifecyclers' delegates, and some errors of the lifecyclers, don't log which ring they are
+        // about.
         "basic_lifecycler_delegates" | "basic_lifecycler" | "lifecycler" if ring.is_empty() => {
             format!("delegates {}", line.message())
         }
@@ -51,11 +52,11 @@ const REQUIRED_ORDERINGS: [(&str, &str); 7] = [
 
 /// Describes each required ordering that the lines of one process violate.
 pub(super) fn ordering_violations(lines: &[CapturedLine]) -> Vec<String> {
-    let has = |line: &CapturedLine, text: &str| line.message().contains(text);
+    let message_contains = |line: &CapturedLine, text: &str| line.message().contains(text);
     let violation = |(before, after): &(&str, &str)| {
-        let last = lines.iter().rposition(|line| has(line, before))?;
-        let first = lines.iter().position(|line| has(line, after))?;
-        (first < last).then(|| format!("{after:?} comes before {before:?}"))
+        let last_before_index = lines.iter().rposition(|line| message_contains(line, before))?;
+        let first_after_index = lines.iter().position(|line| message_contains(line, after))?;
+        (first_after_index < last_before_index).then(|| format!("{after:?} comes before {before:?}"))
     };
     REQUIRED_ORDERINGS.iter().filter_map(violation).collect()
 }

@@ -1,3 +1,6 @@
+//! Checks quorums against Go's test vectors: the replication strategy, dskit's `DoBatch`, Loki's push, and
+//! ring readiness.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,13 +12,13 @@ use ringside::dskit::ring::{
 use ringside::loki::PushTracker;
 use serde::Deserialize;
 
-use super::support::{VectorFile, VectorInstance, list, parse_operation, to_desc};
+use super::support::{VectorChecker, VectorInstance, list, parse_operation, to_desc};
 
 #[derive(Deserialize)]
 struct QuorumFile {
     cases: Vec<FilterCase>,
-    do_batch: Vec<Script>,
-    loki_push: Vec<Script>,
+    do_batch: Vec<BatchScript>,
+    loki_push: Vec<BatchScript>,
     is_ready: Vec<ReadyCase>,
 }
 
@@ -40,8 +43,9 @@ struct FilterInstance {
     heartbeat_age_s: i64,
 }
 
+/// A scripted sequence of responses to one batch, and the decision that Go reached.
 #[derive(Deserialize, Debug)]
-struct Script {
+struct BatchScript {
     instances: usize,
     replica_sets: Option<Vec<Vec<String>>>,
     #[serde(deserialize_with = "list")]
@@ -63,32 +67,32 @@ struct ReadyCase {
 }
 
 const NOW: i64 = 1_000_000;
-const MINUTE: Duration = Duration::from_secs(60);
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[test]
-fn quorum() {
-    let (mut file, vectors) = VectorFile::read::<QuorumFile>("quorum");
+fn quorum_decisions_match_go() {
+    let (mut file, vectors) = VectorChecker::read::<QuorumFile>("quorum");
     for case in &vectors.cases {
         let label = || format!("{} {} zones {}", case.replication_factor, case.op, case.zone_awareness);
-        let theirs = match &case.error {
+        let expected = match &case.error {
             Some(error) => Err(error.clone()),
             None => Ok((case.kept.clone(), case.max_failures)),
         };
-        file.check(label, &apply_strategy(case), &theirs);
+        file.check(label, &apply_strategy(case), &expected);
     }
     for script in &vectors.do_batch {
-        let mut tracker = BatchTracker::new(script.items());
-        let ours = script.play(|instance, keys, answer| tracker.record(instance, keys, answer));
-        file.check(|| format!("do_batch {script:?}"), &ours, &script.expected_outcome());
+        let mut tracker = BatchTracker::new(script.quorum_requirements());
+        let actual = script.play(|instance, keys, response| tracker.record(instance, keys, response));
+        file.check(|| format!("do_batch {script:?}"), &actual, &script.expected_outcome());
     }
     for script in &vectors.loki_push {
-        let mut tracker = PushTracker::new(script.items());
-        let ours = script.play(|instance, streams, answer| tracker.record(instance, streams, answer));
-        file.check(|| format!("loki_push {script:?}"), &ours, &script.expected_outcome());
+        let mut tracker = PushTracker::new(script.quorum_requirements());
+        let actual = script.play(|instance, streams, response| tracker.record(instance, streams, response));
+        file.check(|| format!("loki_push {script:?}"), &actual, &script.expected_outcome());
     }
     for case in &vectors.is_ready {
-        let ours = to_desc(&case.instances).is_ready(WallTime::from_unix_secs(case.now), MINUTE);
-        file.check(|| "is_ready".to_owned(), &ours.err().map(|error| error.to_string()), &case.error);
+        let actual = to_desc(&case.instances).is_ready(WallTime::from_unix_secs(case.now), HEARTBEAT_TIMEOUT);
+        file.check(|| "is_ready".to_owned(), &actual.err().map(|error| error.to_string()), &case.error);
     }
     file.finish();
 }
@@ -112,25 +116,27 @@ fn apply_strategy(case: &FilterCase) -> Result<(Vec<String>, usize), String> {
         ..RingConfig::default()
     };
     let ring = Ring::new(&Desc::from_iter(entries), config);
-    let mut all: Vec<u32> = (0..ring.instances().len() as u32).collect();
+    let mut instance_indexes: Vec<u32> = (0..ring.instances().len() as u32).collect();
     let health = ring.health_at(WallTime::from_unix_secs(NOW));
-    let addr = |&instance: &u32| Arc::clone(&ring.instance(instance).addr).to_string();
-    ring.filter(parse_operation(&case.op), health, case.replication_factor, &mut all)
-        .map(|set| (set.instances.iter().map(addr).collect(), set.max_errors))
+    let addr_of = |&instance: &u32| Arc::clone(&ring.instance(instance).addr).to_string();
+    ring.filter_healthy(parse_operation(&case.op), health, case.replication_factor, &mut instance_indexes)
+        .map(|set| (set.instances.iter().map(addr_of).collect(), set.max_errors))
         .map_err(|error| error.to_string())
 }
 
+/// A script's result: the outcome, the number of responses until the decision, the instance that caused the
+/// error, and the error's class.
 type ScriptOutcome = (String, usize, Option<String>, Option<String>);
 
-impl Script {
-    fn sets(&self) -> Vec<Vec<String>> {
-        let all = || vec![(1..=self.instances).map(|i| format!("i{i}")).collect()];
-        self.replica_sets.clone().unwrap_or_else(all)
+impl BatchScript {
+    fn replica_sets_or_default(&self) -> Vec<Vec<String>> {
+        let all_instances = || vec![(1..=self.instances).map(|i| format!("i{i}")).collect()];
+        self.replica_sets.clone().unwrap_or_else(all_instances)
     }
 
     /// Returns, for each key, the size of its replica set and the number of errors that it tolerates.
-    fn items(&self) -> Vec<(usize, usize)> {
-        self.sets().iter().map(Vec::len).zip(self.max_errors.iter().copied()).collect()
+    fn quorum_requirements(&self) -> Vec<(usize, usize)> {
+        self.replica_sets_or_default().iter().map(Vec::len).zip(self.max_errors.iter().copied()).collect()
     }
 
     /// Feeds the responses to `record` one by one, until it returns a decision.
@@ -138,21 +144,21 @@ impl Script {
         &self,
         mut record: impl FnMut(usize, &[usize], InstanceResponse) -> Option<BatchOutcome>,
     ) -> ScriptOutcome {
-        let sets = self.sets();
-        for (index, (instance, answer)) in self.arrivals.iter().enumerate() {
+        let sets = self.replica_sets_or_default();
+        for (index, (instance, response_text)) in self.arrivals.iter().enumerate() {
             let keys: Vec<usize> = (0..sets.len()).filter(|&key| sets[key].contains(instance)).collect();
-            let answer = match answer.as_str() {
+            let response = match response_text.as_str() {
                 "ok" => InstanceResponse::Ok,
                 "4xx" => InstanceResponse::Error(ErrorFamily::Client),
                 "5xx" => InstanceResponse::Error(ErrorFamily::Server),
                 other => panic!("answer {other}"),
             };
-            match record(index, &keys, answer) {
+            match record(index, &keys, response) {
                 None => {}
                 Some(BatchOutcome::Success) => return ("ok".to_owned(), index + 1, None, None),
-                Some(BatchOutcome::Failure { instance: from }) => {
-                    let (from, class) = self.arrivals[from].clone();
-                    return ("error".to_owned(), index + 1, Some(from), Some(class));
+                Some(BatchOutcome::Failure { instance: arrival_index }) => {
+                    let (failed_instance, error_class) = self.arrivals[arrival_index].clone();
+                    return ("error".to_owned(), index + 1, Some(failed_instance), Some(error_class));
                 }
             }
         }

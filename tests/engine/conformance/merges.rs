@@ -1,14 +1,16 @@
+//! Checks the merging of ring descriptors and the removal of tombstones against Go's test vectors.
+
 use ringside::base::time::WallTime;
 use ringside::dskit::ring::{Desc, TombstoneCounts};
 use serde::Deserialize;
 
-use super::support::{VectorFile, VectorInstance, list, to_desc};
+use super::support::{VectorChecker, VectorInstance, list, to_desc};
 
 #[derive(Deserialize)]
 struct MergeFile {
     cases: Vec<MergeCase>,
     tombstones: Vec<TombstoneCase>,
-    sequences: Vec<Sequence>,
+    sequences: Vec<UpdateSequence>,
 }
 
 #[derive(Deserialize)]
@@ -38,19 +40,20 @@ struct TombstoneCase {
     result: Vec<VectorInstance>,
 }
 
+/// A series of updates that several replicas merge in different orders.
 #[derive(Deserialize)]
-struct Sequence {
+struct UpdateSequence {
     name: String,
     #[serde(deserialize_with = "list")]
     start: Vec<VectorInstance>,
     updates: Vec<Vec<VectorInstance>>,
-    replicas: Vec<Replica>,
+    replicas: Vec<ReplicaCase>,
     all_equal: bool,
     after_full_sync: Vec<Vec<VectorInstance>>,
 }
 
 #[derive(Deserialize)]
-struct Replica {
+struct ReplicaCase {
     #[serde(deserialize_with = "list")]
     order: Vec<usize>,
     changes: Vec<Option<Vec<VectorInstance>>>,
@@ -62,45 +65,46 @@ struct Replica {
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
 #[test]
-fn merge() {
-    let (mut file, vectors) = VectorFile::read::<MergeFile>("merge");
+fn merges_match_go() {
+    let (mut file, vectors) = VectorChecker::read::<MergeFile>("merge");
     for case in &vectors.cases {
-        let mut ours = to_desc(&case.this);
-        let change = ours.merge(to_desc(&case.other), case.local_cas, WallTime::from_unix_secs(case.now));
-        let theirs = (to_desc(&case.result), case.change.as_deref().map(to_desc));
-        file.check(|| case.name.clone(), &(ours, change), &theirs);
+        let mut actual = to_desc(&case.this);
+        let change = actual.merge(to_desc(&case.other), case.local_cas, WallTime::from_unix_secs(case.now));
+        let expected = (to_desc(&case.result), case.change.as_deref().map(to_desc));
+        file.check(|| case.name.clone(), &(actual, change), &expected);
     }
     for case in &vectors.tombstones {
-        let mut ours = to_desc(&case.this);
-        let limit = (!case.limit_is_zero_time).then(|| WallTime::from_unix_secs(case.limit));
-        let count = ours.remove_tombstones(limit);
-        let theirs = (TombstoneCounts { total: case.total, removed: case.removed }, to_desc(&case.result));
-        file.check(|| format!("tombstones before {}", case.limit), &(count, ours), &theirs);
+        let mut actual = to_desc(&case.this);
+        let tombstone_cutoff = (!case.limit_is_zero_time).then(|| WallTime::from_unix_secs(case.limit));
+        let counts = actual.remove_tombstones(tombstone_cutoff);
+        let expected = (TombstoneCounts { total: case.total, removed: case.removed }, to_desc(&case.result));
+        file.check(|| format!("tombstones before {}", case.limit), &(counts, actual), &expected);
     }
     for sequence in &vectors.sequences {
         let replicas: Vec<Desc> =
-            sequence.replicas.iter().map(|replica| replay(&mut file, sequence, replica)).collect();
+            sequence.replicas.iter().map(|replica| replay_updates(&mut file, sequence, replica)).collect();
         let synced = sync_all(replicas);
-        let equal = synced.windows(2).all(|pair| pair[0] == pair[1]);
-        let ours = if equal { synced[..1].to_vec() } else { synced };
-        let theirs: Vec<Desc> = sequence.after_full_sync.iter().map(|instances| to_desc(instances)).collect();
-        file.check(|| format!("{} synced", sequence.name), &(equal, ours), &(sequence.all_equal, theirs));
+        let are_all_equal = synced.windows(2).all(|pair| pair[0] == pair[1]);
+        let actual = if are_all_equal { synced[..1].to_vec() } else { synced };
+        let expected: Vec<Desc> = sequence.after_full_sync.iter().map(|instances| to_desc(instances)).collect();
+        file.check(|| format!("{} synced", sequence.name), &(are_all_equal, actual), &(sequence.all_equal, expected));
     }
     file.finish();
 }
 
-fn replay(file: &mut VectorFile, sequence: &Sequence, replica: &Replica) -> Desc {
-    let mut ours = to_desc(&sequence.start);
+/// Merges a sequence's updates in one replica's order, checks each change, and returns the final descriptor.
+fn replay_updates(file: &mut VectorChecker, sequence: &UpdateSequence, replica: &ReplicaCase) -> Desc {
+    let mut actual = to_desc(&sequence.start);
     let changes: Vec<Option<Desc>> = replica
         .order
         .iter()
-        .map(|&update| ours.merge(to_desc(&sequence.updates[update]), false, NOW))
+        .map(|&update_index| actual.merge(to_desc(&sequence.updates[update_index]), false, NOW))
         .collect();
-    let theirs: Vec<Option<Desc>> =
+    let expected: Vec<Option<Desc>> =
         replica.changes.iter().map(|change| change.as_deref().map(to_desc)).collect();
     let label = || format!("{} in order {:?}", sequence.name, replica.order);
-    file.check(label, &(changes, &ours), &(theirs, &to_desc(&replica.last)));
-    ours
+    file.check(label, &(changes, &actual), &(expected, &to_desc(&replica.last)));
+    actual
 }
 
 /// Merges every replica's full state into every other replica, in two rounds.

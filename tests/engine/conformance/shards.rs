@@ -1,3 +1,5 @@
+//! Checks shuffle sharding, and the random numbers behind it, against Go's test vectors.
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -8,7 +10,7 @@ use ringside::dskit::ring::{
 };
 use serde::Deserialize;
 
-use super::support::{Cases, VectorFile, list, load_rings};
+use super::support::{Cases, VectorChecker, list, load_rings};
 
 #[derive(Deserialize)]
 struct ShardCase {
@@ -24,8 +26,8 @@ struct ShardCase {
 }
 
 #[test]
-fn shuffle_shard() {
-    let (mut file, vectors) = VectorFile::read::<Cases<ShardCase>>("shuffle_shard");
+fn shuffle_shards_match_go() {
+    let (mut file, vectors) = VectorChecker::read::<Cases<ShardCase>>("shuffle_shard");
     let rings = load_rings();
     for case in &vectors.cases {
         let (desc, now) = &rings[&case.ring];
@@ -49,15 +51,15 @@ fn shuffle_shard() {
 }
 
 #[derive(Deserialize)]
-struct RawFile {
-    cases: Vec<RawCase>,
+struct ShuffleRawFile {
+    cases: Vec<ShardSeedCase>,
     go_rand: Vec<GoRandCase>,
-    expected_instances: Vec<ExpectedInstances>,
-    random_tokens: Vec<RandomTokens>,
+    expected_instances: Vec<ExpectedInstancesCase>,
+    random_tokens: Vec<RandomTokensCase>,
 }
 
 #[derive(Deserialize)]
-struct RawCase {
+struct ShardSeedCase {
     identifier: String,
     zone: String,
     seed: String,
@@ -75,7 +77,7 @@ struct GoRandCase {
 }
 
 #[derive(Deserialize)]
-struct ExpectedInstances {
+struct ExpectedInstancesCase {
     shard_size: usize,
     zones: usize,
     per_zone: usize,
@@ -83,7 +85,7 @@ struct ExpectedInstances {
 }
 
 #[derive(Deserialize)]
-struct RandomTokens {
+struct RandomTokensCase {
     seed: String,
     n: i64,
     #[serde(default, deserialize_with = "list")]
@@ -92,44 +94,44 @@ struct RandomTokens {
     tokens: Vec<u32>,
 }
 
-fn uint32s(seed: i64, count: usize) -> Vec<u32> {
+fn first_uint32s(seed: i64, count: usize) -> Vec<u32> {
     let mut rand = GoRand::new(seed);
     (0..count).map(|_| rand.uint32()).collect()
 }
 
 #[test]
-fn shuffle_raw() {
-    let (mut file, vectors) = VectorFile::read::<RawFile>("shuffle_raw");
+fn shard_seeds_and_random_numbers_match_go() {
+    let (mut file, vectors) = VectorChecker::read::<ShuffleRawFile>("shuffle_raw");
     for case in &vectors.cases {
         let seed = shuffle_shard_seed(&case.identifier, &case.zone);
-        let ours = (seed.to_string(), uint32s(seed, case.uint32s.len()));
-        let theirs = (case.seed.clone(), case.uint32s.clone());
-        file.check(|| format!("{:?} {:?}", case.identifier, case.zone), &ours, &theirs);
+        let actual = (seed.to_string(), first_uint32s(seed, case.uint32s.len()));
+        let expected = (case.seed.clone(), case.uint32s.clone());
+        file.check(|| format!("{:?} {:?}", case.identifier, case.zone), &actual, &expected);
     }
     for case in &vectors.go_rand {
         let seed: i64 = case.seed.parse().unwrap();
         let mut rand = GoRand::new(seed);
         let int63s: Vec<String> = (1..=1001).map(|_| rand.int63().to_string()).collect();
         let int63s = [0, 1, 2, 1000].map(|i| int63s[i].clone()).to_vec();
-        let ours = (uint32s(seed, case.uint32s.len()), int63s);
-        file.check(|| format!("go_rand {seed}"), &ours, &(case.uint32s.clone(), case.int63s.clone()));
+        let actual = (first_uint32s(seed, case.uint32s.len()), int63s);
+        file.check(|| format!("go_rand {seed}"), &actual, &(case.uint32s.clone(), case.int63s.clone()));
     }
     for case in &vectors.expected_instances {
-        let ours = (
+        let actual = (
             shuffle_shard_expected_instances_per_zone(case.shard_size, case.zones),
             shuffle_shard_expected_instances(case.shard_size, case.zones),
         );
         file.check(
             || format!("expected {} of {}", case.shard_size, case.zones),
-            &ours,
+            &actual,
             &(case.per_zone, case.total),
         );
     }
     for case in &vectors.random_tokens {
         let taken: BTreeSet<u32> = case.taken.iter().copied().collect();
         let mut generator = RandomTokenGenerator::new(case.seed.parse().unwrap());
-        let ours = generator.generate_tokens(usize::try_from(case.n).unwrap_or(0), &taken).to_vec();
-        file.check(|| format!("random tokens {} n {}", case.seed, case.n), &ours, &case.tokens);
+        let actual = generator.generate_tokens(usize::try_from(case.n).unwrap_or(0), &taken).to_vec();
+        file.check(|| format!("random tokens {} n {}", case.seed, case.n), &actual, &case.tokens);
     }
     file.finish();
 }

@@ -1,3 +1,5 @@
+//! Checks label parsing, label hashes and stream tokens against Go's test vectors.
+
 use std::collections::BTreeMap;
 
 use base64::Engine as _;
@@ -5,11 +7,11 @@ use base64::prelude::BASE64_STANDARD;
 use ringside::loki::{Labels, token_for};
 use serde::Deserialize;
 
-use super::support::{Cases, VectorFile};
+use super::support::{Cases, VectorChecker};
 
 #[derive(Deserialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
-enum Case {
+enum StreamCase {
     Token {
         #[serde(flatten)]
         tenant: Tenant,
@@ -75,29 +77,29 @@ fn stream_hashes(tenant: &Tenant, labels: &Labels) -> StreamHashes {
 }
 
 #[test]
-fn token_for_streams() {
-    let (mut file, vectors) = VectorFile::read::<Cases<Case>>("token_for");
+fn stream_tokens_match_go() {
+    let (mut file, vectors) = VectorChecker::read::<Cases<StreamCase>>("token_for");
     for case in &vectors.cases {
         match case {
-            Case::Token { tenant, labels, labels_b64, token } => {
-                let ours = token_for(tenant.bytes(), input_bytes(labels, labels_b64.as_deref()));
-                file.check(|| format!("token of {labels}"), &ours, token);
+            StreamCase::Token { tenant, labels, labels_b64, token } => {
+                let actual = token_for(tenant.bytes(), input_bytes(labels, labels_b64.as_deref()));
+                file.check(|| format!("token of {labels}"), &actual, token);
             }
-            Case::Map { tenant, map, result } => {
+            StreamCase::Map { tenant, map, result } => {
                 let labels =
                     Labels::from_pairs(map.iter().map(|(name, value)| (name.as_str(), value.as_str())));
                 file.check(|| format!("map {map:?}"), &stream_hashes(tenant, &labels), result);
             }
-            Case::Parse { tenant, raw, result, error } => {
-                let ours = Labels::parse(raw)
+            StreamCase::Parse { tenant, raw, result, error } => {
+                let actual = Labels::parse(raw)
                     .map(|labels| stream_hashes(tenant, &labels))
                     .map_err(|error| error.to_string());
-                let theirs = match (result, error) {
+                let expected = match (result, error) {
                     (_, Some(error)) => Err(error.clone()),
                     (Some(result), None) => Ok(result.clone()),
                     (None, None) => panic!("{raw}: neither a result nor an error"),
                 };
-                file.check(|| format!("parse {raw:?}"), &ours, &theirs);
+                file.check(|| format!("parse {raw:?}"), &actual, &expected);
             }
         }
     }

@@ -1,3 +1,5 @@
+//! Helpers that load the test vectors recorded from the Go code, and compare our results with them.
+
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::io::Write as _;
@@ -9,15 +11,15 @@ use ringside::dskit::ring::{Desc, InstanceDesc, Operation, RingConfig};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 
-/// The results of the cases in one file of test vectors.
-pub(super) struct VectorFile {
+/// Counts the cases of one test vector file, and collects their failures.
+pub(super) struct VectorChecker {
     name: &'static str,
     case_count: usize,
     failures: Vec<String>,
 }
 
-impl VectorFile {
-    /// Parses `{name}.json` as `T`.
+impl VectorChecker {
+    /// Parses `{name}.json` as `T`, and returns it with a new checker for its cases.
     pub(super) fn read<T: DeserializeOwned>(name: &'static str) -> (Self, T) {
         let path = vectors_dir().join(format!("{name}.json"));
         let text =
@@ -43,13 +45,13 @@ impl VectorFile {
     /// Prints the counts, bypassing the test harness's output capture, and panics if a case failed.
     pub(super) fn finish(self) {
         let Self { name, case_count, failures } = self;
-        let passed = case_count - failures.len();
+        let passed_count = case_count - failures.len();
         let _ = writeln!(
             std::io::stdout(),
-            "{name}.json: {case_count} cases ran, {passed} passed, {} failed",
+            "{name}.json: {case_count} cases ran, {passed_count} passed, {} failed",
             failures.len()
         );
-        let first_failures: Vec<String> = failures.iter().take(10).map(|failure| shorten(failure)).collect();
+        let first_failures: Vec<String> = failures.iter().take(10).map(|failure| truncate(failure)).collect();
         assert!(
             failures.is_empty(),
             "{name}.json: {} of {case_count} cases failed:\n{}",
@@ -61,11 +63,11 @@ impl VectorFile {
 }
 
 fn vectors_dir() -> PathBuf {
-    let default = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors");
-    std::env::var_os("RINGSIDE_VECTORS").map_or_else(default, PathBuf::from)
+    let default_dir = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors");
+    std::env::var_os("RINGSIDE_VECTORS").map_or_else(default_dir, PathBuf::from)
 }
 
-fn shorten(text: &str) -> String {
+fn truncate(text: &str) -> String {
     const MAX_CHARS: usize = 2000;
     match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
@@ -79,7 +81,7 @@ pub(super) struct Cases<T> {
     pub(super) cases: Vec<T>,
 }
 
-/// Go writes an empty list as `null`.
+/// Deserializes a list that may be `null`, which is how Go writes an empty list.
 pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Vec<T>, D::Error> {
@@ -129,18 +131,20 @@ impl VectorConfig {
 
 #[derive(Deserialize)]
 struct NamedRing {
+    /// The name by which other vector files refer to this ring.
     ring: String,
+    /// The time of the Go call, in Unix seconds.
     now: i64,
     #[serde(deserialize_with = "list")]
     instances: Vec<VectorInstance>,
 }
 
-/// The rings of `rings.json`, each with the time at which the Go code was called.
+/// The rings in `rings.json` by name, each with the time at which the Go code was called.
 pub(super) fn load_rings() -> BTreeMap<String, (Desc, WallTime)> {
-    let (_, file) = VectorFile::read::<Cases<NamedRing>>("rings");
+    let (_, vectors) = VectorChecker::read::<Cases<NamedRing>>("rings");
     let to_entry =
         |ring: NamedRing| (ring.ring, (to_desc(&ring.instances), WallTime::from_unix_secs(ring.now)));
-    file.cases.into_iter().map(to_entry).collect()
+    vectors.cases.into_iter().map(to_entry).collect()
 }
 
 pub(super) fn to_desc(instances: &[VectorInstance]) -> Desc {

@@ -1,3 +1,6 @@
+//! Compares ring topology, token ownership, spread-minimizing tokens and the wire format with the Go code's
+//! results.
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside::base::go::strconv::format_3g;
@@ -7,7 +10,7 @@ use ringside::dskit::ring::{
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
-use super::support::{Cases, VectorConfig, VectorFile, VectorInstance, list, load_rings, to_desc};
+use super::support::{Cases, VectorConfig, VectorChecker, VectorInstance, list, load_rings, to_desc};
 
 #[derive(Deserialize)]
 struct RingCase {
@@ -18,7 +21,7 @@ struct RingCase {
 
 #[test]
 fn rings_have_the_right_topology_and_round_trip_through_the_codec() {
-    let (mut file, vectors) = VectorFile::read::<Cases<RingCase>>("rings");
+    let (mut checker, vectors) = VectorChecker::read::<Cases<RingCase>>("rings");
     for case in &vectors.cases {
         let desc = to_desc(&case.instances);
         let ring = Ring::new(&desc, RingConfig::default());
@@ -29,17 +32,17 @@ fn rings_have_the_right_topology_and_round_trip_through_the_codec() {
             .collect();
         expected.sort_unstable();
         let topology = ring.topology();
-        let owned = topology.tokens().iter().zip(topology.owners());
-        let owned: Vec<(u32, &str)> = owned.map(|(&token, &owner)| (token, &**ring.id(owner))).collect();
+        let token_owners = topology.tokens().iter().zip(topology.owners());
+        let token_owners: Vec<(u32, &str)> = token_owners.map(|(&token, &owner)| (token, &**ring.id(owner))).collect();
         let zones: BTreeSet<&str> = case.instances.iter().map(|instance| instance.zone.as_str()).collect();
         let actual = (
-            owned,
+            token_owners,
             topology.zones().iter().map(|zone| &**zone).collect::<Vec<_>>(),
             wire::encode(&desc).and_then(|bytes| wire::decode(&bytes)),
         );
-        file.check(|| case.ring.clone(), &actual, &(expected, zones.into_iter().collect(), Ok(desc.clone())));
+        checker.check(|| case.ring.clone(), &actual, &(expected, zones.into_iter().collect(), Ok(desc.clone())));
     }
-    file.finish();
+    checker.finish();
 }
 
 #[derive(Deserialize)]
@@ -57,18 +60,18 @@ struct OwnershipCase {
 }
 
 #[test]
-fn ownership() {
-    let (mut file, vectors) = VectorFile::read::<Cases<OwnershipCase>>("ownership");
+fn ownership_and_token_ranges_match_go() {
+    let (mut checker, vectors) = VectorChecker::read::<Cases<OwnershipCase>>("ownership");
     let rings = load_rings();
     for case in &vectors.cases {
         let (desc, _) = &rings[&case.ring];
         let ids = desc.ingesters.keys().map(|id| id.to_string());
-        let owned: BTreeMap<String, u64> = ids.zip(desc.count_tokens()).collect();
-        file.check(|| format!("{} owned", case.ring), &owned, &case.owned_tokens);
-        let percent = |&owned: &u64| format!("{}%", format_3g(ownership_percent(owned)));
+        let owned_tokens: BTreeMap<String, u64> = ids.zip(desc.count_tokens()).collect();
+        checker.check(|| format!("{} owned", case.ring), &owned_tokens, &case.owned_tokens);
+        let format_percent = |&token_count: &u64| format!("{}%", format_3g(ownership_percent(token_count)));
         let percents: BTreeMap<String, String> =
-            owned.iter().map(|(id, count)| (id.clone(), percent(count))).collect();
-        file.check(|| format!("{} percent", case.ring), &percents, &case.percent_on_ring_page);
+            owned_tokens.iter().map(|(id, count)| (id.clone(), format_percent(count))).collect();
+        checker.check(|| format!("{} percent", case.ring), &percents, &case.percent_on_ring_page);
 
         let ring = Ring::new(desc, case.config_for_ranges.ring_config());
         let flatten =
@@ -76,27 +79,27 @@ fn ownership() {
         let expected = case.ranges.iter().map(|(id, ranges)| (id, Ok(ranges.clone())));
         let expected = expected.chain(case.range_errors.iter().map(|(id, error)| (id, Err(error.clone()))));
         for (id, expected_ranges) in expected {
-            // One key overrides the case's replication factor.
+            // A key of the form `ID with replication_factor N` overrides the case's replication factor.
             let (ring, id) = match id.split_once(" with replication_factor ") {
                 None => (ring.clone(), id.as_str()),
-                Some((id, factor)) => {
+                Some((id, replication_factor)) => {
                     let config =
-                        RingConfig { replication_factor: factor.parse().unwrap(), ..ring.config().clone() };
+                        RingConfig { replication_factor: replication_factor.parse().unwrap(), ..ring.config().clone() };
                     (Ring::new(desc, config), id)
                 }
             };
             let actual: Result<Vec<u32>, String> =
                 ring.token_ranges(id).map(flatten).map_err(|error| error.to_string());
-            file.check(|| format!("{} ranges of {id}", case.ring), &actual, &expected_ranges);
+            checker.check(|| format!("{} ranges of {id}", case.ring), &actual, &expected_ranges);
         }
     }
-    file.finish();
+    checker.finish();
 }
 
 #[derive(Deserialize)]
-struct SpreadFile {
+struct SpreadVectors {
     cases: Vec<SpreadCase>,
-    can_join: Vec<CanJoin>,
+    can_join: Vec<CanJoinCase>,
 }
 
 #[derive(Deserialize)]
@@ -105,8 +108,12 @@ struct SpreadCase {
     zone: String,
     #[serde(default, deserialize_with = "list")]
     zones: Vec<String>,
+    /// The number of tokens to generate.
     requested: usize,
+    /// A description of the tokens that are already in use, such as "the first 100 tokens of the same
+    /// instance".
     taken: Option<String>,
+    /// The expected number of generated tokens.
     count: usize,
     #[serde(default, deserialize_with = "list")]
     tokens: Vec<u32>,
@@ -120,17 +127,18 @@ struct SpreadCase {
 }
 
 #[derive(Deserialize)]
-struct CanJoin {
+struct CanJoinCase {
     instance: String,
+    /// The instances that are already in the ring.
     #[serde(deserialize_with = "list")]
     present: Vec<VectorInstance>,
     error: Option<String>,
 }
 
 #[test]
-fn spread_min_tokens() {
-    let (mut file, vectors) = VectorFile::read::<SpreadFile>("spread_min_tokens");
-    let generator = |instance: &str, zone: &str, zones: &[String], can_join| {
+fn spread_minimizing_tokens_match_go() {
+    let (mut checker, vectors) = VectorChecker::read::<SpreadVectors>("spread_min_tokens");
+    let new_generator = |instance: &str, zone: &str, zones: &[String], can_join| {
         let zones: Vec<&str> = zones.iter().map(String::as_str).collect();
         SpreadMinimizingTokenGenerator::new(instance, zone, &zones, can_join)
     };
@@ -138,16 +146,16 @@ fn spread_min_tokens() {
         let zones = &case.zones;
         let label =
             || format!("{} in {} of {zones:?}, {} requested", case.instance, case.zone, case.requested);
-        let actual = generator(&case.instance, &case.zone, zones, false).and_then(|generator| {
+        let actual = new_generator(&case.instance, &case.zone, zones, false).and_then(|token_generator| {
             let taken = match case.taken.as_deref() {
                 None => BTreeSet::new(),
                 Some(description) => {
                     let count = description.split(' ').find_map(|word| word.parse().ok());
                     let count = count.unwrap_or_else(|| panic!("taken {description}"));
-                    generator.generate_tokens(count, &BTreeSet::new())?.iter().copied().collect()
+                    token_generator.generate_tokens(count, &BTreeSet::new())?.iter().copied().collect()
                 }
             };
-            generator.generate_tokens(case.requested, &taken)
+            token_generator.generate_tokens(case.requested, &taken)
         });
         match (&actual, &case.error) {
             (Ok(actual), None) => {
@@ -160,33 +168,34 @@ fn spread_min_tokens() {
                 let lists_agree = matches_if_given(&case.tokens, actual)
                     && matches_if_given(&case.first8, first)
                     && matches_if_given(&case.last8, last);
-                file.check(
+                checker.check(
                     label,
                     &(actual.len(), digest, lists_agree),
                     &(case.count, case.sha256_le_u32.clone(), true),
                 );
             }
             _ => {
-                let text = actual.err().map(|error| error.to_string());
-                file.check(label, &text, &case.error);
+                let error_message = actual.err().map(|error| error.to_string());
+                checker.check(label, &error_message, &case.error);
             }
         }
     }
     for case in &vectors.can_join {
-        let present = to_desc(&case.present);
-        let actual = generator(&case.instance, "z", &["z".to_owned()], true)
-            .and_then(|generator| generator.can_join(&present));
-        file.check(
+        let desc = to_desc(&case.present);
+        let actual = new_generator(&case.instance, "z", &["z".to_owned()], true)
+            .and_then(|token_generator| token_generator.can_join(&desc));
+        checker.check(
             || format!("can_join {}", case.instance),
             &actual.err().map(|error| error.to_string()),
             &case.error,
         );
     }
-    file.finish();
+    checker.finish();
 }
 
 #[derive(Deserialize)]
 struct WireCase {
+    /// A description of the case.
     about: String,
     #[serde(deserialize_with = "list")]
     instances: Vec<VectorInstance>,
@@ -195,25 +204,26 @@ struct WireCase {
 }
 
 #[test]
-fn wire_bytes() {
-    let (mut file, vectors) = VectorFile::read::<Cases<WireCase>>("wire");
+fn wire_encoding_matches_go() {
+    let (mut checker, vectors) = VectorChecker::read::<Cases<WireCase>>("wire");
     for case in &vectors.cases {
         let desc = to_desc(&case.instances);
         let encoded = wire::encode(&desc).map(hex::encode);
         let actual = (hex::encode(wire::encode_proto(&desc)), encoded);
-        file.check(|| case.about.clone(), &actual, &(case.proto_hex.clone(), Ok(case.codec_hex.clone())));
+        checker.check(|| case.about.clone(), &actual, &(case.proto_hex.clone(), Ok(case.codec_hex.clone())));
         let decoded = wire::decode(&hex::decode(&case.codec_hex).unwrap());
-        file.check(|| format!("{} back", case.about), &decoded, &Ok(desc));
+        checker.check(|| format!("{} back", case.about), &decoded, &Ok(desc));
     }
-    file.finish();
+    checker.finish();
 }
 
 #[test]
-fn wire_sizes_are_those_measured_on_real_heartbeats() {
-    // A KeyValuePair around one heartbeat: 128 tokens took 739 bytes, 64 took 424 and 512 took 2636.
-    // The pair adds the key, the codec's name and framing to the value.
-    let sizes = [64u32, 128, 512].map(|count| {
-        let tokens: Tokens = (0..count).map(|i| i * (u32::MAX / count)).collect();
+fn wire_size_grows_with_token_count_as_in_real_heartbeats() {
+    // In a real cluster, a `KeyValuePair` with one heartbeat took 424 bytes with 64 tokens, 739 with 128, and
+    // 2636 with 512. The pair adds the key, the codec's name and framing to the value, so only the
+    // differences are compared.
+    let sizes = [64u32, 128, 512].map(|token_count| {
+        let tokens: Tokens = (0..token_count).map(|i| i * (u32::MAX / token_count)).collect();
         let instance = InstanceDesc {
             addr: "10.0.0.1:9095".into(),
             timestamp: 1_700_000_000,

@@ -42,20 +42,20 @@ pub(crate) struct CheckCommand {
 #[derive(Default)]
 struct CheckInputs {
     cluster_inputs: ClusterInputs<'static>,
-    /// Files in folders and archives that are not pages, logs or configurations.
+    /// Files in folders and archives that are not endpoint responses, logs or configurations.
     skipped_files: Vec<String>,
-    unusable: Vec<InputError>,
-    /// Pages that couldn't be fetched from a process that served others, with the reason.
-    failed_pages: Vec<String>,
+    unusable_inputs: Vec<InputError>,
+    /// The endpoints that failed on a process that was otherwise reachable, each as `host/path (reason)`.
+    failed_endpoints: Vec<String>,
 }
 
-/// The timeout for fetching one page.
+/// The timeout for one request.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
 /// The endpoints that are fetched from each process.
 const ENDPOINT_PATHS: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics", "/partition-ring"];
 
 /// For each endpoint path, the status and body of the response, or the error.
-type PageResults = Vec<(&'static str, Result<(u16, String), String>)>;
+type EndpointResults = Vec<(&'static str, Result<(u16, String), String>)>;
 
 impl CheckCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
@@ -74,7 +74,7 @@ impl CheckCommand {
                 inputs.add_file(Path::new(input), true)?;
             }
         }
-        let CheckInputs { cluster_inputs, skipped_files, mut unusable, failed_pages } = inputs;
+        let CheckInputs { cluster_inputs, skipped_files, unusable_inputs: mut unusable, failed_endpoints: failed_pages } = inputs;
         if cluster_inputs.is_empty() && !unusable.is_empty() {
             return Err(unusable.swap_remove(0));
         }
@@ -143,7 +143,8 @@ fn format_config_notes(configs: &[NamedConfigReport]) -> String {
 }
 
 impl CheckInputs {
-    /// Adds a file. A file that was named on the command line must be usable; a folder may hold anything.
+    /// Adds a file. `is_explicit` means that it was named on the command line, so it is reported as an error
+    /// if it is unusable. Unusable files from a folder are only skipped.
     fn add_file(&mut self, path: &Path, is_explicit: bool) -> Result<(), InputError> {
         let name = input::display_name(path);
         match self.cluster_inputs.add_input(&name, input::open(path)?) {
@@ -160,32 +161,33 @@ impl CheckInputs {
         Ok(())
     }
 
-    /// Records an unusable input. Loki would also reject a configuration that doesn't parse, so that becomes
-    /// a finding.
+    /// Records an unusable input. A configuration with a syntax error becomes a finding instead, because Loki
+    /// would also reject it.
     fn add_unusable(&mut self, name: String, error: UnusableInput) {
-        let rejection = match &error {
+        let syntax_report = match &error {
             UnusableInput::Config(error) => config::syntax_error_report(&name, error),
             _ => None,
         };
-        match rejection {
+        match syntax_report {
             Some(report) => self.cluster_inputs.add_config(name, report),
-            None => self.unusable.push(InputError::unusable(name, error)),
+            None => self.unusable_inputs.push(InputError::unusable(name, error)),
         }
     }
 
-    /// Fetches the pages of all processes concurrently, so that their clocks can be compared.
+    /// Fetches the endpoints of all processes concurrently, so that the times in their responses can be
+    /// compared.
     fn fetch_all(&mut self, addresses: &[&str]) {
         let results = std::thread::scope(|scope| {
             let handles: Vec<_> =
-                addresses.iter().map(|address| scope.spawn(|| fetch_pages(address))).collect();
+                addresses.iter().map(|address| scope.spawn(|| fetch_endpoints(address))).collect();
             handles.into_iter().map(|handle| handle.join().unwrap_or_default()).collect::<Vec<_>>()
         });
-        for (address, pages) in addresses.iter().zip(results) {
+        for (address, endpoint_results) in addresses.iter().zip(results) {
             let address = redact(&split_user_info(address).1).into_owned();
             let host = without_scheme(&address);
-            let is_reachable = pages.iter().any(|(_, result)| result.is_ok());
+            let is_reachable = endpoint_results.iter().any(|(_, result)| result.is_ok());
             let processes = &mut self.cluster_inputs.witnesses;
-            for (path, result) in pages {
+            for (path, result) in endpoint_results {
                 match result {
                     Ok((status, body)) => {
                         let saved_response = format!(
@@ -193,8 +195,8 @@ impl CheckInputs {
                         );
                         gather::add_pages(processes, host, &saved_response);
                     }
-                    Err(reason) if is_reachable => self.failed_pages.push(format!("{host}{path} ({reason})")),
-                    // One reason is enough for a process that serves no page.
+                    Err(reason) if is_reachable => self.failed_endpoints.push(format!("{host}{path} ({reason})")),
+                    // An unreachable process is recorded only once, with its first error.
                     Err(_) if processes.iter().any(|process| process.host.as_deref() == Some(host)) => {}
                     Err(reason) => processes.push(ProcessEvidence {
                         name: host.to_owned(),
@@ -209,8 +211,8 @@ impl CheckInputs {
     }
 }
 
-/// Fetches the pages of one process, but gives up if the first two fail.
-fn fetch_pages(address: &str) -> PageResults {
+/// Fetches the endpoints of one process, but gives up if the first two requests fail.
+fn fetch_endpoints(address: &str) -> EndpointResults {
     let config = ureq::Agent::config_builder().max_redirects(0).max_redirects_will_error(false);
     let agent = config.http_status_as_error(false).timeout_global(Some(FETCH_TIMEOUT)).build().new_agent();
     // Split off the credentials first: the HTTP client would misparse a password that contains a slash as a
@@ -227,10 +229,11 @@ fn fetch_pages(address: &str) -> PageResults {
         let body = response.body_mut().with_config().limit(MAX_PAGE_BYTES as u64).read_to_string();
         body.map(|body| (response.status().as_u16(), body)).map_err(|error| error.to_string())
     };
-    let mut results = PageResults::new();
+    let mut results = EndpointResults::new();
     for path in ENDPOINT_PATHS {
         results.push((path, get(path)));
-        // A single page may fail. After two failures, the process is assumed to be unreachable.
+        // One endpoint may fail by itself. If the first two both fail, the process is assumed to be
+        // unreachable.
         if results.len() == 2 && results.iter().all(|(_, result)| result.is_err()) {
             break;
         }
@@ -238,7 +241,7 @@ fn fetch_pages(address: &str) -> PageResults {
     results
 }
 
-/// The report for a saved page, for other commands that were given one by mistake.
+/// Diagnoses a saved endpoint response. Other commands call this when the user passes them one by mistake.
 pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(String, CommandOutcome), InputError> {
     if let Ok(ProcessPages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
         && let Some(report) = metrics::report_for_metrics(&metrics)
@@ -267,12 +270,12 @@ fn format_next_step(NextStep { what: description, command }: &NextStep) -> Strin
 
 pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
     let since = |since: Option<WallTime>| since.map(|since| since.to_rfc3339());
-    let finding = |finding: &Finding| -> Value {
+    let finding_json = |finding: &Finding| -> Value {
         json!({
             "key": finding.key,
             "verdict": finding.verdict.key(),
             "what": finding.what,
-            "why": finding.reason(),
+            "why": finding.explanation_and_advice(),
             "since": since(finding.since),
             "do_first": format_next_step(&finding.first),
             "scenario": finding.scenario,
@@ -284,7 +287,7 @@ pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
         "since": since(diagnosis.since),
         "do_first": format_next_step(&diagnosis.first),
         "avoid": diagnosis.avoid,
-        "findings": diagnosis.findings.iter().map(finding).collect::<Vec<_>>(),
+        "findings": diagnosis.findings.iter().map(finding_json).collect::<Vec<_>>(),
         "rests_on": diagnosis.rests_on,
     })
 }
@@ -309,7 +312,7 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
     }
     for (index, finding) in diagnosis.findings.iter().enumerate() {
         let heading = if index == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(out, "\n{heading}\n  {}", diagnosis.reason(finding));
+        let _ = writeln!(out, "\n{heading}\n  {}", diagnosis.explanation_for(finding));
         for (label, text) in finding.steps().filter(|_| index > 0) {
             let _ = writeln!(out, "  {label}: {text}");
         }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use ringside::doctor::case::report::{describe_origin, format_counts};
+use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;
 use ringside::doctor::config::{
     ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES, Severity, ValueOrigin,
@@ -48,7 +48,9 @@ struct FindingJson<'a> {
     severity: &'static str,
     file: &'a str,
     line: Option<usize>,
+    /// A summary of the problem.
     what: &'a str,
+    /// The explanation of the problem.
     why: &'a str,
     #[serde(rename = "do")]
     advice: &'a str,
@@ -63,6 +65,7 @@ struct ValueJson<'a> {
     key: &'a str,
     value: Json,
     origin: &'static str,
+    /// For a derived value, where it is derived from.
     from: Option<&'a str>,
     line: Option<usize>,
     note: &'a str,
@@ -79,7 +82,8 @@ impl ConfigCommand {
                 Err(error) => {
                     let name = input::display_name(path);
                     let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
-                    // With a single file, the user rarely cares which command reads it.
+                    // The only input is an endpoint response, so diagnose it as `ringside check` would
+                    // instead of failing.
                     if is_page && self.paths.len() == 1 && !self.json {
                         return super::check::report_for_page(&name, &text);
                     }
@@ -88,24 +92,24 @@ impl ConfigCommand {
                 }
             }
         }
-        // With several files, one that isn't a configuration doesn't stop the command.
+        // A file that isn't a configuration only fails the command if no file is usable, or with `--json`.
         if files.is_empty() || self.json {
             errors.drain(..).next().map_or(Ok(()), Err)?;
         }
         let prefix_len = common_dir_len(files.iter().map(|(name, _)| name.as_str()));
         let reports: Vec<_> = files.iter().map(|(name, report)| (&name[prefix_len..], report)).collect();
-        let cross_file = config::compare(&reports);
+        let cross_file_findings = config::compare(&reports);
         let needs_action = |finding: &ConfigFinding| finding.severity == Severity::Act;
-        let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file);
+        let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file_findings);
         let outcome = if all_findings.into_iter().any(needs_action) || !errors.is_empty() {
             CommandOutcome::Unhealthy
         } else {
             CommandOutcome::Healthy
         };
         let text = if self.json {
-            format_json(&files, &cross_file)
+            format_json(&files, &cross_file_findings)
         } else {
-            self.format_report(&files, &cross_file, &errors)
+            self.format_report(&files, &cross_file_findings, &errors)
         };
         Ok((text, outcome))
     }
@@ -113,16 +117,16 @@ impl ConfigCommand {
     fn format_report(
         &self,
         files: &[(String, ConfigReport)],
-        cross_file: &[ConfigFinding],
+        cross_file_findings: &[ConfigFinding],
         errors: &[InputError],
     ) -> String {
         let mut text = String::new();
         for error in errors {
             let _ = writeln!(text, "{error}\n");
         }
-        if !cross_file.is_empty() {
-            let _ = writeln!(text, "Between the files: {}.", format_counts(cross_file));
-            for finding in cross_file {
+        if !cross_file_findings.is_empty() {
+            let _ = writeln!(text, "Between the files: {}.", format_finding_counts(cross_file_findings));
+            for finding in cross_file_findings {
                 write_finding(&mut text, "", finding);
             }
             text.push('\n');
@@ -133,7 +137,7 @@ impl ConfigCommand {
             }
             let location =
                 if report.place.is_empty() { String::new() } else { format!(", {}", report.place) };
-            let _ = writeln!(text, "{name}{location}: {}.", format_counts(&report.findings));
+            let _ = writeln!(text, "{name}{location}: {}.", format_finding_counts(&report.findings));
             for finding in &report.findings {
                 write_finding(&mut text, name, finding);
             }
@@ -142,18 +146,19 @@ impl ConfigCommand {
         text
     }
 
-    /// Formats the table of values: those that differ from Loki's defaults, or all.
+    /// Formats the table of effective values. Without `--all`, values that equal Loki's defaults are left
+    /// out.
     fn format_values(&self, report: &ConfigReport) -> String {
         let is_shown = |value: &&EffectiveValue| self.all || !value.is_default();
         let mut rows: Vec<([String; 3], usize)> = Vec::new();
         for value in report.effective.iter().filter(is_shown) {
             let cells = value_row(value);
             // A value that all rings get from the same setting is shown once.
-            let field = |key: &str| key.rsplit('.').next().map(str::to_owned);
-            let is_same = |(existing, _): &&mut ([String; 3], usize)| {
-                existing[1..] == cells[1..] && field(&existing[0]) == field(&cells[0]) && !value.is_explicit()
+            let last_key_segment = |key: &str| key.rsplit('.').next().map(str::to_owned);
+            let is_duplicate = |(existing, _): &&mut ([String; 3], usize)| {
+                existing[1..] == cells[1..] && last_key_segment(&existing[0]) == last_key_segment(&cells[0]) && !value.is_explicit()
             };
-            match rows.iter_mut().find(is_same).filter(|_| !self.all) {
+            match rows.iter_mut().find(is_duplicate).filter(|_| !self.all) {
                 Some((_, duplicate_count)) => *duplicate_count += 1,
                 None => rows.push((cells, 0)),
             }
@@ -180,7 +185,7 @@ impl ConfigCommand {
     }
 }
 
-/// The report for one configuration, for other commands that were given one by mistake.
+/// Checks one configuration. Other commands call this when the user passes them one by mistake.
 pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(String, CommandOutcome), InputError> {
     let report = config::examine(text).map_err(|error| InputError::unusable(name, error))?;
     let needs_action = report.max_severity() == Some(Severity::Act);
@@ -224,12 +229,12 @@ fn value_row(value: &EffectiveValue) -> [String; 3] {
     [value.key.clone(), value.value.to_string(), describe_origin(value)]
 }
 
-fn format_json(files: &[(String, ConfigReport)], cross_file: &[ConfigFinding]) -> String {
+fn format_json(files: &[(String, ConfigReport)], cross_file_findings: &[ConfigFinding]) -> String {
     let per_file = files
         .iter()
         .flat_map(|(name, report)| report.findings.iter().map(|finding| (name.as_str(), finding)));
     let findings =
-        cross_file.iter().map(|finding| ("", finding)).chain(per_file).map(|(name, finding)| FindingJson {
+        cross_file_findings.iter().map(|finding| ("", finding)).chain(per_file).map(|(name, finding)| FindingJson {
             rule: finding.rule,
             severity: finding.severity.name(),
             file: name,

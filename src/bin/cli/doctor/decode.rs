@@ -6,7 +6,7 @@ use std::io::{Read, Seek as _, Write};
 use std::path::PathBuf;
 
 use clap::Args;
-use ringside::base::text::plain_plural;
+use ringside::base::text::plural_without_separators;
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::input::file::OpenedFile;
 use ringside::doctor::input::kind::InputKind;
@@ -32,7 +32,7 @@ const RECORD_BYTES: usize = 20;
 /// Encodes a missing catalogue entry or group in a record.
 const NO_INDEX: u32 = u32::MAX;
 
-/// The maximum number of unknown lines in the text output.
+/// The maximum number of unrecognised log lines that the text output lists.
 const MAX_UNKNOWN_LINES: usize = 10;
 
 /// Read logs and say whether to ignore, check, wait or act.
@@ -49,16 +49,17 @@ pub(crate) struct DecodeCommand {
     markdown: bool,
 }
 
-/// One line of `--json`.
+/// The `--json` output for one log line.
 #[derive(Serialize)]
 struct LineJson<'a> {
     file: &'a str,
     line: u64,
+    /// The ID of the catalogue entry that matches the line.
     id: Option<&'a str>,
     verdict: Urgency,
 }
 
-/// The last line of `--json`.
+/// The last line of the `--json` output.
 #[derive(Serialize)]
 struct SummaryLineJson<'a> {
     summary: SummaryJson<'a>,
@@ -68,6 +69,7 @@ struct SummaryLineJson<'a> {
 struct SummaryJson<'a> {
     verdict: Urgency,
     headline: &'a str,
+    /// The explanation of the verdict.
     why: String,
     incidents: Vec<Incident>,
     lines: u64,
@@ -81,39 +83,39 @@ struct SummaryJson<'a> {
 
 impl DecodeCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
-        let mut records = self.json.then(RecordSpool::new).transpose()?;
-        let is_plain = !self.json && !self.markdown;
+        let mut spool = self.json.then(RecordSpool::new).transpose()?;
+        let is_text_output = !self.json && !self.markdown;
         let mut other_reports = String::new();
         let mut outcome = CommandOutcome::Healthy;
         let mut has_log = false;
         let (log_report, verdicts) = {
             let mut analyzer = LogAnalyzer::with_observer(|observed| {
-                if let Some(records) = &mut records {
-                    records.push(observed);
+                if let Some(spool) = &mut spool {
+                    spool.push(observed);
                 }
             });
             let standard_input = [PathBuf::from("-")];
             let files = if self.files.is_empty() { &standard_input[..] } else { &self.files };
-            let mut unusable = Vec::new();
+            let mut unusable_inputs = Vec::new();
             for path in files {
                 let name = input::display_name(path);
                 let opened = file::open(&name, input::open(path)?);
                 for file in opened.map_err(|error| InputError::unusable(name, error))? {
-                    match analyze_file(&mut analyzer, file, is_plain) {
+                    match analyze_file(&mut analyzer, file, is_text_output) {
                         Ok(None) => has_log = true,
                         Ok(Some((text, other_outcome))) => {
                             other_reports.push_str(&text);
                             other_reports.push('\n');
                             outcome = outcome.worst(other_outcome);
                         }
-                        Err(error) => unusable.push(error),
+                        Err(error) => unusable_inputs.push(error),
                     }
                 }
             }
-            if !has_log && other_reports.is_empty() && !unusable.is_empty() {
-                return Err(unusable.swap_remove(0));
+            if !has_log && other_reports.is_empty() && !unusable_inputs.is_empty() {
+                return Err(unusable_inputs.swap_remove(0));
             }
-            unusable.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
+            unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
             analyzer.finish_with_verdicts()
         };
         if !has_log && !other_reports.is_empty() {
@@ -122,9 +124,9 @@ impl DecodeCommand {
         if log_report.verdict == Urgency::Act {
             outcome = CommandOutcome::Unhealthy;
         }
-        let text = match records {
-            Some(records) => {
-                records.print(&log_report, &verdicts)?;
+        let text = match spool {
+            Some(spool) => {
+                spool.print(&log_report, &verdicts)?;
                 format_summary_line(&log_report)
             }
             None if self.markdown => markdown::render_markdown(&log_report),
@@ -134,8 +136,8 @@ impl DecodeCommand {
     }
 }
 
-/// Feeds a file to the analyzer. If the file is a configuration or a page instead of a log, and
-/// `allow_other_kinds` is set, returns the report for it.
+/// Feeds a log file to the analyzer. If the file is a configuration or an endpoint response instead, and
+/// `allow_other_kinds` is set, returns the report that `ringside config` or `ringside check` would print.
 fn analyze_file(
     analyzer: &mut LogAnalyzer<'_>,
     mut file: OpenedFile<'_>,
@@ -166,7 +168,7 @@ fn analyze_file(
             }
         }
     }
-    file.feed(analyzer).map_err(read_error).map(|()| None)
+    file.feed_to(analyzer).map_err(read_error).map(|()| None)
 }
 
 /// One record for each log line, kept in a temporary file until the verdicts are known, so that memory use
@@ -244,7 +246,7 @@ impl RecordSpool {
             };
             let mut text = serde_json::to_string(&line).unwrap_or_default();
             text.push('\n');
-            // The receiver, such as `head`, may have exited.
+            // The process that reads the output, such as `head`, may have exited.
             if output.write(&text).is_err() {
                 return Ok(());
             }
@@ -273,7 +275,7 @@ fn format_summary_line(log_report: &LogReport) -> String {
     let summary = SummaryJson {
         verdict: log_report.verdict,
         headline: &log_report.headline,
-        why: log_report.reason(),
+        why: log_report.explanation_and_advice(),
         incidents: log_report.incidents.iter().map(for_json_output).collect(),
         lines: totals.lines,
         matched: totals.matched,
@@ -301,15 +303,15 @@ fn format_report(log_report: &LogReport) -> String {
     }
     let _ = writeln!(out, "{}", log_report.why);
     log_report.avoid.iter().for_each(|avoid| _ = writeln!(out, "{avoid}"));
-    let (routine, incidents): (Vec<_>, Vec<_>) =
+    let (routine_incidents, incidents): (Vec<_>, Vec<_>) =
         log_report.incidents.iter().partition(|incident| incident.routine);
     for incident in incidents {
         write_incident(&mut out, incident);
     }
-    if !routine.is_empty() {
-        let count: u64 = routine.iter().map(|incident| incident.count).sum();
-        let ids = routine.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
-        let _ = writeln!(out, "\n[harmless] {}: {ids}", plain_plural(count as usize, "routine line"));
+    if !routine_incidents.is_empty() {
+        let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
+        let ids = routine_incidents.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
+        let _ = writeln!(out, "\n[harmless] {}: {ids}", plural_without_separators(count as usize, "routine line"));
     }
     if !log_report.unknown.is_empty() {
         let _ = writeln!(out, "\nNot in the catalogue:");
@@ -327,10 +329,10 @@ fn format_report(log_report: &LogReport) -> String {
     let _ = writeln!(
         out,
         "\n{}: {} recognised, {}, {}.",
-        plain_plural(totals.lines as usize, "line"),
+        plural_without_separators(totals.lines as usize, "line"),
         totals.matched,
-        plain_plural(totals.errors as usize, "error"),
-        plain_plural(totals.warnings as usize, "warning")
+        plural_without_separators(totals.errors as usize, "error"),
+        plural_without_separators(totals.warnings as usize, "warning")
     );
     totals.left_out.notes().iter().for_each(|note| _ = writeln!(out, "{note}"));
     out
@@ -350,8 +352,8 @@ fn write_incident(out: &mut String, incident: &Incident) {
         write_row("check", check);
         write_row("do", &incident.advice());
     }
-    write_row("says", &format_related(&incident.reasons));
-    write_row("so", &format_related(&incident.symptoms));
+    write_row("says", &format_related_lines(&incident.reasons));
+    write_row("so", &format_related_lines(&incident.symptoms));
     // `--json` and docs/extending.md refer to the incident by this ID.
     match incident.links.first().filter(|_| incident.verdict > Urgency::Harmless) {
         Some(link) => write_row("see", &format!("{id}; {link}")),
@@ -365,7 +367,7 @@ fn write_incident(out: &mut String, incident: &Incident) {
     }
 }
 
-fn format_related(related: &[RelatedLines]) -> String {
+fn format_related_lines(related: &[RelatedLines]) -> String {
     let texts = related.iter().map(|related| format!("{} ({}×)", related.title, related.count));
     texts.collect::<Vec<_>>().join("; ")
 }

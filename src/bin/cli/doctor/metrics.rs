@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use ringside::base::text::plain_plural;
+use ringside::base::text::plural_without_separators;
 use ringside::cluster::endpoints::metrics::MetricsPage;
 use ringside::dskit::ring::{push_quorum, query_quorum};
 
@@ -16,7 +16,7 @@ const STATES: [&str; 5] = ["PENDING", "JOINING", "ACTIVE", "LEAVING", "Unhealthy
 /// Loki's default replication factor.
 const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
-/// Reports on the rings as one process counts them; `None` if the page has no ring metrics.
+/// Reports on the rings from one process's `ring_members` counts; `None` if the response has no such metrics.
 pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(String, CommandOutcome)> {
     let mut rings: BTreeMap<&str, [u64; STATES.len()]> = BTreeMap::new();
     for ((ring, state), count) in &page.ring_members {
@@ -39,23 +39,25 @@ pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(String, CommandO
     Some((text, outcome))
 }
 
+/// The headline and the outcome for the ingester ring, or for the first ring if there is none. `rings` holds
+/// each ring's member counts in the order of `STATES`.
 fn summarize(
     rings: &BTreeMap<&str, [u64; STATES.len()]>,
-    factor: Option<u64>,
+    reported_factor: Option<u64>,
 ) -> Option<(String, CommandOutcome)> {
-    let first = rings.iter().next()?;
-    let (name, counts) = rings.get_key_value("ingester").unwrap_or(first);
+    let first_ring = rings.iter().next()?;
+    let (name, counts) = rings.get_key_value("ingester").unwrap_or(first_ring);
     let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count as usize);
     let readable = pending + active + leaving;
     let total = readable + joining + unhealthy;
-    let instances_text = plain_plural(total, "instance");
+    let instances_text = plural_without_separators(total, "instance");
     if total == 0 {
         return Some((format!("The {name} ring is empty for this process."), CommandOutcome::Unhealthy));
     }
-    let known_factor = factor.map(|factor| factor as usize);
-    let factor = known_factor.unwrap_or(DEFAULT_REPLICATION_FACTOR).max(1);
-    let quorum = push_quorum(factor);
-    let is_too_small = *name == "ingester" && known_factor.is_some() && total < quorum;
+    let known_replication_factor = reported_factor.map(|factor| factor as usize);
+    let replication_factor = known_replication_factor.unwrap_or(DEFAULT_REPLICATION_FACTOR).max(1);
+    let quorum = push_quorum(replication_factor);
+    let is_too_small = *name == "ingester" && known_replication_factor.is_some() && total < quorum;
     if active == total && !is_too_small {
         let other_unhealthy = rings.iter().find(|(_, counts)| counts[4] > 0);
         return Some(match other_unhealthy {
@@ -71,7 +73,7 @@ fn summarize(
     }
     // The number of replicas that still accept pushes, for the worst-affected stream. A PENDING instance has
     // no tokens, so it has no replicas.
-    let replicas = factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
+    let writable_replicas = replication_factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
     let (push_subject, fail_verb, zone_caveat) = if active < quorum {
         ("every push", "fails", "")
     } else {
@@ -79,19 +81,19 @@ fn summarize(
     };
     let impact = if *name != "ingester" {
         String::new()
-    } else if replicas >= quorum {
+    } else if writable_replicas >= quorum {
         " Pushes and queries still work, but one more loss may break them.".to_owned()
-    } else if readable < query_quorum(total, factor) {
+    } else if readable < query_quorum(total, replication_factor) {
         format!(
-            " With replication factor {factor}, every query fails, and {push_subject} {fail_verb}{zone_caveat}."
+            " With replication factor {replication_factor}, every query fails, and {push_subject} {fail_verb}{zone_caveat}."
         )
     } else {
-        format!(" With replication factor {factor}, {push_subject} {fail_verb}{zone_caveat}.")
+        format!(" With replication factor {replication_factor}, {push_subject} {fail_verb}{zone_caveat}.")
     };
-    let line = format!(
+    let headline = format!(
         "The {name} ring has {instances_text}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{impact}"
     );
-    Some((line, CommandOutcome::Unhealthy))
+    Some((headline, CommandOutcome::Unhealthy))
 }
 
 #[cfg(test)]
@@ -100,10 +102,10 @@ mod tests {
 
     use super::*;
 
-    fn report_with(factor: u64, active: u64, (state, others): (&str, u64)) -> String {
+    fn report_with(factor: u64, active: u64, (state, other_count): (&str, u64)) -> String {
         let page = format!(
             "loki_ring_members{{name=\"ingester\",state=\"ACTIVE\"}} {active}\n\
-             loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {others}\n\
+             loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {other_count}\n\
              loki_distributor_replication_factor {factor}\n"
         );
         report_for_metrics(&parse(&page).unwrap()).unwrap().0
@@ -122,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_fails_depends_on_the_states_and_the_size_of_the_ring() {
+    fn the_impact_depends_on_member_states_and_ring_size() {
         for (factor, active, others, expected) in [
             (2, 1, ("Unhealthy", 0), "factor 2, every push fails."),
             (2, 3, ("Unhealthy", 1), "factor 2, pushes of some streams fail, unless"),

@@ -1,4 +1,5 @@
-//! `ringside owner`: finds the replicas of a stream, or its partition and that partition's readers.
+//! `ringside owner`: finds the replicas of a stream or, with Kafka, its partition and the ingesters that read
+//! that partition.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -68,26 +69,26 @@ impl OwnerCommand {
         if self.discover_service_name {
             labels = with_service_name(&labels);
         }
-        let pages = self.input.read_text()?;
-        if let Some(partitions) = find_partitions(&pages) {
+        let input_text = self.input.read_text()?;
+        if let Some(partitions) = find_partitions(&input_text) {
             let partitions =
                 partitions.map_err(|error| InputError::unusable(self.input.display_name(), error))?;
-            return self.trace_partition(partitions, &pages, &labels);
+            return self.trace_partition(partitions, &input_text, &labels);
         }
-        let (ring, now) = self.input.parse(&pages)?;
+        let (ring, now) = self.input.parse(&input_text)?;
         let operation = match self.op {
             OperationName::Write => Operation::WRITE,
             OperationName::WriteNoExtend => Operation::WRITE_NO_EXTEND,
             OperationName::Read => Operation::READ,
         };
-        let canonical = labels.to_string();
-        let key = token_for(&self.tenant, &canonical);
+        let canonical_labels = labels.to_string();
+        let key = token_for(&self.tenant, &canonical_labels);
         let trace = trace_key(&ring, key, operation, now);
         let outcome = if trace.outcome.is_ok() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = if self.json {
-            replicas_json(&ring, key, &canonical, &trace)
+            replicas_json(&ring, key, &canonical_labels, &trace)
         } else {
-            replicas_text(&ring, key, &canonical, &trace)
+            replicas_text(&ring, key, &canonical_labels, &trace)
         };
         Ok((text, outcome))
     }
@@ -95,24 +96,24 @@ impl OwnerCommand {
     fn trace_partition(
         &self,
         partitions: Vec<Partition>,
-        pages: &str,
+        input_text: &str,
         labels: &Labels,
     ) -> Result<(String, CommandOutcome), InputError> {
-        let ingesters = match &self.ring {
+        let ingester_ring = match &self.ring {
             Some(path) => Some(self.input.parse_from(path, &input::read(path, MAX_PAGE_BYTES)?)?),
-            // The ring may be in the same file.
-            None => response::split_responses(pages).find_map(|page| self.input.parse(page).ok()),
+            // Without `--ring`, the ingester ring may be in the same file as the partitions.
+            None => response::split_responses(input_text).find_map(|page| self.input.parse(page).ok()),
         };
-        let ingesters = ingesters.as_ref().map(|(ring, now)| (ring, *now));
+        let ingester_ring = ingester_ring.as_ref().map(|(ring, now)| (ring, *now));
         let partitions = PartitionRing::new(partitions);
-        let trace = trace_partition(&partitions, ingesters, &self.tenant, labels, self.shard_size);
+        let trace = trace_partition(&partitions, ingester_ring, &self.tenant, labels, self.shard_size);
         let is_readable = trace.partition.is_ok() && trace.readers.iter().any(PartitionReader::may_respond);
         let text = if self.json { partition_json(&trace) } else { partition_text(&trace) };
         Ok((text, if is_readable { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 }
 
-/// The partitions in `text`, if it contains a partition page.
+/// The partitions in `text`, if it contains a `/partition-ring` response.
 fn find_partitions(text: &str) -> Option<Result<Vec<Partition>, ring::PageError>> {
     response::split_responses(text)
         .find_map(|page| partition_ring::try_parse(SavedResponse::parse(page).body))

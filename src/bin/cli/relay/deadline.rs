@@ -36,8 +36,8 @@ impl Listener for DeadlineListener {
 pub(crate) struct DeadlineStream<S> {
     stream: S,
     timeout: Duration,
-    /// Starts with the first write that had to wait, and is cleared when everything is written. Reading an
-    /// occasional byte does not extend it.
+    /// The timer starts at the first write that blocks, and is cleared once everything is written. A client
+    /// can't extend it by reading an occasional byte.
     deadline: Option<Pin<Box<Sleep>>>,
 }
 
@@ -74,12 +74,13 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for DeadlineStream<S> {
         self.poll_with_deadline(context, |stream, context| stream.poll_write_vectored(context, bytes))
     }
 
-    /// Without this, the server would copy each response into its own buffer.
+    /// Delegates to the stream. With the default, `false`, the HTTP server would copy each response into its
+    /// own buffer.
     fn is_write_vectored(&self) -> bool {
         self.stream.is_write_vectored()
     }
 
-    /// The server flushes when everything is written.
+    /// Also clears the deadline, because the HTTP server flushes once it has written the whole response.
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let flushed = self.poll_with_deadline(context, |stream, context| stream.poll_flush(context));
         if flushed.is_ready() {
@@ -109,7 +110,8 @@ mod tests {
 
     use super::*;
 
-    /// A writer that accepts one byte and then blocks forever.
+    /// A writer that accepts one byte and then blocks forever. The field says whether that byte has been
+    /// written.
     struct StalledWriter(bool);
 
     impl AsyncWrite for StalledWriter {

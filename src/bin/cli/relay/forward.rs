@@ -12,14 +12,15 @@ use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::rules::{RelayAction, RelayRules, RequestHead};
-use super::upstream::{self, BaseUrl, Upstream};
+use super::upstream::{self, BaseUrl, UpstreamClient};
 
 /// The maximum number of responses in memory at a time, each up to `MAX_PAGE_BYTES`. Further requests wait.
 const MAX_CONCURRENT: usize = 4;
 
 struct RelayState {
     rules: Arc<RelayRules>,
-    upstream: Upstream,
+    upstream: UpstreamClient,
+    /// Limits the number of responses in memory to `MAX_CONCURRENT`.
     permits: Arc<Semaphore>,
     /// How long a request waits for a permit.
     queue_timeout: Duration,
@@ -40,7 +41,7 @@ impl AsRef<[u8]> for BodyWithPermit {
 /// Builds a router that proxies requests to the Loki process at `base_url`. `timeout` limits both the wait in
 /// the queue and Loki's response time.
 pub(crate) fn router(base_url: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
-    let (upstream, permits) = (Upstream::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
+    let (upstream, permits) = (UpstreamClient::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
     Router::new().fallback(handle).with_state(Arc::new(RelayState {
         rules,
         upstream,

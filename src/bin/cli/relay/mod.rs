@@ -2,7 +2,7 @@
 //!
 //! `rules` decides which requests are allowed, `upstream` sends them to Loki, `forward` is the HTTP handler,
 //! and `deadline` closes connections whose client stops reading. The relay stores nothing, and only forwards
-//! GET requests for the pages in `cluster::paths`.
+//! GET requests for the endpoints in `cluster::endpoints::paths`.
 
 mod deadline;
 mod forward;
@@ -80,7 +80,7 @@ impl RelayCommand {
         terminal::print_stdout(&format!(
             "Relaying http://{address} to {upstream_url} for {origins}. Enter http://{}/ring in the page (Ctrl-C stops \
              it).{warning}\n",
-            listen::local_address(address)
+            listen::local_client_address(address)
         ))?;
         let listener = DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT };
         Ok(axum::serve(listener, router(&upstream_url, Arc::new(rules), self.timeout)).await?)

@@ -12,18 +12,20 @@ pub(super) struct RequestHead<'a> {
     pub(super) headers: &'a HeaderMap,
 }
 
-/// The origins that may read responses, and the relay's own host names.
+/// The relay's access rules: which `Host` headers it accepts, and which origins may read its responses.
 pub(crate) struct RelayRules {
     listen_ip: IpAddr,
-    hosts: Vec<String>,
-    origins: Vec<String>,
+    allowed_hosts: Vec<String>,
+    allowed_origins: Vec<String>,
     allows_any_origin: bool,
 }
 
-/// What to do with a request, and the origin that may read the response, even if the request is rejected.
+/// The relay's decision about a request.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct RelayDecision {
     pub(super) action: RelayAction,
+    /// The value for the `Access-Control-Allow-Origin` header. It is also set on most rejections, so that an
+    /// allowed origin can read the error.
     pub(super) allow_origin: Option<HeaderValue>,
 }
 
@@ -35,22 +37,24 @@ pub(super) enum RelayAction {
 }
 
 impl RelayRules {
-    /// `allowed_origins` may contain `*`, which allows all origins.
+    /// Creates the rules for a relay that listens on `listen_ip`. `allowed_origins` may contain `*`, which
+    /// allows all origins.
     pub(crate) fn new(listen_ip: IpAddr, allowed_origins: &[String]) -> Result<Self, OriginError> {
         let explicit_origins = allowed_origins.iter().filter(|origin| *origin != "*");
         let origins = explicit_origins.map(|origin| Ok(Origin::parse(origin)?.to_string()));
         Ok(Self {
             listen_ip,
-            hosts: Vec::new(),
-            origins: origins.collect::<Result<_, _>>()?,
+            allowed_hosts: Vec::new(),
+            allowed_origins: origins.collect::<Result<_, _>>()?,
             allows_any_origin: allowed_origins.iter().any(|origin| origin == "*"),
         })
     }
 
-    /// Also accepts these host names, which the user has deliberately pointed at this machine.
+    /// Sets the host names that are accepted besides `localhost`. The user has deliberately pointed them at
+    /// this machine.
     pub(crate) fn with_hosts(mut self, hosts: &[String]) -> Result<Self, OriginError> {
         let names = hosts.iter().map(|host| Ok(Origin::parse(&format!("http://{host}"))?.host().to_owned()));
-        self.hosts = names.collect::<Result<_, _>>()?;
+        self.allowed_hosts = names.collect::<Result<_, _>>()?;
         Ok(self)
     }
 
@@ -76,8 +80,8 @@ impl RelayRules {
         }
     }
 
-    /// Guards against DNS rebinding: a hostile site can point its own name at this machine, and that name is
-    /// then in `Host`.
+    /// Rejects requests with an unknown `Host` header, to prevent DNS rebinding: a hostile site can point its
+    /// own DNS name at this machine, but the browser then sends that name in `Host`.
     fn check_host(&self, request: &RequestHead<'_>) -> Result<(), String> {
         if request.uri.authority().is_some() {
             return Err("this is not a proxy: request a path".to_owned());
@@ -95,26 +99,29 @@ impl RelayRules {
         ))
     }
 
-    /// Ports are ignored, as a tunnel may forward from a different one.
+    /// Whether a `Host` header refers to the relay. The port is ignored, as a tunnel may forward from a
+    /// different one.
     fn is_own_host(&self, host: &str) -> bool {
         let Ok(origin) = Origin::parse(&format!("http://{host}")) else { return false };
         let name = origin.host();
         let address = name.trim_start_matches('[').trim_end_matches(']').parse::<IpAddr>();
         match address {
-            // A site can rebind a name, but not an IP address.
+            // IP addresses are safe from DNS rebinding, which needs a name.
             Ok(address) => {
                 address == self.listen_ip || address.is_loopback() || self.listen_ip.is_unspecified()
             }
-            Err(_) => name == "localhost" || self.hosts.iter().any(|host| host == name),
+            Err(_) => name == "localhost" || self.allowed_hosts.iter().any(|host| host == name),
         }
     }
 
-    /// The origin that may read the response; `None` if the request does not come from a web page.
+    /// The origin that may read the response; `Ok(None)` if the request has no `Origin` header, and an error
+    /// message if its origin isn't allowed.
     fn allowed_origin(&self, headers: &HeaderMap) -> Result<Option<HeaderValue>, String> {
         if !headers.contains_key(header::ORIGIN) {
             let fetch_site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
             return match fetch_site {
-                // A web page that only embeds the response sends no origin.
+                // A web page that only embeds the response sends no `Origin` header, but `Sec-Fetch-Site`
+                // reveals it.
                 Some(b"cross-site" | b"same-site") if !self.allows_any_origin => {
                     Err("other sites may not embed or link to this".to_owned())
                 }
@@ -126,7 +133,7 @@ impl RelayRules {
         }
         let origin = single_header(headers, &header::ORIGIN);
         let matched = origin
-            .filter(|origin| self.origins.iter().any(|allowed| allowed.as_bytes() == origin.as_bytes()));
+            .filter(|origin| self.allowed_origins.iter().any(|allowed| allowed.as_bytes() == origin.as_bytes()));
         matched.cloned().map(Some).ok_or_else(|| {
             let origin = origin.and_then(|origin| origin.to_str().ok()).unwrap_or_default();
             let origin = origin.chars().take(80).collect::<String>();
@@ -141,8 +148,8 @@ fn choose_action(
     request: &RequestHead<'_>,
     has_allowed_origin: bool,
 ) -> Result<RelayAction, (StatusCode, String)> {
-    let Some(page) = paths::find(request.uri.path()) else {
-        let known_paths = paths::all().map(|page| page.path).collect::<Vec<_>>().join(" ");
+    let Some(endpoint) = paths::find(request.uri.path()) else {
+        let known_paths = paths::all().map(|endpoint| endpoint.path).collect::<Vec<_>>().join(" ");
         return Err((StatusCode::NOT_FOUND, format!("no such path here; there are {known_paths}")));
     };
     match *request.method {
@@ -156,8 +163,8 @@ fn choose_action(
         }
         _ => return Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
     }
-    let query = page.check_query(request.uri.query().unwrap_or_default());
-    query.map(|()| RelayAction::Forward).map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
+    let query_check = endpoint.check_query(request.uri.query().unwrap_or_default());
+    query_check.map(|()| RelayAction::Forward).map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
 }
 
 /// The value of a header, if it occurs exactly once.
@@ -170,11 +177,11 @@ fn single_header<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a He
 mod tests {
     use super::*;
 
-    const PAGE_ORIGIN: &str = "https://docs.example";
+    const ALLOWED_ORIGIN: &str = "https://docs.example";
 
-    fn rules(listen: &str, allowed_origins: &[&str]) -> RelayRules {
+    fn rules(listen_ip: &str, allowed_origins: &[&str]) -> RelayRules {
         let allowed_origins: Vec<_> = allowed_origins.iter().map(|origin| (*origin).to_owned()).collect();
-        RelayRules::new(listen.parse().unwrap(), &allowed_origins).unwrap()
+        RelayRules::new(listen_ip.parse().unwrap(), &allowed_origins).unwrap()
     }
 
     fn decide(
@@ -183,11 +190,11 @@ mod tests {
         uri: &str,
         headers: &[(&'static str, &str)],
     ) -> RelayDecision {
-        let mut map = HeaderMap::new();
+        let mut header_map = HeaderMap::new();
         for (name, value) in headers {
-            map.append(*name, HeaderValue::from_str(value).unwrap());
+            header_map.append(*name, HeaderValue::from_str(value).unwrap());
         }
-        rules.decide(&RequestHead { method: &method, uri: &uri.parse().unwrap(), headers: &map })
+        rules.decide(&RequestHead { method: &method, uri: &uri.parse().unwrap(), headers: &header_map })
     }
 
     fn status(decision: &RelayDecision) -> u16 {
@@ -199,23 +206,23 @@ mod tests {
     }
 
     #[test]
-    fn an_allowed_origin_may_read_every_page() {
+    fn an_allowed_origin_may_read_every_endpoint() {
         let rules = rules("127.0.0.1", &["https://other.example", "HTTPS://Docs.Example:443"]);
-        for page in paths::all() {
+        for endpoint in paths::all() {
             let decision = decide(
                 &rules,
                 Method::GET,
-                page.path,
-                &[("host", "127.0.0.1:3101"), ("origin", PAGE_ORIGIN)],
+                endpoint.path,
+                &[("host", "127.0.0.1:3101"), ("origin", ALLOWED_ORIGIN)],
             );
-            assert_eq!(decision.action, RelayAction::Forward, "{}", page.path);
-            assert_eq!(decision.allow_origin.unwrap(), PAGE_ORIGIN);
+            assert_eq!(decision.action, RelayAction::Forward, "{}", endpoint.path);
+            assert_eq!(decision.allow_origin.unwrap(), ALLOWED_ORIGIN);
         }
     }
 
     #[test]
     fn unknown_host_names_are_rejected() {
-        let loopback_rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
+        let loopback_rules = rules("127.0.0.1", &[ALLOWED_ORIGIN]);
         for host in ["127.0.0.1:3101", "127.0.0.1", "localhost:9", "LOCALHOST", "[::1]:3101"] {
             assert_eq!(
                 status(&decide(&loopback_rules, Method::GET, "/ring", &[("host", host)])),
@@ -254,14 +261,14 @@ mod tests {
                 "{host}"
             );
         }
-        let exposed_rules = rules("0.0.0.0", &[PAGE_ORIGIN]);
+        let exposed_rules = rules("0.0.0.0", &[ALLOWED_ORIGIN]);
         assert_eq!(status(&decide(&exposed_rules, Method::GET, "/ring", &[("host", "10.0.0.1:3101")])), 200);
         assert_eq!(status(&decide(&exposed_rules, Method::GET, "/ring", &[("host", "evil.example")])), 403);
     }
 
     #[test]
     fn a_foreign_origin_is_rejected_and_cannot_read_the_error() {
-        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
+        let rules = rules("127.0.0.1", &[ALLOWED_ORIGIN]);
         let host = ("host", "localhost:3101");
         for origin in
             ["https://evil.example", "null", "https://docs.example.evil.example", "http://docs.example", "*"]
@@ -273,7 +280,7 @@ mod tests {
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &embedded)), 403);
         let address_bar = [host, ("sec-fetch-site", "none")];
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &address_bar)), 200);
-        let duplicate_origin = [host, ("origin", PAGE_ORIGIN), ("origin", "https://evil.example")];
+        let duplicate_origin = [host, ("origin", ALLOWED_ORIGIN), ("origin", "https://evil.example")];
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &duplicate_origin)), 403);
     }
 
@@ -292,14 +299,14 @@ mod tests {
 
     #[test]
     fn other_methods_paths_and_queries_are_rejected() {
-        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
-        let headers = [("host", "localhost"), ("origin", PAGE_ORIGIN)];
+        let rules = rules("127.0.0.1", &[ALLOWED_ORIGIN]);
+        let headers = [("host", "localhost"), ("origin", ALLOWED_ORIGIN)];
         for method in
             [Method::POST, Method::HEAD, Method::PUT, Method::DELETE, Method::OPTIONS, Method::TRACE]
         {
             let decision = decide(&rules, method.clone(), "/ring", &headers);
             assert_eq!(status(&decision), 405, "{method}");
-            assert_eq!(decision.allow_origin.unwrap(), PAGE_ORIGIN, "the page may read why");
+            assert_eq!(decision.allow_origin.unwrap(), ALLOWED_ORIGIN, "the page may read why");
         }
         for path in ["/", "/config", "/ring/", "/loki/api/v1/push", "/ring%2f", "/memberlist/../config"] {
             assert_eq!(status(&decide(&rules, Method::GET, path, &headers)), 404, "{path}");
@@ -309,13 +316,13 @@ mod tests {
 
     #[test]
     fn preflights_are_answered_locally_and_only_for_get() {
-        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
-        let preflight = |method| {
+        let rules = rules("127.0.0.1", &[ALLOWED_ORIGIN]);
+        let preflight_status = |method| {
             let headers =
-                [("host", "localhost"), ("origin", PAGE_ORIGIN), ("access-control-request-method", method)];
+                [("host", "localhost"), ("origin", ALLOWED_ORIGIN), ("access-control-request-method", method)];
             status(&decide(&rules, Method::OPTIONS, "/ring", &headers))
         };
-        assert_eq!((preflight("GET"), preflight("POST"), preflight("DELETE")), (204, 405, 405));
+        assert_eq!((preflight_status("GET"), preflight_status("POST"), preflight_status("DELETE")), (204, 405, 405));
         let no_origin = [("host", "localhost"), ("access-control-request-method", "GET")];
         assert_eq!(status(&decide(&rules, Method::OPTIONS, "/ring", &no_origin)), 405);
     }

@@ -33,7 +33,8 @@ pub(crate) enum BaseUrlError {
 
 impl BaseUrl {
     pub(crate) fn parse(text: &str) -> Result<Self, BaseUrlError> {
-        // A password may contain a slash, and errors would quote its parts as a port or a path.
+        // Reject credentials before parsing. A password may contain a slash, so error messages could
+        // otherwise quote parts of it as a port or a path.
         if text.contains('@') {
             return Err(OriginError::User.into());
         }
@@ -42,18 +43,18 @@ impl BaseUrl {
         let (origin, path) =
             text.split_at(text[host_start..].find('/').map_or(text.len(), |slash| host_start + slash));
         let origin = Origin::parse(origin)?;
-        if origin.is_secure() {
+        if origin.is_https() {
             return Err(BaseUrlError::Https);
         }
         let is_segment_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte);
-        let is_segment =
+        let is_valid_segment =
             |segment: &str| !matches!(segment, "" | "." | "..") && segment.bytes().all(is_segment_byte);
-        if !path.split('/').skip(1).all(is_segment) {
+        if !path.split('/').skip(1).all(is_valid_segment) {
             return Err(BaseUrlError::InvalidPath(path.chars().take(80).collect()));
         }
-        let pages = paths::all().filter(|page| path.ends_with(page.path));
-        match pages.max_by_key(|page| page.path.len()) {
-            Some(page) => Err(BaseUrlError::EndsWithEndpoint(page.path)),
+        let matching_endpoints = paths::all().filter(|endpoint| path.ends_with(endpoint.path));
+        match matching_endpoints.max_by_key(|endpoint| endpoint.path.len()) {
+            Some(endpoint) => Err(BaseUrlError::EndsWithEndpoint(endpoint.path)),
             None => Ok(Self { origin, path: path.to_owned() }),
         }
     }
@@ -67,7 +68,7 @@ impl fmt::Display for BaseUrl {
 
 /// The client for one Loki process.
 #[derive(Clone)]
-pub(super) struct Upstream {
+pub(super) struct UpstreamClient {
     agent: Agent,
     base_url: String,
     timeout: Duration,
@@ -112,14 +113,15 @@ pub(super) fn forwarded_headers(headers: &HeaderMap) -> Vec<(HeaderName, HeaderV
     values.collect()
 }
 
-impl Upstream {
+impl UpstreamClient {
     pub(super) fn new(base_url: &BaseUrl, timeout: Duration) -> Self {
         let config = Agent::config_builder()
             .http_status_as_error(false)
             .max_redirects(0)
-            // A proxy from the environment would see the password.
+            // Ignore proxy environment variables, because a proxy would see the `Authorization` header.
             .proxy(None)
-            // Connections are not reused, because the tunnel may have dropped an idle one.
+            // Connections are not reused, because a tunnel such as `kubectl port-forward` may have dropped an
+            // idle one.
             .max_idle_connections(0)
             .timeout_global(Some(timeout))
             .accept("*/*")
@@ -127,13 +129,13 @@ impl Upstream {
         Self { agent: config.new_agent(), base_url: base_url.to_string(), timeout }
     }
 
-    /// `target` must start with a slash.
+    /// Sends a GET request to Loki. `path_and_query` must start with a slash.
     pub(super) fn get(
         &self,
-        target: &str,
+        path_and_query: &str,
         headers: &[(HeaderName, HeaderValue)],
     ) -> Result<UpstreamResponse, UpstreamError> {
-        let mut request = self.agent.get(format!("{}{target}", self.base_url));
+        let mut request = self.agent.get(format!("{}{path_and_query}", self.base_url));
         for (name, value) in headers {
             request = request.header(name, value);
         }

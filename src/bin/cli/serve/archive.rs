@@ -1,4 +1,5 @@
-//! A site in memory, read from the archive that `make release` writes.
+//! `SiteArchive`: an in-memory file system with the static site, read from the archive that `make release`
+//! writes.
 #![expect(clippy::disallowed_types, reason = "browsers ask when a file last changed")]
 
 use std::collections::BTreeMap;
@@ -22,7 +23,7 @@ const MAX_BYTES: u64 = 256 << 20;
 #[derive(Clone)]
 pub(super) struct SiteArchive(Arc<BTreeMap<PathBuf, ArchiveFile>>);
 
-/// A file with its read position.
+/// A file from the archive. Each open file is a clone with its own read position.
 #[derive(Clone)]
 pub(super) struct ArchiveFile {
     content: Cursor<Bytes>,
@@ -36,7 +37,7 @@ pub(super) struct ArchiveMetadata {
 }
 
 impl SiteArchive {
-    /// Reads a compressed tar archive.
+    /// Reads a gzip-compressed tar archive.
     pub(super) fn read(archive: &[u8]) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         for entry in tar::Archive::new(GzDecoder::new(archive).take(MAX_BYTES)).entries()? {
@@ -71,7 +72,8 @@ impl Backend for SiteArchive {
     }
 
     fn metadata(&self, path: PathBuf) -> Self::MetadataFuture {
-        // In sorted order, a folder's files directly follow the folder's own path.
+        // Folders have no entries of their own. In sorted order, a folder's files directly follow the
+        // folder's path, so `path` is a folder if the next entry is inside it.
         let next = self.0.range(path.clone()..).next().filter(|(next, _)| next.starts_with(&path));
         let metadata =
             next.map(|(next, entry)| ArchiveMetadata { is_dir: *next != path, ..entry.file_metadata() });

@@ -1,5 +1,5 @@
-//! The `serve` command: serves the whole site, and proxies Loki's ring pages on the same origin, so that
-//! browsers let the web UI read them.
+//! The `serve` command: serves the whole site, and proxies Loki's ring endpoints on the same origin, so that
+//! the web UI can read them without CORS.
 
 mod archive;
 mod policy;
@@ -85,7 +85,7 @@ impl ServeCommand {
         let router = proxy.fallback_service(site::router(self.site.as_deref())?);
         let listener = listen::bind(self.listen).await?;
         let address = listener.local_addr()?;
-        let url = listen::local_address(address);
+        let url = listen::local_client_address(address);
         let mut text = format!("Ringside is at http://{url}/ (Ctrl-C stops it)\n");
         if has_loki {
             let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
@@ -95,11 +95,12 @@ impl ServeCommand {
         Ok(axum::serve(DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT }, router).await?)
     }
 
-    /// Builds the routes that proxy each process's ring pages under a path of its own, and `/cluster`, which
-    /// redirects to the cluster view of all those processes.
+    /// Builds the routes that proxy each process's endpoints under a separate path prefix, and `/cluster`,
+    /// which redirects to the cluster view of all those processes.
     fn proxy_router(&self) -> Result<Router, ServeError> {
         let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
-        // A path prefix may have a segment that begins with a colon.
+        // axum would otherwise reject a path prefix with a segment that begins with a colon (its old syntax
+        // for captures).
         let mut router = Router::new().without_v07_checks();
         let mut ring_paths = Vec::new();
         for address in &self.loki {

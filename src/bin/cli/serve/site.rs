@@ -1,5 +1,5 @@
-//! Serves the site's files with the content types, compression, caching and policy that docs/hosting.md
-//! requires of any server.
+//! Serves the site's files with the content types, compression, caching and Content Security Policy that
+//! docs/hosting.md requires of any server.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -51,7 +51,7 @@ pub(super) fn router(site: Option<&Path>) -> Result<Router, SiteError> {
         return archive_router(&fs::read(path).map_err(unreadable)?, path);
     }
     if path.join("index.html").is_file() {
-        Ok(with_headers(ServeDir::new(path)))
+        Ok(file_router(ServeDir::new(path)))
     } else {
         Err(SiteError::NoIndex(path.to_owned()))
     }
@@ -61,21 +61,22 @@ fn archive_router(archive: &[u8], path: &Path) -> Result<Router, SiteError> {
     let unreadable = |source| SiteError::Unreadable { path: path.to_owned(), source };
     let archive = SiteArchive::read(archive).map_err(unreadable)?;
     if archive.contains("/index.html") {
-        Ok(with_headers(ServeDir::with_backend("/", archive)))
+        Ok(file_router(ServeDir::with_backend("/", archive)))
     } else {
         Err(SiteError::NoIndex(path.to_owned()))
     }
 }
 
-fn with_headers<B: Backend>(files: ServeDir<DefaultServeDirFallback, B>) -> Router {
+fn file_router<B: Backend>(files: ServeDir<DefaultServeDirFallback, B>) -> Router {
     Router::new()
         .fallback_service(files.precompressed_br().precompressed_gzip())
         .layer(middleware::from_fn(add_cache_control))
         .layer(middleware::map_response(add_policy_headers))
 }
 
-/// Adds the Content Security Policy to every response, because a web worker uses the policy of its own
-/// script. CORS is open, so that other sites can load a figure.
+/// Adds the Content Security Policy and the CORS header. Every response needs the policy, because a web
+/// worker uses the policy that came with its own script. CORS allows all origins, so that other sites can
+/// embed a figure.
 async fn add_policy_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP));
@@ -83,8 +84,8 @@ async fn add_policy_headers(mut response: Response) -> Response {
     response
 }
 
-/// A file with a hashed name never changes, so browsers may cache it forever. They revalidate all other
-/// files.
+/// Sets `Cache-Control`. A file with a hashed name never changes, so browsers may cache it forever; they must
+/// revalidate all other files.
 async fn add_cache_control(request: Request, next: Next) -> Response {
     let is_immutable = is_hashed(request.uri().path());
     let mut response = next.run(request).await;

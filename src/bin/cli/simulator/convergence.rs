@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use clap::Args;
 use ringside::dskit::memberlist::Config;
-use ringside::sim::experiment::convergence::{self, Comparison, Metric, Reference, Samples};
+use ringside::sim::experiment::convergence::{self, KsComparison, ConvergenceMetric, ReferenceData, Samples};
 
 use crate::CommandOutcome;
 use crate::input::InputError;
@@ -37,36 +37,36 @@ impl ConvergenceCommand {
         let text =
             std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
         let reference =
-            Reference::parse(&text).map_err(|error| InputError::InvalidSamples { path: path(), error })?;
+            ReferenceData::parse(&text).map_err(|error| InputError::InvalidSamples { path: path(), error })?;
 
         let mut text = format!(
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",
             "nodes", "metric", "ours: p50, p95, max", "theirs", "KS", "limit"
         );
-        let mut mismatches = 0;
+        let mut mismatch_count = 0;
         for case in &reference.cases {
             let samples = self.run_trials(case.nodes);
-            for metric in Metric::ALL {
-                let comparison = Comparison::new(samples.get(metric), case.samples(metric));
-                mismatches += usize::from(!comparison.agrees());
+            for metric in ConvergenceMetric::ALL {
+                let comparison = KsComparison::new(samples.get(metric), case.samples(metric));
+                mismatch_count += usize::from(!comparison.distributions_agree());
                 write_row(&mut text, case.nodes, metric, &comparison);
             }
         }
-        let comparison_count = reference.cases.len() * Metric::ALL.len();
-        let _ = match mismatches {
+        let comparison_count = reference.cases.len() * ConvergenceMetric::ALL.len();
+        let _ = match mismatch_count {
             0 => writeln!(text, "all {comparison_count} distributions agree ({} trials each)", self.trials),
             _ => writeln!(
                 text,
-                "{mismatches} of {comparison_count} distributions differ ({} trials each)",
+                "{mismatch_count} of {comparison_count} distributions differ ({} trials each)",
                 self.trials
             ),
         };
-        Ok((text, if mismatches == 0 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
+        Ok((text, if mismatch_count == 0 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 
     /// Runs the trials for one cluster size on all CPUs. The order of the samples does not depend on the
     /// number of threads.
-    fn run_trials(&self, nodes: usize) -> Samples {
+    fn run_trials(&self, node_count: usize) -> Samples {
         let config = Config::dskit();
         let next_chunk = AtomicU32::new(0);
         let chunk_count = self.trials.div_ceil(TRIALS_PER_CHUNK);
@@ -78,7 +78,7 @@ impl ConvergenceCommand {
                     return results;
                 }
                 let trials = chunk * TRIALS_PER_CHUNK..self.trials.min((chunk + 1) * TRIALS_PER_CHUNK);
-                results.push((chunk, convergence::run(&config, nodes, self.seed, trials)));
+                results.push((chunk, convergence::run(&config, node_count, self.seed, trials)));
             }
         };
         let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
@@ -97,14 +97,14 @@ impl ConvergenceCommand {
     }
 }
 
-fn write_row(text: &mut String, nodes: usize, metric: Metric, comparison: &Comparison) {
-    let Comparison { ours, theirs, distance, limit } = comparison;
+fn write_row(text: &mut String, nodes: usize, metric: ConvergenceMetric, comparison: &KsComparison) {
+    let KsComparison { ours, theirs, distance, limit } = comparison;
     let format_percentiles = |percentiles: &convergence::Percentiles| {
         [percentiles.p50, percentiles.p95, percentiles.max]
             .map(|time| format!("{:>14}", format_seconds(time)))
             .concat()
     };
-    let verdict = if comparison.agrees() { "ok" } else { "MISS" };
+    let verdict = if comparison.distributions_agree() { "ok" } else { "MISS" };
     let _ = writeln!(
         text,
         "{nodes:>5}  {:<24}{}   {}   {distance:>6.4}  {limit:>6.4}  {verdict}",

@@ -37,6 +37,7 @@ impl PageCommand {
         let at = self.at.unwrap_or(scenario.until.0);
         simulation.run_until(Instant::START + at);
         let response = sim::http_get(&mut simulation, pod, &self.path);
+        // Status 0 means that the process didn't respond; the body has the reason.
         if response.status == 0 {
             let at = duration::format(at);
             return Err(InputError::scenario(format!(

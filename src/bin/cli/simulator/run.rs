@@ -58,7 +58,8 @@ pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
     Ok(load_permalink(name)?.scenario)
 }
 
-/// Loads a built-in scenario or a file, together with the start time that a shared file specifies.
+/// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
+/// start time.
 pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     if let Some(scenario) = catalog::find(name) {
         return Ok(Permalink::new(scenario));
@@ -129,8 +130,8 @@ fn format_jsonl(report: &ScenarioReport, pod: Option<u32>) -> String {
         if pod.is_some() && entry.pod != pod {
             continue;
         }
-        let node = entry.pod.map(|pod| report.simulation.pods[pod as usize].name.to_string());
-        let mut object = json!({ "t": to_seconds(entry.at), "node": node, "kind": entry.what.kind() });
+        let pod_name = entry.pod.map(|pod| report.simulation.pods[pod as usize].name.to_string());
+        let mut object = json!({ "t": to_seconds(entry.at), "node": pod_name, "kind": entry.what.kind() });
         if let (Some(object), Value::Object(details)) =
             (object.as_object_mut(), event_details(&entry.what, report))
         {

@@ -28,7 +28,7 @@ pub(crate) struct SwarmCommand {
 impl SwarmCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if self.print {
-            return Ok((format!("{}\n", swarm::scenario(self.from).to_json()), CommandOutcome::Healthy));
+            return Ok((format!("{}\n", swarm::generate_scenario(self.from).to_json()), CommandOutcome::Healthy));
         }
         let (failures, event_count, fingerprint) = self.run_all();
         let mut out = String::new();
@@ -47,8 +47,8 @@ impl SwarmCommand {
         Ok((out, if failures.is_empty() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 
-    /// Returns the failures sorted by seed, the number of events, and a fingerprint that does not depend on
-    /// the number of threads.
+    /// Runs all seeds on all CPUs. Returns the failures sorted by seed, the total number of events, and a
+    /// combined fingerprint of the runs that does not depend on the number of threads.
     fn run_all(&self) -> (Vec<swarm::SwarmOutcome>, u64, u64) {
         let next_index = AtomicU64::new(0);
         let results = Mutex::new((Vec::new(), 0, 0));
@@ -61,7 +61,7 @@ impl SwarmCommand {
                         if index >= self.seeds {
                             break;
                         }
-                        let outcome = swarm::run(self.from.wrapping_add(index));
+                        let outcome = swarm::run_seed(self.from.wrapping_add(index));
                         let Ok(mut results) = results.lock() else { break };
                         results.1 += outcome.events;
                         results.2 ^= outcome.fingerprint.rotate_left((outcome.seed % 64) as u32);

@@ -33,15 +33,18 @@ struct QuestionGroup {
 pub(super) struct ScenarioQuestion {
     pub(super) preview: ScenarioPreview,
     pub(super) text: String,
+    /// A one-line answer to the question.
     pub(super) answer: &'static str,
     /// A longer description of what happens.
     pub(super) description: String,
 }
 
 impl Gallery {
-    /// Parses the groups, which have lines such as `- second-ghost at 4m30s`. The scenario's title is the
-    /// question. After the time, `as NAME` selects the pod whose ring is drawn, and `: TEXT` quotes the
-    /// message that contains that text.
+    /// Builds the gallery from its Markdown source. Each heading starts a group, with one line per scenario,
+    /// such as `- second-ghost at 4m30s`. The scenario's title is used as the question.
+    ///
+    /// After the time, `as NAME` selects the pod whose ring is drawn, and `: TEXT` makes the preview quote
+    /// the log message that contains that text.
     pub(super) fn from_source(source: &LessonSource) -> Result<Self, String> {
         let metadata = |key| source.required_field(key).map(str::to_owned);
         let groups = source.steps.iter().map(|step| {
@@ -96,11 +99,11 @@ impl ScenarioQuestion {
         let (name, at) = parts.ok_or_else(|| format!("`{line}` is not a `- scenario at 1m` line"))?;
         let found = catalog::find(name).zip(ending::for_scenario(name));
         let (scenario, ending) = found.ok_or_else(|| format!("there is no scenario `{name}`"))?;
-        let (at, quote) =
+        let (at, quote_search) =
             at.split_once(": ").map_or((at, None), |(at, search_text)| (at, Some(search_text.to_owned())));
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
         let preview =
-            ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search: quote };
+            ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search: quote_search };
         Ok(Self { preview, text: scenario.title, answer: ending.shown, description: scenario.about })
     }
 

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd};
 
-/// The definition of each term.
+/// The definition of each term, as HTML.
 pub(super) type Glossary = BTreeMap<String, Markup>;
 
-/// The terms that a page has explained so far.
+/// The glossary terms that already have a definition button on the current page.
 #[derive(Debug, Default)]
 pub(super) struct ExplainedTerms(Vec<String>);
 
@@ -17,7 +17,7 @@ pub(super) fn render_plain(markdown: &str) -> Markup {
     render(markdown, &Glossary::new(), &mut ExplainedTerms::default())
 }
 
-/// Renders Markdown. The first time that a page uses a term, the term becomes a button that opens its
+/// Renders Markdown. The first occurrence of each glossary term on a page becomes a button that opens its
 /// definition.
 pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> Markup {
     // Terms inside links, code blocks and headings are left alone.
@@ -26,19 +26,20 @@ pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut Explai
         match &event {
             Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
             Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
-            Event::Text(text) if skip_depth == 0 => return explained.link_terms(text, glossary),
+            Event::Text(text) if skip_depth == 0 => return explained.insert_term_buttons(text, glossary),
             _ => {}
         }
         vec![event]
     });
     let mut out = String::new();
     pulldown_cmark::html::push_html(&mut out, events);
-    // Wide code must also be scrollable by keyboard.
+    // `tabindex` lets keyboard users focus and scroll wide code blocks.
     PreEscaped(out.replace("<pre>", "<pre tabindex=\"0\">"))
 }
 
 impl ExplainedTerms {
-    fn link_terms<'t>(&mut self, text: &str, glossary: &Glossary) -> Vec<Event<'t>> {
+    /// Converts `text` to events in which each glossary term that the page hasn't explained yet is a button.
+    fn insert_term_buttons<'t>(&mut self, text: &str, glossary: &Glossary) -> Vec<Event<'t>> {
         let unexplained = glossary.keys().filter(|term| !self.0.contains(term));
         let first_match = unexplained.filter_map(|term| Some((find_whole_word(text, term)?, term))).min();
         let Some((offset, term)) = first_match else {
@@ -55,7 +56,7 @@ impl ExplainedTerms {
             Event::Text(CowStr::from(text[..offset].to_owned())),
             Event::InlineHtml(CowStr::from(button.into_string())),
         ];
-        events.extend(self.link_terms(rest, glossary));
+        events.extend(self.insert_term_buttons(rest, glossary));
         events
     }
 
@@ -69,7 +70,7 @@ impl ExplainedTerms {
     }
 }
 
-/// A heading without its explicit anchor, `{#name}`.
+/// Removes the explicit anchor, `{#name}`, from a heading.
 pub(super) fn heading_text(heading: &str) -> &str {
     heading.split_once(" {#").map_or(heading, |(title, _)| title)
 }
@@ -100,13 +101,13 @@ mod tests {
 
     #[test]
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
-        let render_glossary_page = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
+        let glossary = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
         let mut explained = ExplainedTerms::default();
         let html =
-            render("`ring` [ring](a) strings, rings and ring", &render_glossary_page, &mut explained).0;
+            render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
-        assert!(explained.render_popovers(&render_glossary_page).0.contains("id=\"word-ring\""));
+        assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));
         assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
         let reworded = "The states {#who-is-asked}";
         assert_eq!((heading_text(reworded), &*anchor_id(reworded)), ("The states", "who-is-asked"));

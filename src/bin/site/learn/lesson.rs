@@ -25,13 +25,14 @@ const STATIC_IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
 pub(super) struct Lesson {
     /// The file name without its leading number.
     pub(super) name: String,
-    /// The title, worded the way that users search for it.
+    /// The page's `<title>`, worded the way that users search for the topic.
     pub(super) title: String,
     pub(super) heading: String,
     pub(super) description: String,
     pub(super) reading_minutes: String,
     /// Whether the lesson is for on-call engineers during an incident.
     pub(super) is_urgent: bool,
+    /// The Loki versions that the lesson applies to.
     loki_versions: String,
     takeaway: String,
     intro_html: Markup,
@@ -41,7 +42,7 @@ pub(super) struct Lesson {
     initial_state: FigureAttributes,
     /// The file name and SVG of each step's static image, for print and for browsers without JavaScript.
     pub(super) static_images: Vec<(String, String)>,
-    /// The figure that represents the lesson in the list, as SVG in the light and the dark theme.
+    /// The lesson's thumbnail in the list of lessons, as SVG in the light and the dark theme.
     pub(super) thumbnail: [String; 2],
 }
 
@@ -51,18 +52,18 @@ impl Lesson {
     pub(super) fn build(file_stem: &str, source: &LessonSource, glossary: &Glossary) -> Result<Self, String> {
         let name = file_stem.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
         let metadata = |key| source.required_field(key).map(str::to_owned);
-        let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
-        let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
+        let thumbnail_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
+        let thumbnail_step = thumbnail_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
         if !(4..=7).contains(&source.steps.len()) {
             return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
         }
-        let mut renderer = LessonRenderer::new(name, glossary, cover_step);
-        let lead = html! { @for text in texts(&source.intro) { (renderer.render_text(text)) } };
-        let content = html! {
+        let mut renderer = LessonRenderer::new(name, glossary, thumbnail_step);
+        let intro_html = html! { @for text in texts(&source.intro) { (renderer.render_text(text)) } };
+        let steps_html = html! {
             @for (index, step) in source.steps.iter().enumerate() {
-                (renderer.render_step(index + 1, step).map_err(|why| format!("step \"{}\": {why}", step.heading))?)
+                (renderer.render_step(index + 1, step).map_err(|error| format!("step \"{}\": {error}", step.heading))?)
             }
-            (renderer.explained.render_popovers(glossary))
+            (renderer.explained_terms.render_popovers(glossary))
         };
         if renderer.prediction_count == 0 {
             return Err("the lesson has no prediction".into());
@@ -76,18 +77,18 @@ impl Lesson {
             is_urgent: source.front_matter.contains_key("urgent"),
             loki_versions: metadata("loki")?,
             takeaway: metadata("take home")?,
-            intro_html: lead,
+            intro_html: intro_html,
             step_headings: source.steps.iter().map(|step| step.heading.clone()).collect(),
-            steps_html: content,
+            steps_html: steps_html,
             initial_state: renderer.initial_state.unwrap_or_default(),
-            static_images: renderer.stills,
-            thumbnail: renderer.cover.ok_or("the step that `picture` names has no figure of its own")?,
+            static_images: renderer.static_images,
+            thumbnail: renderer.thumbnail.ok_or("the step that `picture` names has no figure of its own")?,
         })
     }
 
     /// Renders the page of the lesson at `index` in `lessons`.
     pub(super) fn render_page(&self, layout: &PageLayout, index: usize, lessons: &[Self]) -> String {
-        let main = html! {
+        let main_html = html! {
             main class="lesson" id="main" tabindex="-1" data-lesson=(self.name) {
                 header {
                     p class="note" { "Lesson " (index + 1) " of " (lessons.len()) " · " (self.reading_minutes) " minutes" }
@@ -117,61 +118,63 @@ impl Lesson {
             description: &self.description,
             scripts: &["ringside.js", "lesson.js"],
         };
-        layout.render_page(&head, &main)
+        layout.render_page(&head, &main_html)
     }
 }
 
-/// Renders the parts of a lesson in order, and keeps what carries over from one step to the next.
+/// Renders the steps of a lesson in order, and holds the state that carries over from one step to the next.
 struct LessonRenderer<'l> {
-    name: &'l str,
-    render_glossary_page: &'l Glossary,
-    explained: ExplainedTerms,
-    /// The lines of the latest figure block: a step without one continues with it.
-    figure: &'l [String],
+    lesson_name: &'l str,
+    glossary: &'l Glossary,
+    explained_terms: ExplainedTerms,
+    /// The lines of the latest `figure` block. A step without a block of its own reuses them.
+    figure_lines: &'l [String],
     prediction_count: usize,
     initial_state: Option<FigureAttributes>,
-    stills: Vec<(String, String)>,
-    /// The step that the cover shows; without it, the last one that has a figure.
+    /// The file name and SVG of each step's static image.
+    static_images: Vec<(String, String)>,
+    /// The number of the step that the thumbnail shows; `None` for the last step that has a figure.
     thumbnail_step: Option<usize>,
-    cover: Option<[String; 2]>,
+    /// The thumbnail, as SVG in the light and the dark theme.
+    thumbnail: Option<[String; 2]>,
 }
 
 impl<'l> LessonRenderer<'l> {
-    fn new(name: &'l str, glossary: &'l Glossary, cover_step: Option<usize>) -> Self {
+    fn new(lesson_name: &'l str, glossary: &'l Glossary, thumbnail_step: Option<usize>) -> Self {
         Self {
-            name,
-            render_glossary_page: glossary,
-            explained: ExplainedTerms::default(),
-            figure: &[],
+            lesson_name,
+            glossary: glossary,
+            explained_terms: ExplainedTerms::default(),
+            figure_lines: &[],
             prediction_count: 0,
             initial_state: None,
-            stills: Vec::new(),
-            thumbnail_step: cover_step,
-            cover: None,
+            static_images: Vec::new(),
+            thumbnail_step: thumbnail_step,
+            thumbnail: None,
         }
     }
 
     fn render_text(&mut self, markdown: &str) -> Markup {
-        render(markdown, self.render_glossary_page, &mut self.explained)
+        render(markdown, self.glossary, &mut self.explained_terms)
     }
 
-    /// `number` starts at 1.
-    fn render_step(&mut self, number: usize, step: &'l LessonStep) -> Result<Markup, String> {
-        let own_figure = step.parts.iter().find_map(|part| match part {
+    /// Renders one step as a `<section>`. `step_number` starts at 1.
+    fn render_step(&mut self, step_number: usize, step: &'l LessonStep) -> Result<Markup, String> {
+        let own_figure_lines = step.parts.iter().find_map(|part| match part {
             ContentPart::Block { kind: "figure", lines } => Some(lines.as_slice()),
             _ => None,
         });
-        self.figure = own_figure.unwrap_or(self.figure);
-        let mut scene = LessonScene::from_lines(self.figure)?;
+        self.figure_lines = own_figure_lines.unwrap_or(self.figure_lines);
+        let mut scene = LessonScene::from_lines(self.figure_lines)?;
         let body = self.render_body(&step.parts, &scene)?;
         let state = scene.to_attributes()?;
-        let state_json = own_figure.map(|_| json!(state).to_string());
+        let state_json = own_figure_lines.map(|_| json!(state).to_string());
         self.initial_state.get_or_insert(state);
         Ok(html! {
             section class="lesson-step" id=(anchor_id(&step.heading)) data-figure=[state_json] {
                 h2 { (heading_text(&step.heading)) }
                 (body)
-                @if own_figure.is_some() { (self.draw_still(number, scene.figure_mut())) }
+                @if own_figure_lines.is_some() { (self.draw_static_image(step_number, scene.figure_mut())) }
             }
         })
     }
@@ -199,7 +202,7 @@ impl<'l> LessonRenderer<'l> {
         match kind {
             "predict" => {
                 self.prediction_count += 1;
-                Prediction::parse(lines)?.to_html(self.figure, self.prediction_count)
+                Prediction::parse(lines)?.to_html(self.figure_lines, self.prediction_count)
             }
             "log" => lesson_scene::render_log(lines),
             "losses" => Ok(losses::render()),
@@ -208,16 +211,16 @@ impl<'l> LessonRenderer<'l> {
         }
     }
 
-    /// Draws a step’s still image, and the cover if it shows this step. Returns the image’s element.
-    fn draw_still(&mut self, number: usize, figure: &mut Figure) -> Markup {
-        let (file, narration) = (format!("{}-{number}.svg", self.name), figure.narration());
+    /// Draws a step's static image, and the thumbnail if it shows this step. Returns the `<img>` element.
+    fn draw_static_image(&mut self, step_number: usize, figure: &mut Figure) -> Markup {
+        let (file, narration) = (format!("{}-{step_number}.svg", self.lesson_name), figure.narration());
         let mut shapes = Shapes::default();
         figure.paint(STATIC_IMAGE_SIZE, &mut shapes);
         let colours = palette::theme_colours(false);
-        let still = svg::render_svg(&shapes, STATIC_IMAGE_SIZE, &narration, SvgColours::Table(&colours));
-        self.stills.push((file.clone(), still));
-        if self.thumbnail_step.is_none_or(|step| step == number) {
-            self.cover = Some(pictures::draw_themed(figure, THUMBNAIL_SIZE));
+        let image_svg = svg::render_svg(&shapes, STATIC_IMAGE_SIZE, &narration, SvgColours::Table(&colours));
+        self.static_images.push((file.clone(), image_svg));
+        if self.thumbnail_step.is_none_or(|step| step == step_number) {
+            self.thumbnail = Some(pictures::draw_themed(figure, THUMBNAIL_SIZE));
         }
         html! {
             img class="still" src=(file) width=(STATIC_IMAGE_SIZE.width) height=(STATIC_IMAGE_SIZE.height) loading="lazy" alt=(narration);
@@ -225,7 +228,8 @@ impl<'l> LessonRenderer<'l> {
     }
 }
 
-/// The tag is spelled out because a lesson chooses the names of the attributes, and maud wants them fixed.
+/// Renders the `<ringside-figure>` element. The tag is written as raw text because the attribute names come
+/// from the lesson, and maud only supports names that are known at compile time.
 fn figure_element(attributes: &FigureAttributes) -> Markup {
     html! {
         (PreEscaped("<ringside-figure controls=\"time\""))

@@ -14,11 +14,12 @@ use serde_json::json;
 
 use super::html::render_plain;
 
-/// The attributes of `<ringside-figure>` that a permalink doesn't encode, which must be set alongside
-/// `state`.
+/// The attributes of `<ringside-figure>` that a permalink doesn't encode. They must be set in addition to the
+/// `state` attribute, which holds the permalink.
 const NON_LINK_ATTRIBUTES: [&str; 3] = ["stream", "follow", "speed"];
-/// The default number of tokens per ingester, low enough that individual tokens are visible.
-const DEFAULT_TOKENS: (&str, &str) = ("tokens", "8");
+/// The default `tokens` attribute: the number of tokens per ingester, low enough that individual tokens are
+/// visible.
+const DEFAULT_TOKENS_ATTRIBUTE: (&str, &str) = ("tokens", "8");
 
 /// The attributes of a `<ringside-figure>` element, by name.
 pub(super) type FigureAttributes = BTreeMap<String, String>;
@@ -40,12 +41,12 @@ fn split_key_value(line: &str) -> Result<(&str, &str), String> {
 }
 
 impl LessonScene {
-    /// Runs the lines of a block: first the element's attributes, then each `do` with a command and `wait`
-    /// with a duration, in order.
+    /// Builds the scene from the `key: value` lines of a `figure` block. `do` (a command) and `wait` (a
+    /// duration) are actions, which run in order; all other keys are attributes of the element.
     pub(super) fn from_lines(lines: &[String]) -> Result<Self, String> {
         let pairs = lines.iter().map(|line| split_key_value(line)).collect::<Result<Vec<_>, _>>()?;
         let is_action = |(key, _): &&(&str, &str)| ["do", "wait"].contains(key);
-        let attributes = [DEFAULT_TOKENS].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
+        let attributes = [DEFAULT_TOKENS_ATTRIBUTE].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
         let attributes: Vec<_> =
             attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
         let attribute =
@@ -72,14 +73,14 @@ impl LessonScene {
     /// Returns the attributes that reproduce this scene in a `<ringside-figure>` element. If the scene has
     /// actions, it is encoded as a permalink in the `state` attribute.
     pub(super) fn to_attributes(&self) -> Result<FigureAttributes, String> {
-        let mut state = FigureAttributes::new();
+        let mut attributes = FigureAttributes::new();
         if self.has_actions {
-            let link = self.figure.link().ok_or("this state has too many commands for a link")?;
-            state.insert("state".into(), link);
+            let link = self.figure.permalink_query().ok_or("this state has too many commands for a link")?;
+            attributes.insert("state".into(), link);
         }
         let is_needed = |name: &str| !self.has_actions || NON_LINK_ATTRIBUTES.contains(&name);
-        state.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
-        Ok(state)
+        attributes.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
+        Ok(attributes)
     }
 
     pub(super) fn figure_mut(&mut self) -> &mut Figure {
@@ -112,7 +113,7 @@ pub(super) struct Prediction {
     button_label: String,
     /// The probe whose result decides the correct choice, from the `ask` line.
     probe: String,
-    /// The commands and waits between the question and its answer.
+    /// The `do` and `wait` actions that run before the probe is evaluated, as key and value.
     actions: Vec<(String, String)>,
     choices: Vec<Choice>,
 }
@@ -121,12 +122,15 @@ pub(super) struct Prediction {
 struct Choice {
     /// The probe result that makes this choice correct: a word, or a range of numbers such as `5..25`.
     expected: String,
-    /// The lines of this choice's own scene, if each choice refers to a different one.
-    scene: Option<Vec<String>>,
+    /// The `figure` lines for this choice, if it is checked against its own scenario instead of the step's
+    /// scene.
+    scene_lines: Option<Vec<String>>,
     text: String,
     explanation: String,
 }
 
+/// Whether a probe's result equals `expected`, or lies in it if `expected` is an inclusive range such as
+/// `5..25`.
 fn answer_matches(expected: &str, answer: &str) -> bool {
     let range = expected.split_once("..").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
     match (range, answer.parse::<f64>()) {
@@ -136,9 +140,9 @@ fn answer_matches(expected: &str, answer: &str) -> bool {
 }
 
 impl Prediction {
-    /// Parses a block: the question, then `button`, `ask`, `do` and `wait` lines, then the choices. A choice
-    /// is `- expected: text` or `- expected in scenario at time: text`, with its explanation in the lines
-    /// below.
+    /// Parses a `predict` block: the question, then `button`, `ask`, `do` and `wait` lines, then the choices.
+    /// A choice is `- expected: text` or `- expected in scenario at time: text`, with its explanation in the
+    /// lines below.
     pub(super) fn parse(lines: &[String]) -> Result<Self, String> {
         let mut lines = lines.iter().filter(|line| !line.trim().is_empty());
         let question = lines.next().ok_or("a prediction begins with its question")?.clone();
@@ -152,7 +156,7 @@ impl Prediction {
         for line in lines {
             if let Some(choice) = line.strip_prefix("- ") {
                 let (expected, text) = split_key_value(choice)?;
-                let (expected, scene) = match expected.split_once(" in ") {
+                let (expected, scene_lines) = match expected.split_once(" in ") {
                     Some((expected, location)) => {
                         let (scenario, at) =
                             location.split_once(" at ").ok_or("`in SCENARIO at TIME` has no time")?;
@@ -161,7 +165,7 @@ impl Prediction {
                     None => (expected, None),
                 };
                 let (expected, text) = (expected.to_owned(), text.to_owned());
-                prediction.choices.push(Choice { expected, scene, text, explanation: String::new() });
+                prediction.choices.push(Choice { expected, scene_lines, text, explanation: String::new() });
             } else if let Some(choice) = prediction.choices.last_mut() {
                 let _ = write!(choice.explanation, "{} ", line.trim());
             } else {
@@ -177,19 +181,20 @@ impl Prediction {
         Ok(prediction)
     }
 
-    /// The index of the choice that the run confirms; an error unless there is exactly one.
-    fn correct_choice(&self, scene: &[String]) -> Result<usize, String> {
-        let run = |scene: &[String]| {
-            let mut scene = LessonScene::from_lines(scene)?;
+    /// Runs the simulation, and returns the index of the correct choice. Fails unless exactly one choice is
+    /// correct.
+    fn correct_choice(&self, scene_lines: &[String]) -> Result<usize, String> {
+        let run_and_probe = |lines: &[String]| {
+            let mut scene = LessonScene::from_lines(lines)?;
             self.actions.iter().try_for_each(|(key, value)| scene.apply_action(key, value))?;
             scene.evaluate_probe(&self.probe)
         };
-        // Most choices refer to the same run.
+        // Choices without a scene of their own share one run.
         let shared_answer =
-            if self.choices.iter().all(|choice| choice.scene.is_some()) { None } else { Some(run(scene)?) };
-        let answer_for = |choice: &Choice| match (&choice.scene, &shared_answer) {
+            if self.choices.iter().all(|choice| choice.scene_lines.is_some()) { None } else { Some(run_and_probe(scene_lines)?) };
+        let answer_for = |choice: &Choice| match (&choice.scene_lines, &shared_answer) {
             (None, Some(answer)) => Ok(answer.clone()),
-            (own_scene, _) => run(own_scene.as_deref().unwrap_or(scene)),
+            (own_scene, _) => run_and_probe(own_scene.as_deref().unwrap_or(scene_lines)),
         };
         let answers = self.choices.iter().map(answer_for).collect::<Result<Vec<_>, String>>()?;
         let is_correct = |index: &usize| answer_matches(&self.choices[*index].expected, &answers[*index]);
@@ -204,16 +209,17 @@ impl Prediction {
         }
     }
 
-    /// Renders the question as a form, followed by the answer for browsers without JavaScript. `scene` has
-    /// the lines of the figure that the question starts from.
-    pub(super) fn to_html(&self, scene: &[String], number: usize) -> Result<Markup, String> {
-        let correct = &self.choices[self.correct_choice(scene)?];
+    /// Renders the question as a form, followed by the answer for browsers without JavaScript. `scene_lines`
+    /// describe the figure that the question starts from, and `prediction_number` makes the radio group's
+    /// name unique on the page.
+    pub(super) fn to_html(&self, scene_lines: &[String], prediction_number: usize) -> Result<Markup, String> {
+        let correct = &self.choices[self.correct_choice(scene_lines)?];
         Ok(html! {
             form class="predict" data-plan=(self.plan_json()?) {
                 fieldset {
                     legend { (self.question) }
                     @for choice in &self.choices {
-                        label { input type="radio" name={ "predict-" (number) }; " " span { (choice.text) } }
+                        label { input type="radio" name={ "predict-" (prediction_number) }; " " span { (choice.text) } }
                         div class="reason" hidden { (render_plain(&choice.explanation)) }
                     }
                 }
@@ -228,43 +234,43 @@ impl Prediction {
         })
     }
 
-    /// What the page’s script needs to run the prediction and to judge each choice.
+    /// The JSON that `lesson.js` needs to run the prediction and to check each choice.
     fn plan_json(&self) -> Result<String, String> {
-        let mut claims = Vec::new();
+        let mut choices_json = Vec::new();
         for choice in &self.choices {
-            let state = choice
-                .scene
+            let scene_attributes = choice
+                .scene_lines
                 .as_deref()
                 .map(|lines| LessonScene::from_lines(lines)?.to_attributes())
                 .transpose()?;
-            claims.push(json!({ "is": choice.expected, "scene": state }));
+            choices_json.push(json!({ "is": choice.expected, "scene": scene_attributes }));
         }
-        let actions = |kind: &str| {
+        let action_values = |kind: &str| {
             let actions = self.actions.iter().filter(|(key, _)| key == kind);
             actions.map(|(_, value)| value.clone()).collect::<Vec<_>>()
         };
         let total_wait =
-            actions("wait").iter().filter_map(|wait| duration::parse(wait).ok()).sum::<std::time::Duration>();
-        let plan = json!({ "ask": self.probe, "do": actions("do"), "wait": total_wait.as_secs_f64(), "claims": claims });
+            action_values("wait").iter().filter_map(|wait| duration::parse(wait).ok()).sum::<std::time::Duration>();
+        let plan = json!({ "ask": self.probe, "do": action_values("do"), "wait": total_wait.as_secs_f64(), "claims": choices_json });
         Ok(plan.to_string())
     }
 }
 
-/// Renders the lines that a pod logs, each with its explanation from the catalogue.
+/// Renders a `log` block: the lines that a simulated pod logs, each with its explanation from the catalogue.
 pub(super) fn render_log(lines: &[String]) -> Result<Markup, String> {
-    let mut scenario = Vec::new();
+    let mut scene_lines = Vec::new();
     let (mut pod, mut filters) = ("", Vec::new());
     for line in lines {
         match split_key_value(line)? {
             ("pod", name) => pod = name,
             ("only", list) => filters = list.split(", ").collect(),
-            _ => scenario.push(line.clone()),
+            _ => scene_lines.push(line.clone()),
         }
     }
-    let scene = LessonScene::from_lines(&scenario)?;
+    let scene = LessonScene::from_lines(&scene_lines)?;
     let log_lines = scene.figure.log_lines(pod).ok_or_else(|| format!("there is no pod `{pod}`"))?;
     let matching: Vec<_> =
-        log_lines.filter(|(_, text)| filters.iter().any(|word| text.contains(word))).collect();
+        log_lines.filter(|(_, text)| filters.iter().any(|filter| text.contains(filter))).collect();
     if matching.is_empty() {
         return Err(format!("{pod} logs nothing with {filters:?}"));
     }
@@ -328,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn log_lines_come_from_the_run_with_their_meaning() {
+    fn log_lines_come_from_the_simulation_and_are_explained() {
         let html = render_log(&lines("scenario: healthy-3\nt: 20s\npod: loki-1\nonly: fast-join")).unwrap().0;
         assert!(
             html.contains("failed to fast-join the memberlist cluster at startup") && html.contains("<p>"),

@@ -13,11 +13,11 @@ use crate::{pictures, questions};
 
 /// Renders the list of lessons, which is served at `learn/`.
 pub(super) fn render_index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
-    let list = |is_urgent: bool| {
+    let lesson_list = |is_urgent: bool| {
         let lessons = lessons.iter().filter(|lesson| lesson.is_urgent == is_urgent);
         html! { ol { @for lesson in lessons { (lesson_item(lesson)) } } }
     };
-    let main = html! {
+    let main_html = html! {
         main class="lessons" id="main" tabindex="-1" {
             h1 { "How the ring works" }
             form class="search" role="search" {
@@ -26,10 +26,10 @@ pub(super) fn render_index_page(layout: &PageLayout, lessons: &[Lesson]) -> Stri
                 ul id="found" aria-live="polite" {}
             }
             div class="paths" {
-                section { h2 { "It’s 03:00, and Loki reports errors" } (list(true)) }
+                section { h2 { "It’s 03:00, and Loki reports errors" } (lesson_list(true)) }
                 section {
                     h2 { "When you have time" }
-                    (list(false))
+                    (lesson_list(false))
                     p { a href="../#/drill" { "Drills: could you handle this at night?" } }
                 }
                 section {
@@ -49,7 +49,7 @@ pub(super) fn render_index_page(layout: &PageLayout, lessons: &[Lesson]) -> Stri
         description: "Short lessons with clusters that you can break: the errors at start, who keeps your logs, what you can lose.",
         scripts: &["search.js"],
     };
-    layout.render_page(&head, &main)
+    layout.render_page(&head, &main_html)
 }
 
 fn lesson_item(lesson: &Lesson) -> Markup {
@@ -65,7 +65,7 @@ fn lesson_item(lesson: &Lesson) -> Markup {
 }
 
 pub(super) fn render_glossary_page(layout: &PageLayout, terms: &Glossary) -> String {
-    let main = html! {
+    let main_html = html! {
         main class="list" id="main" tabindex="-1" {
             h1 { "Glossary" }
             @for (term, definition) in terms { section id=(anchor_id(term)) { h2 { (term) } (definition) } }
@@ -77,7 +77,7 @@ pub(super) fn render_glossary_page(layout: &PageLayout, terms: &Glossary) -> Str
         description: "Ring, token, heartbeat, gossip, ACTIVE, UNHEALTHY and the other words around Loki's hash ring, in a sentence or two each.",
         scripts: &[],
     };
-    layout.render_page(&head, &main)
+    layout.render_page(&head, &main_html)
 }
 
 /// The CSS class and the label for a message's rating.
@@ -98,7 +98,7 @@ fn message_text(entry: &CatalogueEntry) -> &str {
 
 /// Renders the page that lists every message of the catalogue.
 pub(super) fn render_messages_page(layout: &PageLayout) -> String {
-    let main = html! {
+    let main_html = html! {
         main class="list" id="main" tabindex="-1" {
             h1 { "What Loki logs about its ring, and what it means" }
             p {
@@ -114,7 +114,7 @@ pub(super) fn render_messages_page(layout: &PageLayout) -> String {
         description: "Harmless, wait or act? Two hundred log messages of Loki's ring and memberlist, each with the check that settles it.",
         scripts: &[],
     };
-    layout.render_page(&head, &main)
+    layout.render_page(&head, &main_html)
 }
 
 fn message_section(entry: &CatalogueEntry) -> Markup {
@@ -132,8 +132,8 @@ fn message_section(entry: &CatalogueEntry) -> Markup {
     }
 }
 
-/// The catalogue as JSON, for explaining log lines on other sites: pattern, title, and the fields that the
-/// line must have.
+/// The catalogue as JSON, for explaining log lines on other sites. Each item has a pattern, a title, and the
+/// fields that a matching line must have.
 pub(super) fn messages_json() -> String {
     let entries = Catalogue::embedded().entries.iter();
     let patterns_of = |entry: &'static CatalogueEntry| {
@@ -170,7 +170,7 @@ pub(super) fn search_index(lessons: &[Lesson], glossary: &Glossary, gallery: &Ga
     json!(items).to_string()
 }
 
-/// The site map for search engines.
+/// Renders `sitemap.xml` for search engines.
 pub(super) fn render_sitemap(base_url: &str, files: impl Iterator<Item = String>) -> String {
     let base_url = base_url.trim_end_matches('/');
     let pages = [String::new()].into_iter().chain(files.filter(|file| file.ends_with(".html")));

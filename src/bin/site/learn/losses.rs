@@ -9,30 +9,30 @@ use ringside::loki::odds::failed_push_fraction;
 
 const REPLICATION_FACTOR: usize = 3;
 const RING_SIZES: RangeInclusive<usize> = 3..=30;
-const LOSSES: RangeInclusive<usize> = 1..=6;
+const LOSS_COUNTS: RangeInclusive<usize> = 1..=6;
 
-/// Renders the sliders, a placeholder for their result, and the table in which `lesson.js` looks the result
-/// up.
+/// Renders the sliders, a placeholder for the result, and the table of results. `lesson.js` reads the result
+/// for the sliders' values from the table.
 pub(super) fn render() -> Markup {
-    let share =
+    let failure_percent =
         |ingesters, lost| format_percent(failed_push_fraction(ingesters, lost, REPLICATION_FACTOR) * 100.0);
     html! {
         form class="losses" {
             (slider("ingesters", "Ingesters", RING_SIZES, 6))
-            (slider("lost", "Lost at once", LOSSES, 2))
+            (slider("lost", "Lost at once", LOSS_COUNTS, 2))
             p role="status" {}
         }
         details class="losses-table" {
             summary { "Streams whose pushes fail, as a table" }
             table {
                 thead {
-                    tr { th scope="col" { "ingesters" } @for lost in LOSSES { th scope="col" { (lost) " lost" } } }
+                    tr { th scope="col" { "ingesters" } @for lost in LOSS_COUNTS { th scope="col" { (lost) " lost" } } }
                 }
                 tbody {
                     @for ingesters in RING_SIZES {
                         tr {
                             th scope="row" { (ingesters) }
-                            @for lost in LOSSES { td { @if lost <= ingesters { (share(ingesters, lost)) } } }
+                            @for lost in LOSS_COUNTS { td { @if lost <= ingesters { (failure_percent(ingesters, lost)) } } }
                         }
                     }
                 }

@@ -1,5 +1,5 @@
 //! Builds the lessons: Markdown from `content/` becomes pages that also work without JavaScript and in print.
-//! Every number that a text gives about a cluster comes from simulating it.
+//! Every number that a lesson states about a cluster comes from simulating that cluster.
 
 mod gallery;
 mod html;
@@ -40,8 +40,9 @@ struct OutputFile {
     content: String,
 }
 
-/// Writes `learn/` into the built site in `dist`, and completes its home page. `base_url` is the site's URL,
-/// for link previews. Returns the scenarios of which the pages show an image.
+/// Writes `learn/` into the built site in `dist`, and adds the header to the site's home page. `base_url` is
+/// the site's URL, for link previews and the sitemap. Returns the scenario previews that the gallery needs
+/// images for.
 pub(crate) fn write(
     dist: &Path,
     content_dir: &Path,
@@ -51,17 +52,17 @@ pub(crate) fn write(
     let index_html = pack::read(&index_path)?;
     let layout = PageLayout::from_index(&index_html, base_url, Section::Learn);
     let gallery = parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source))?;
-    let pages = build_pages(content_dir, &layout, &gallery)?;
+    let output_files = build_output_files(content_dir, &layout, &gallery)?;
     if let Some(base_url) = base_url {
         let question_pages = ["index"].into_iter().chain(questions::names());
         let question_pages = question_pages.map(|name| format!("whatif/{name}.html"));
-        let learn_pages = pages.iter().map(|page| format!("learn/{}", page.name));
+        let learn_pages = output_files.iter().map(|page| format!("learn/{}", page.name));
         let sitemap_xml = lists::render_sitemap(base_url, learn_pages.chain(question_pages));
         pack::write(&dist.join("sitemap.xml"), sitemap_xml)?;
     }
     pack::write(&index_path, layout.complete_home_page(&index_html))?;
     pack::write(&dist.join("messages.json"), lists::messages_json())?;
-    for OutputFile { name: file, content } in pages {
+    for OutputFile { name: file, content } in output_files {
         pack::write(&dist.join("learn").join(file), content)?;
     }
     Ok(gallery.questions().map(|question| question.preview.clone()).collect())
@@ -78,21 +79,21 @@ fn parse_file<T>(
     parsed.map_err(|message| LearnError::InvalidContent { path: path.to_owned(), message })
 }
 
-fn build_pages(
+fn build_output_files(
     content_dir: &Path,
     layout: &PageLayout,
     gallery: &Gallery,
 ) -> Result<Vec<OutputFile>, LearnError> {
-    let render_glossary_page =
+    let glossary =
         parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
-    let mut lessons = pack::list_files(&content_dir.join("lessons"))?;
-    lessons.sort_by_key(|path| lesson_number(path));
+    let mut lesson_paths = pack::list_files(&content_dir.join("lessons"))?;
+    lesson_paths.sort_by_key(|path| lesson_number(path));
     // Each lesson runs about a dozen simulations, so they are built in parallel.
     let lessons = thread::scope(|scope| {
-        let render_glossary_page = &render_glossary_page;
-        let handles = lessons.iter().map(|path| {
+        let glossary = &glossary;
+        let handles = lesson_paths.iter().map(|path| {
             scope.spawn(move || {
-                parse_file(path, |name, source| Lesson::build(name, &source, render_glossary_page))
+                parse_file(path, |name, source| Lesson::build(name, &source, glossary))
             })
         });
         let handles: Vec<_> = handles.into_iter().collect();
@@ -101,26 +102,27 @@ fn build_pages(
         };
         handles.into_iter().map(join).collect::<Result<Vec<Lesson>, LearnError>>()
     })?;
-    let mut pages = Vec::new();
+    let mut output_files = Vec::new();
     for (index, lesson) in lessons.iter().enumerate() {
-        pages.push(OutputFile {
+        output_files.push(OutputFile {
             name: format!("{}.html", lesson.name),
             content: lesson.render_page(layout, index, &lessons),
         });
         let thumbnails = pictures::themed_file_names(&lesson.name).into_iter().zip(lesson.thumbnail.clone());
         let images = lesson.static_images.iter().cloned().chain(thumbnails);
-        pages.extend(images.map(|(file, content)| OutputFile { name: file, content }));
+        output_files.extend(images.map(|(file, content)| OutputFile { name: file, content }));
     }
     let output_file = |file: &str, content| OutputFile { name: file.to_owned(), content };
-    pages.push(output_file("index.html", lists::render_index_page(layout, &lessons)));
-    pages.push(output_file("words.html", lists::render_glossary_page(layout, &render_glossary_page)));
-    pages.push(output_file("messages.html", lists::render_messages_page(layout)));
-    pages.push(output_file(gallery::GALLERY_FILE, gallery.render_page(layout)));
-    pages.push(output_file("search.json", lists::search_index(&lessons, &render_glossary_page, gallery)));
-    Ok(pages)
+    output_files.push(output_file("index.html", lists::render_index_page(layout, &lessons)));
+    output_files.push(output_file("words.html", lists::render_glossary_page(layout, &glossary)));
+    output_files.push(output_file("messages.html", lists::render_messages_page(layout)));
+    output_files.push(output_file(gallery::GALLERY_FILE, gallery.render_page(layout)));
+    output_files.push(output_file("search.json", lists::search_index(&lessons, &glossary, gallery)));
+    Ok(output_files)
 }
 
-/// The number that a lesson's file name starts with. Sorted by name alone, 10 would come before 2.
+/// The number that a lesson's file name starts with. It is the sort key, because sorting by name would put 10
+/// before 2.
 fn lesson_number(path: &Path) -> Option<u32> {
     let (number, _) = path.file_stem()?.to_str()?.split_once('-')?;
     number.parse().ok()
@@ -130,7 +132,7 @@ fn lesson_number(path: &Path) -> Option<u32> {
 fn parse_glossary(source: &LessonSource) -> Glossary {
     let definition = |parts| {
         let html: String = source::texts(parts)
-            .map(|render_definition| html::render_plain(render_definition).into_string())
+            .map(|text| html::render_plain(text).into_string())
             .collect();
         PreEscaped(html.trim().to_owned())
     };
@@ -143,10 +145,10 @@ mod tests {
 
     use super::*;
 
-    const INDEX: &str = "<head><link rel=\"stylesheet\" href=\"./tokens-1.css\"></head>";
+    const INDEX_HTML: &str = "<head><link rel=\"stylesheet\" href=\"./tokens-1.css\"></head>";
 
     /// Returns every substring of `text` that lies between `from` and `to`.
-    fn between<'t>(text: &'t str, from: &str, to: &str) -> Vec<&'t str> {
+    fn substrings_between<'t>(text: &'t str, from: &str, to: &str) -> Vec<&'t str> {
         text.split(from).skip(1).filter_map(|rest| rest.split_once(to)).map(|(found, _)| found).collect()
     }
 
@@ -162,18 +164,18 @@ mod tests {
         let content_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
         let gallery =
             parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
-        let pages = build_pages(&content_dir, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery)
+        let pages = build_output_files(&content_dir, &PageLayout::from_index(INDEX_HTML, None, Section::Learn), &gallery)
             .unwrap();
         let mut targets = BTreeSet::new();
         for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
             targets.insert(page.name.clone());
             targets.extend(
-                between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.name)),
+                substrings_between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.name)),
             );
         }
         targets.extend(pages.iter().map(|page| page.name.clone()));
         for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
-            let links = between(&page.content, " href=\"", "\"").into_iter().chain(between(
+            let links = substrings_between(&page.content, " href=\"", "\"").into_iter().chain(substrings_between(
                 &page.content,
                 " src=\"",
                 "\"",
@@ -183,7 +185,7 @@ mod tests {
                     if link.starts_with('#') { format!("{}{link}", page.name) } else { link.to_owned() };
                 assert!(targets.contains(&link), "{}: there is no {link}", page.name);
             }
-            for scenario in between(&page.content, "simulate?scenario=", "\"") {
+            for scenario in substrings_between(&page.content, "simulate?scenario=", "\"") {
                 assert!(
                     ringside::sim::experiment::catalog::find(scenario).is_some(),
                     "{}: {scenario}",

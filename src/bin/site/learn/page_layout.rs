@@ -1,4 +1,5 @@
-//! What surrounds the content of every generated page. The home page gets its header from here too.
+//! The HTML layout that all generated pages share: the `<head>` and the site header. The home page uses the
+//! same header.
 
 use maud::{DOCTYPE, Markup, html};
 
@@ -20,7 +21,7 @@ pub(crate) enum Section {
 }
 
 impl Section {
-    /// Also the name of the section’s own style sheet.
+    /// The name of the section's folder, which is also the name of its style sheet.
     const fn folder(self) -> &'static str {
         match self {
             Self::Learn => "learn",
@@ -31,22 +32,23 @@ impl Section {
 
 /// The contents of a page's `<head>`.
 pub(crate) struct PageHead<'p> {
+    /// The page's file name within its section's folder.
     pub(crate) file: &'p str,
     /// The title, worded the way that users search for it.
     pub(crate) title: &'p str,
     pub(crate) description: &'p str,
-    /// Scripts besides those of every page.
+    /// The scripts that the page loads in addition to `theme.js`.
     pub(crate) scripts: &'p [&'p str],
 }
 
 /// The style sheets that the static pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 2] = ["tokens", "main"];
-/// Stands in `index.html` where the header belongs.
+/// The empty element in `index.html` that is replaced with the site header.
 const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
 
 impl PageLayout {
-    /// Trunk puts hashes into the names of the icon and the style sheets, and tells them only in the
-    /// `index.html` that it built.
+    /// Creates the layout from the `index.html` that Trunk built, which is the only place that has the hashed
+    /// file names of the icon and the style sheets.
     pub(crate) fn from_index(index_html: &str, base_url: Option<&str>, section: Section) -> Self {
         let hrefs = index_html.split("<link").skip(1).filter_map(|link| {
             let (_, href) = link.split('>').next()?.split_once("href=\"")?;
@@ -64,8 +66,8 @@ impl PageLayout {
         }
     }
 
-    /// Renders a complete page around `main`.
-    pub(crate) fn render_page(&self, head: &PageHead<'_>, main: &Markup) -> String {
+    /// Renders a complete page around `main_html`.
+    pub(crate) fn render_page(&self, head: &PageHead<'_>, main_html: &Markup) -> String {
         let PageHead { file, title, description, scripts } = *head;
         let folder = self.section.folder();
         let page = html! {
@@ -89,7 +91,7 @@ impl PageLayout {
                     script src="../theme.js" {}
                     @for script in scripts { script type="module" src={ "../" (script) } {} }
                 }
-                body { (header(Some(self.section))) (main) }
+                body { (site_header(Some(self.section))) (main_html) }
             }
         };
         page.into_string() + "\n"
@@ -113,7 +115,7 @@ impl PageLayout {
     /// Adds the header to the home page, and the link preview tags if the site’s URL is known. A second call
     /// changes nothing.
     pub(crate) fn complete_home_page(&self, index_html: &str) -> String {
-        let index_html = index_html.replacen(HEADER_PLACEHOLDER, &header(None).0, 1);
+        let index_html = index_html.replacen(HEADER_PLACEHOLDER, &site_header(None).0, 1);
         if self.base_url.is_none() || index_html.contains("og:title") {
             return index_html;
         }
@@ -125,11 +127,11 @@ impl PageLayout {
     }
 }
 
-/// The header of a page in `section`, or of the home page.
-fn header(section: Option<Section>) -> Markup {
-    // On the home page, a fragment is a route.
+/// Renders the site header for a page in `section`, or for the home page if `section` is `None`.
+fn site_header(section: Option<Section>) -> Markup {
+    // On the home page, URL fragments are routes of the web UI, so the skip link can't use `#main`.
     let (root, skip_target) = if section.is_some() { ("../", "#main") } else { ("", "#/") };
-    let current = |link: Section| (section == Some(link)).then_some("page");
+    let aria_current = |linked_section: Section| (section == Some(linked_section)).then_some("page");
     html! {
         header class="top" {
             a class="skip" href=(skip_target) { "Skip to the content" }
@@ -142,9 +144,9 @@ fn header(section: Option<Section>) -> Markup {
                 "Ringside"
             }
             nav aria-label="Pages" {
-                a href={ (root) "learn/index.html" } id="nav-learn" aria-current=[current(Section::Learn)] { "Learn" }
+                a href={ (root) "learn/index.html" } id="nav-learn" aria-current=[aria_current(Section::Learn)] { "Learn" }
                 a href={ (root) "#/simulate" } id="nav-simulate" { "Simulate" }
-                a href={ (root) "whatif/index.html" } id="nav-whatif" aria-current=[current(Section::WhatIf)] { "What if" }
+                a href={ (root) "whatif/index.html" } id="nav-whatif" aria-current=[aria_current(Section::WhatIf)] { "What if" }
                 a href={ (root) "#/cluster" } id="nav-cluster" { "My cluster" }
             }
             button id="theme-switch" class="quiet" type="button" {

@@ -8,7 +8,7 @@ const BLOCK_KINDS: [&str; 5] = ["figure", "predict", "log", "stream", "losses"];
 /// A parsed Markdown file from `content/`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct LessonSource {
-    /// The lines between the first two `---`.
+    /// The `key: value` lines between the first two `---` lines.
     pub(super) front_matter: BTreeMap<String, String>,
     /// The text before the first step.
     pub(super) intro: Vec<ContentPart>,
@@ -16,7 +16,7 @@ pub(super) struct LessonSource {
     pub(super) steps: Vec<LessonStep>,
 }
 
-/// A heading and what follows.
+/// A `##` heading and the content below it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LessonStep {
     pub(super) heading: String,
@@ -26,9 +26,8 @@ pub(super) struct LessonStep {
 /// A piece of Markdown text, or a block for the simulator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum ContentPart {
-    /// Markdown.
     Text(String),
-    /// A block for the simulator.
+    /// A fenced block whose lines are for the simulator.
     Block {
         /// One of `BLOCK_KINDS`.
         kind: &'static str,
@@ -36,7 +35,7 @@ pub(super) enum ContentPart {
     },
 }
 
-/// The Markdown among `parts`.
+/// The Markdown texts in `parts`, without the simulator blocks.
 pub(super) fn texts(parts: &[ContentPart]) -> impl Iterator<Item = &str> {
     parts.iter().filter_map(|part| match part {
         ContentPart::Text(text) => Some(text.as_str()),
@@ -119,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parses_front_matter_lead_and_steps_with_blocks() {
+    fn parses_front_matter_intro_and_steps_with_blocks() {
         let text = "---\ntitle: A: b\n---\nLead.\n\n## One\nText\n```figure\nscenario: x\n```\n```sh\n## no heading\n```\n## Two\n";
         let source = LessonSource::parse(text).unwrap();
         assert_eq!(source.required_field("title"), Ok("A: b"));

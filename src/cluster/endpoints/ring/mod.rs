@@ -1,9 +1,11 @@
-//! Parses the JSON of a ring page, and recognises other things that users paste instead.
+//! Parses the response of a ring endpoint such as `/ring`, and explains what is wrong if the user pasted
+//! something else.
 //!
 //! Models dskit ring/ring_http.go:32-178. Also accepts the value from `/memberlist?viewKey=…&format=json` (a
-//! plain `ring.Desc`), responses saved with headers, and pages of older versions with missing fields.
-//! UNHEALTHY hides the state that the instance wrote. Such an entry is parsed as ACTIVE, and its heartbeat
-//! decides whether it is healthy.
+//! plain `ring.Desc`), responses saved with headers, and responses of older versions that lack some fields.
+//!
+//! For an instance whose heartbeat has timed out, the response shows UNHEALTHY instead of the stored state.
+//! Such an entry is parsed as ACTIVE, and its heartbeat decides whether it is healthy.
 
 mod rendered;
 
@@ -21,7 +23,7 @@ use super::response::SavedResponse;
 use crate::base::json::{self, JsonError};
 use crate::base::redact::redact;
 use crate::base::time::WallTime;
-use crate::cluster::platform::unmark_commands;
+use crate::cluster::platform::neutralize_commands;
 use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
 /// The size limit for a response, enough for about 3,000 instances with 512 tokens each.
@@ -32,7 +34,7 @@ pub const MAX_PAGE_BYTES: usize = 32 << 20;
 pub struct RingPage {
     /// The instances, without tombstones.
     pub desc: Desc,
-    /// The server's clock, if the page has it.
+    /// The server's clock, if the response includes it.
     pub now: Option<WallTime>,
     /// The state that the response reports for each instance, including `UNHEALTHY`.
     pub reported: BTreeMap<Arc<str>, DisplayedState>,
@@ -52,15 +54,15 @@ pub enum PageError {
     /// An HTML page that contains no ring.
     #[error("this is an HTML page without a ring; it may be a login page")]
     Html,
-    /// The page says that the ring is not in use. Holds the reason.
+    /// The response says that the ring is not in use. Holds the reason.
     #[error("there is no such ring: {0}")]
     Unused(&'static str),
-    /// A ring page as a browser shows it, without tokens or without the time.
+    /// A ring page as a browser shows it, but without the token lists or the current time.
     #[error(
         "this ring page lacks its tokens or its time: click \"Show Tokens\" below the table, and copy or save all of the page"
     )]
     Partial,
-    /// An HTTP response without a ring.
+    /// An HTTP response with an error status.
     #[error("the server answered {status:?} instead of a ring")]
     Status { status: String },
     /// Not JSON at all.
@@ -72,17 +74,17 @@ pub enum PageError {
     /// JSON that is cut off.
     #[error("the JSON is cut off at line {line}, column {column}: copy all of it")]
     Truncated {
-        /// Line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// Column, from 1.
+        /// The column number, starting at 1.
         column: usize,
     },
     /// Invalid JSON.
     #[error("the JSON is broken at line {line}, column {column}: {message}")]
     Syntax {
-        /// Line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// Column, from 1.
+        /// The column number, starting at 1.
         column: usize,
         /// The parser's message.
         message: String,
@@ -100,9 +102,9 @@ pub enum PageError {
         path: String,
         /// The parser's message.
         message: String,
-        /// Line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// Column, from 1.
+        /// The column number, starting at 1.
         column: usize,
     },
     /// Two entries with the same ID.
@@ -143,27 +145,27 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
         return Err(PageError::TooLarge { bytes: text.len() });
     }
     let text = redact(text);
-    let text = unmark_commands(&text);
+    let text = neutralize_commands(&text);
     let body = response_body(&text)?;
     if !body.starts_with('{')
         && let Some(json) = rendered::to_json(body)
     {
         return parse(&json?);
     }
-    let start: String = body.chars().take(40).collect();
+    let excerpt: String = body.chars().take(40).collect();
     match body.chars().next() {
         None => return Err(PageError::Empty),
         Some('<') => return Err(unused_ring_reason(body).map_or(PageError::Html, PageError::Unused)),
         Some('{') => {}
         Some('[' | '"') => return Err(PageError::OtherJson { found: describe_other_json(body) }),
-        Some(_) if body.starts_with("404 ") => return Err(PageError::Status { status: start }),
-        Some(_) => return Err(PageError::NotJson { start }),
+        Some(_) if body.starts_with("404 ") => return Err(PageError::Status { status: excerpt }),
+        Some(_) => return Err(PageError::NotJson { start: excerpt }),
     }
 
     let page: RingPageJson = json::parse(body).map_err(|error| to_page_error(body, error))?;
     match (page.shards, page.ingesters) {
         (Some(shards), _) => page_from_shards(shards.0, page.now.0),
-        (None, Some(ingesters)) => page_from_entries(ingesters.0),
+        (None, Some(ingesters)) => page_from_stored_entries(ingesters.0),
         (None, None) => Err(PageError::OtherJson { found: describe_other_json(body) }),
     }
 }
@@ -219,8 +221,8 @@ fn describe_other_json(body: &str) -> String {
                 .take(MAX_KEYS)
                 .map(|key| format!("{:?}", key.chars().take(40).collect::<String>()))
                 .collect();
-            let more = if object.len() > MAX_KEYS { ", …" } else { "" };
-            format!("an object with {}{more}", keys.join(", "))
+            let ellipsis = if object.len() > MAX_KEYS { ", …" } else { "" };
+            format!("an object with {}{ellipsis}", keys.join(", "))
         }
         Err(_) if body.starts_with('[') => "a list".to_owned(),
         Err(_) => "a single value".to_owned(),
@@ -247,7 +249,7 @@ fn page_from_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<Rin
     Ok(page)
 }
 
-fn page_from_entries(entries: BTreeMap<String, StoredEntry<'_>>) -> Result<RingPage, PageError> {
+fn page_from_stored_entries(entries: BTreeMap<String, StoredEntry<'_>>) -> Result<RingPage, PageError> {
     let mut page =
         RingPage { desc: Desc::default(), now: None, reported: BTreeMap::new(), tombstones: Vec::new() };
     for (id, entry) in entries {
@@ -269,20 +271,20 @@ fn page_from_entries(entries: BTreeMap<String, StoredEntry<'_>>) -> Result<RingP
 }
 
 impl RingPage {
-    /// The zones of the instances. Whether replicas are spread over them is a setting that no ring page
-    /// shows.
+    /// The distinct zones of the instances. The response doesn't show whether zone-aware replication is
+    /// enabled.
     pub fn zones(&self) -> BTreeSet<&str> {
         let zones = self.desc.ingesters.values().map(|instance| &*instance.zone);
         zones.filter(|zone| !zone.is_empty()).collect()
     }
 
-    /// The state that the page shows for an instance.
+    /// The state that the response reports for an instance, or UNHEALTHY if the instance isn't listed.
     pub fn shown_state(&self, id: &str) -> DisplayedState {
         self.reported.get(id).copied().unwrap_or(DisplayedState::Unhealthy)
     }
 
-    /// Whether `later` could be a later page of the same process. In one process's copy, neither the clock
-    /// nor a heartbeat goes backwards.
+    /// Whether `later` could be a later response from the same process. In one process's copy of the ring,
+    /// neither the clock nor a heartbeat goes backwards.
     pub fn could_precede(&self, later: &Self) -> bool {
         let heartbeat_went_back = |(id, desc): (&Arc<str>, &InstanceDesc)| {
             later.desc.ingesters.get(id).is_some_and(|later_desc| later_desc.timestamp < desc.timestamp)
@@ -290,7 +292,7 @@ impl RingPage {
         self.now <= later.now && !self.desc.ingesters.iter().any(heartbeat_went_back)
     }
 
-    /// Re-evaluates the page as it would look at `now`.
+    /// Sets the clock to `now`, and recomputes which instances show as UNHEALTHY at that time.
     pub fn evaluate_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
         let health = HeartbeatHealth::at(now, heartbeat_timeout);
         self.now = Some(now);
@@ -316,9 +318,9 @@ impl RingPage {
 
 #[derive(Deserialize)]
 struct RingPageJson<'a> {
-    #[serde(borrow, default, deserialize_with = "present")]
+    #[serde(borrow, default, deserialize_with = "deserialize_some")]
     shards: Option<OrNull<Vec<Shard<'a>>>>,
-    #[serde(borrow, default, deserialize_with = "present")]
+    #[serde(borrow, default, deserialize_with = "deserialize_some")]
     ingesters: Option<OrNull<BTreeMap<String, StoredEntry<'a>>>>,
     #[serde(default)]
     now: OptionalTime,
@@ -377,8 +379,8 @@ impl<'de, T: Deserialize<'de> + Default> Deserialize<'de> for OrNull<T> {
     }
 }
 
-/// Deserializes a field that is present as `Some`, which distinguishes a `null` field from a missing one.
-fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
+/// Wraps the field's value in `Some`, so that a `null` field can be distinguished from a missing one.
+fn deserialize_some<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
 }
 
@@ -399,12 +401,12 @@ impl<'de> Deserialize<'de> for StateNumber {
 pub(crate) struct UnixSeconds(pub(crate) i64);
 
 /// Go's `time.Time{}`: 0001-01-01T00:00:00Z.
-const GO_ZERO_SECONDS: i64 = -62_135_596_800;
+const GO_ZERO_TIME_SECS: i64 = -62_135_596_800;
 
 impl<'de> Deserialize<'de> for UnixSeconds {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let seconds = OptionalTime::deserialize(deserializer)?.0.map_or(0, WallTime::unix_secs);
-        Ok(Self(if seconds == GO_ZERO_SECONDS { 0 } else { seconds }))
+        Ok(Self(if seconds == GO_ZERO_TIME_SECS { 0 } else { seconds }))
     }
 }
 

@@ -13,40 +13,41 @@ use crate::cluster::endpoints::page_text::TableRow;
 
 const SECONDS_PER_DAY: i64 = 86_400;
 
-/// The page as JSON; `None` if it isn't a ring page.
+/// Converts the page to JSON. `None` if it isn't a ring page; an error if it lacks the tokens or the current
+/// time.
 pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
     let text = page_text::rendered_text(page);
     let (rows, rest) = page_text::parse_table(&text, "Instance ID")?;
-    let tokens = page_text::parse_tokens(rest, &["Instance: "]);
+    let tokens_by_id = page_text::parse_tokens(rest, &["Instance: "]);
     let has_tokens = |row: &TableRow<'_>| {
         // Rings that don't use tokens have no such column.
         row.get("Tokens").is_none_or(|count| *count == "0")
-            || row.get("Instance ID").is_some_and(|id| tokens.contains_key(id))
+            || row.get("Instance ID").is_some_and(|id| tokens_by_id.contains_key(id))
     };
     let now = page_text::parse_current_time(&text).filter(|_| rows.iter().all(has_tokens));
     let Some(now) = now else { return Some(Err(PageError::Partial)) };
     let shards = rows.iter().map(|row| {
         let cell = |name: &str| row.get(name).copied().unwrap_or_default();
-        let time = |cell: &str| parse_relative_time(now, cell).map(|at| WallTime::from_unix_secs(at).to_rfc3339());
+        let to_rfc3339 = |cell: &str| parse_relative_time(now, cell).map(|unix_secs| WallTime::from_unix_secs(unix_secs).to_rfc3339());
         let read_only_updated = cell("Read-Only Updated");
         json!({
             "id": cell("Instance ID"),
             "state": cell("State"),
             "address": cell("Address"),
             "zone": cell("Availability Zone"),
-            "timestamp": time(cell("Last Heartbeat")),
+            "timestamp": to_rfc3339(cell("Last Heartbeat")),
             "registered_timestamp": cell("Registered At"),
             "read_only": cell("Read-Only") == "true",
             // For a read-only instance, the page shows how long ago it became read-only.
-            "read_only_updated_timestamp": time(read_only_updated).unwrap_or_else(|| read_only_updated.to_owned()),
-            "tokens": tokens.get(cell("Instance ID")),
+            "read_only_updated_timestamp": to_rfc3339(read_only_updated).unwrap_or_else(|| read_only_updated.to_owned()),
+            "tokens": tokens_by_id.get(cell("Instance ID")),
         })
     });
     Some(Ok(json!({ "now": now.to_rfc3339(), "shards": Value::from_iter(shards) }).to_string()))
 }
 
-/// Converts `1m46s ago (16:17:06)` to Unix seconds. The age determines the day, and the time of day
-/// determines the second.
+/// Converts `1m46s ago (16:17:06)` to Unix seconds. The age is only used to find the date; the exact time
+/// comes from the time of day in parentheses.
 fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
     let (age_text, time_of_day) = cell.split_once(" ago (")?;
     // A time in the future has a minus sign.
@@ -61,7 +62,7 @@ fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
     let estimate = now.unix_secs() - signed_age_secs;
     let estimate_error =
         (estimate - second_of_day + SECONDS_PER_DAY / 2).rem_euclid(SECONDS_PER_DAY) - SECONDS_PER_DAY / 2;
-    Some(estimate - estimate_error).filter(|at| *at > 0)
+    Some(estimate - estimate_error).filter(|unix_secs| *unix_secs > 0)
 }
 
 #[cfg(test)]
@@ -124,10 +125,10 @@ mod tests {
 
     #[test]
     fn a_page_without_tokens_or_time_is_partial() {
-        let (start, _) = TEXT.split_once("Instance: ").unwrap();
-        let (_, end) = TEXT.split_once("Instance ID").unwrap();
-        for part in [start, &format!("Instance ID{end}")] {
-            assert_eq!(parse(part), Err(PageError::Partial), "{part}");
+        let (without_tokens, _) = TEXT.split_once("Instance: ").unwrap();
+        let (_, after_first_header) = TEXT.split_once("Instance ID").unwrap();
+        for partial_page in [without_tokens, &format!("Instance ID{after_first_header}")] {
+            assert_eq!(parse(partial_page), Err(PageError::Partial), "{partial_page}");
         }
         assert_eq!(parse("<html>Memberlist Status</html>"), Err(PageError::Html));
     }

@@ -121,7 +121,7 @@ fn oversized_and_deeply_nested_input_is_rejected() {
 }
 
 #[test]
-fn pages_of_older_versions_and_of_other_products_are_read() {
+fn responses_with_times_in_go_format_are_parsed() {
     // Cortex and the first versions of dskit print times in Go's default format.
     let page = parse(
         r#"{"shards":[{"id":"ingester-1","state":"ACTIVE","address":"10.0.0.1:9095","timestamp":"2021-03-01 10:00:00.5 +0000 UTC",

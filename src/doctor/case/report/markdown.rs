@@ -11,8 +11,8 @@ use crate::doctor::rings::ClusterDiagnosis;
 /// The maximum number of effective config values to list.
 const MAX_VALUES: usize = 100;
 
-/// Renders an incident summary: the verdict, when the problem began, the first step, the cause, and the
-/// inputs that the diagnosis is based on. The details of all findings follow.
+/// Renders an incident summary: the verdict, when the problem began, the first step to take, the cause, and
+/// the inputs that the diagnosis is based on. The details of all findings follow the summary.
 pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> String {
     let ClusterDiagnosis { verdict, headline, since, first: first_step, avoid, findings, rests_on: basis } =
         diagnosis;
@@ -34,12 +34,12 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
     }
     let mut findings = findings.iter();
     if let Some(reason) =
-        findings.next().map(|main_finding| diagnosis.reason(main_finding)).filter(|reason| !reason.is_empty())
+        findings.next().map(|main_finding| diagnosis.explanation_for(main_finding)).filter(|reason| !reason.is_empty())
     {
         let _ = writeln!(out, "\n**Why:** {}", escape(&reason));
     }
     for finding in findings {
-        let _ = write!(out, "\n- **{}** {}", escape(&finding.what), escape(&diagnosis.reason(finding)));
+        let _ = write!(out, "\n- **{}** {}", escape(&finding.what), escape(&diagnosis.explanation_for(finding)));
         for (label, text) in finding.steps() {
             let _ = write!(out, " **{label}:** {}", escape(text));
         }
@@ -69,7 +69,7 @@ fn write_config(out: &mut String, config: &NamedConfigReport) {
         out,
         "\n## Configuration: {}\n\n{}.",
         escape(&config.name),
-        super::format_counts(&config.examined.findings)
+        super::format_finding_counts(&config.examined.findings)
     );
     config.examined.findings.iter().for_each(|finding| write_config_finding(out, &config.name, finding));
     let non_default: Vec<_> =

@@ -50,8 +50,9 @@ pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogRepo
     config_causes::link_to_configs(log, &named_configs)
 }
 
-/// Formats the number of findings for each severity.
-pub fn format_counts(findings: &[ConfigFinding]) -> String {
+/// Summarizes how many findings there are of each severity, such as
+/// `1 to act on, 0 to look at, 2 good to know`.
+pub fn format_finding_counts(findings: &[ConfigFinding]) -> String {
     let count = |severity| findings.iter().filter(|finding| finding.severity == severity).count();
     match (count(Severity::Act), count(Severity::Look), count(Severity::Note)) {
         (0, 0, 0) => "nothing to report".to_owned(),
@@ -106,6 +107,6 @@ mod tests {
     fn urgency_look_ranks_between_harmless_and_wait() {
         assert!(Urgency::Harmless < Urgency::Look && Urgency::Look < Urgency::Wait);
         assert_eq!(Urgency::from(Severity::Look), Urgency::Look);
-        assert_eq!(format_counts(&[]), "nothing to report");
+        assert_eq!(format_finding_counts(&[]), "nothing to report");
     }
 }

@@ -10,9 +10,9 @@ use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, NodeKind, Yaml
 use crate::doctor::config::value::{display_value, parse_bool};
 use crate::doctor::config::{ConfigReport, EffectiveValue};
 
-/// Limits the pairs of nodes that are compared. Only deliberately pathological input has more.
+/// The maximum number of node pairs to compare. Only deliberately pathological input needs more.
 const MAX_COMPARISONS: usize = 400_000;
-/// Limits the changes that are reported. With more than this, practically everything differs.
+/// The maximum number of changes to report. With more than this, practically everything differs.
 const MAX_CHANGES: usize = 1_000;
 const MAX_KEY_DEPTH: usize = 100;
 /// The maximum length of a displayed value, in bytes. Longer values are shown as `…`.
@@ -20,7 +20,7 @@ const MAX_VALUE_LEN: usize = 60;
 
 /// A value that differs between two configurations.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Change {
+pub struct ConfigChange {
     /// The dotted path, such as `loki.image.tag`.
     pub key: String,
     /// The old value: `None` if it was not set, `…` if it may be a secret.
@@ -32,23 +32,23 @@ pub struct Change {
 }
 
 /// Lists the differences between two configurations, each passed as its text and its report.
-pub fn diff_configs(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> Vec<Change> {
-    let (Ok(before), Ok(after)) = (ConfigFile::parse(old.0), ConfigFile::parse(new.0)) else {
+pub fn diff_configs(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> Vec<ConfigChange> {
+    let (Ok(old_file), Ok(new_file)) = (ConfigFile::parse(old.0), ConfigFile::parse(new.0)) else {
         return effective_changes(old.1, new.1);
     };
-    let mut differ = Differ::new(&before, &after);
-    differ.diff_maps("", Some(before.root), Some(after.root), None, 0);
+    let mut differ = YamlDiffer::new(&old_file, &new_file);
+    differ.diff_maps("", Some(old_file.root), Some(new_file.root), None, 0);
     differ.changes
 }
 
 /// Compares effective values. This is the fallback for inputs that aren't YAML.
-fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<Change> {
+fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<ConfigChange> {
     let value_text = |value: Option<&EffectiveValue>| value.map(|setting| setting.value.to_string());
     let keys: BTreeSet<_> =
         old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()).collect();
     let pairs = keys.into_iter().map(|key| (key, old.get(key), new.get(key)));
     let differing = pairs.filter(|(_, old, new)| value_text(*old) != value_text(*new));
-    let to_change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| Change {
+    let to_change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| ConfigChange {
         key: key.to_owned(),
         was: value_text(old),
         is: value_text(new),
@@ -58,32 +58,35 @@ fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<Change> {
 }
 
 /// Compares two YAML trees and collects their differences.
-pub(crate) struct Differ<'a> {
+pub(crate) struct YamlDiffer<'a> {
     old: &'a YamlTree,
     new: &'a YamlTree,
-    /// The old and the new source text. Templates are compared here, because they are masked in the trees.
+    /// The old and the new source text. Templates are compared in the source, because they are masked in the
+    /// trees.
     texts: [&'a str; 2],
     /// Caches the pairs of nodes that are known to be equal.
     pub(crate) equal_pairs: BTreeSet<(NodeId, NodeId)>,
-    comparisons: usize,
-    pub(crate) changes: Vec<Change>,
+    comparison_count: usize,
+    pub(crate) changes: Vec<ConfigChange>,
     /// The keys among `changes` whose old or new value is a template.
     pub(crate) template_keys: Vec<String>,
 }
 
-impl<'a> Differ<'a> {
+impl<'a> YamlDiffer<'a> {
     pub(crate) fn new(old: &'a ConfigFile<'_>, new: &'a ConfigFile<'_>) -> Self {
         Self {
             old: &old.tree,
             new: &new.tree,
             texts: [old.text, new.text],
             equal_pairs: BTreeSet::new(),
-            comparisons: 0,
+            comparison_count: 0,
             changes: Vec::new(),
             template_keys: Vec::new(),
         }
     }
 
+    /// Records the differences between two mappings at `path`. `line` is the line of their section in the new
+    /// text, which is reported for removed keys.
     pub(crate) fn diff_maps(
         &mut self,
         path: &str,
@@ -92,11 +95,11 @@ impl<'a> Differ<'a> {
         line: Option<usize>,
         depth: usize,
     ) {
-        let (before, after) = (merged_entries(self.old, old), merged_entries(self.new, new));
-        for key in before.keys().chain(after.keys()).collect::<BTreeSet<_>>() {
-            let name = redact(key);
-            let path = if path.is_empty() { name.into_owned() } else { format!("{path}.{name}") };
-            let (old, new) = (before.get(key).copied(), after.get(key).copied());
+        let (old_entries, new_entries) = (merged_entries(self.old, old), merged_entries(self.new, new));
+        for key in old_entries.keys().chain(new_entries.keys()).collect::<BTreeSet<_>>() {
+            let redacted_key = redact(key);
+            let path = if path.is_empty() { redacted_key.into_owned() } else { format!("{path}.{redacted_key}") };
+            let (old, new) = (old_entries.get(key).copied(), new_entries.get(key).copied());
             self.diff_entries(path, old, new, line, depth + 1);
         }
     }
@@ -141,34 +144,35 @@ impl<'a> Differ<'a> {
         if is_template(self.old, old) || is_template(self.new, new) {
             self.template_keys.push(path.clone());
         }
-        self.changes.push(Change { key: path, was: old_value, is: new_value, line });
+        self.changes.push(ConfigChange { key: path, was: old_value, is: new_value, line });
     }
 
-    /// Whether two values are equivalent. Returns `false` once a limit is exceeded.
+    /// Whether two values are equivalent. Returns `false` once `MAX_COMPARISONS` or `MAX_KEY_DEPTH` is
+    /// exceeded.
     pub(crate) fn is_equivalent(&mut self, old: NodeId, new: NodeId, depth: usize) -> bool {
-        self.comparisons += 1;
-        if self.comparisons > MAX_COMPARISONS || depth > MAX_KEY_DEPTH {
+        self.comparison_count += 1;
+        if self.comparison_count > MAX_COMPARISONS || depth > MAX_KEY_DEPTH {
             return false;
         }
         if self.equal_pairs.contains(&(old, new)) {
             return true;
         }
-        let (before, after) = (self.old.node(old), self.new.node(new));
-        let are_equal = match (before.is_map(), after.is_map()) {
+        let (old_node, new_node) = (self.old.node(old), self.new.node(new));
+        let are_equal = match (old_node.is_map(), new_node.is_map()) {
             (true, true) => {
-                let (before, after) =
+                let (old_entries, new_entries) =
                     (merged_entries(self.old, Some(old)), merged_entries(self.new, Some(new)));
-                before.len() == after.len()
-                    && before.into_iter().zip(after).all(|((old_key, old), (new_key, new))| {
+                old_entries.len() == new_entries.len()
+                    && old_entries.into_iter().zip(new_entries).all(|((old_key, old), (new_key, new))| {
                         old_key == new_key && self.is_equivalent(old.value.node, new.value.node, depth + 1)
                     })
             }
-            (false, false) if before.is_template && after.is_template => {
-                template_chars(self.texts[0], before).eq(template_chars(self.texts[1], after))
+            (false, false) if old_node.is_template && new_node.is_template => {
+                template_chars(self.texts[0], old_node).eq(template_chars(self.texts[1], new_node))
             }
             (false, false) => {
-                let (old_items, new_items) = (before.items(), after.items());
-                scalars_equal(before, after)
+                let (old_items, new_items) = (old_node.items(), new_node.items());
+                scalars_equal(old_node, new_node)
                     && old_items.len() == new_items.len()
                     && old_items
                         .iter()
@@ -184,7 +188,8 @@ impl<'a> Differ<'a> {
     }
 }
 
-/// The source of a scalar with a template, without quotes and whitespace.
+/// The source characters of a scalar that contains a template, without the enclosing quotes and any
+/// whitespace.
 fn template_chars<'a>(text: &'a str, node: &Node) -> impl Iterator<Item = char> + use<'a> {
     let source = text.get(node.span.clone()).unwrap_or_default();
     source.trim_matches(['"', '\'']).chars().filter(|c| !c.is_whitespace())
@@ -292,7 +297,7 @@ mod tests {
         let reports = [old, new].map(|text| examine(text).unwrap());
         let changes = diff_configs((old, &reports[0]), (new, &reports[1]));
         let or_dash = |text: Option<String>| text.unwrap_or_else(|| "-".into());
-        let format_change = |change: Change| {
+        let format_change = |change: ConfigChange| {
             format!(
                 "{}:{} {} > {}",
                 change.line.unwrap_or(0),
@@ -304,15 +309,15 @@ mod tests {
         changes.into_iter().map(format_change).collect()
     }
 
-    const OLD: &str = "deploymentMode: Distributed\nloki:\n  image: {tag: 3.7.2}\n  storage:\n    s3: {secretAccessKey: hunter2, region: eu}\ningester:\n  replicas: 3\n";
+    const OLD_CONFIG: &str = "deploymentMode: Distributed\nloki:\n  image: {tag: 3.7.2}\n  storage:\n    s3: {secretAccessKey: hunter2, region: eu}\ningester:\n  replicas: 3\n";
 
     #[test]
     fn only_different_values_count_as_changes() {
         let equivalent = "# why\ningester: {replicas: \"3\"}\nloki: &loki\n  storage: {s3: {region: eu, secretAccessKey: 'hunter2'}}\n  image:\n    tag: 3.7.2\ndeploymentMode: Distributed\n";
-        assert_eq!(change_lines(OLD, equivalent), [""; 0]);
-        assert_eq!(change_lines(OLD, &OLD.replace("3.7.2", "3.7.6")), ["3:loki.image.tag 3.7.2 > 3.7.6"]);
+        assert_eq!(change_lines(OLD_CONFIG, equivalent), [""; 0]);
+        assert_eq!(change_lines(OLD_CONFIG, &OLD_CONFIG.replace("3.7.2", "3.7.6")), ["3:loki.image.tag 3.7.2 > 3.7.6"]);
         assert_eq!(
-            change_lines(OLD, &OLD.replace("replicas: 3", "persistence: {enabled: true, size: 10Gi}")),
+            change_lines(OLD_CONFIG, &OLD_CONFIG.replace("replicas: 3", "persistence: {enabled: true, size: 10Gi}")),
             [
                 "7:ingester.persistence.enabled - > true",
                 "7:ingester.persistence.size - > 10Gi",
@@ -323,15 +328,15 @@ mod tests {
 
     #[test]
     fn a_boolean_may_be_written_in_several_ways() {
-        let enabled_config = format!("{OLD}  persistence: {{enabled: true}}\n");
+        let enabled_config = format!("{OLD_CONFIG}  persistence: {{enabled: true}}\n");
         assert_eq!(change_lines(&enabled_config, &enabled_config.replace("true", "True")), [""; 0]);
         assert_eq!(change_lines(&enabled_config, &enabled_config.replace("true", "no")).len(), 1);
     }
 
     #[test]
     fn no_secret_is_shown() {
-        let new = OLD.replace("hunter2", "hunter3").replace("region: eu", "region: us, accessKeyId: 12345");
-        let output = change_lines(OLD, &new).join("\n");
+        let new = OLD_CONFIG.replace("hunter2", "hunter3").replace("region: eu", "region: us, accessKeyId: 12345");
+        let output = change_lines(OLD_CONFIG, &new).join("\n");
         assert_eq!(output.lines().count(), 3, "{output}");
         assert!(!output.contains("hunter") && !output.contains("12345"), "{output}");
     }

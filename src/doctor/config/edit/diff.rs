@@ -1,9 +1,9 @@
 //! Renders edits as a unified diff that `patch` accepts and that leaks no secrets.
 //!
-//! Configurations contain secrets, and diffs get pasted into chats. So context lines are only shown if they
-//! contain ring and memberlist keys, lines that also have other keys are not changed, and trailing comments
-//! of changed lines are left out. `patch` rejects a line whose comment is missing, so such a line has to be
-//! changed by hand or with [`Fix::apply`], which keeps the comment.
+//! Configurations contain secrets, and diffs get pasted into chats. So a diff only shows lines whose keys are
+//! all ring or memberlist settings, and no fix is offered if it would change any other line. Trailing
+//! comments of changed lines are also left out. `patch` rejects a line whose comment is missing, so such a
+//! line has to be changed by hand or with [`Fix::apply`], which keeps the comment.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 
 use super::Edit;
 use crate::base::redact::redact;
-use crate::doctor::config::keys::KEYS;
+use crate::doctor::config::keys::KEY_LISTS;
 use crate::dskit::settings::SECTIONS;
 
 const MAX_CONTEXT_LINES: usize = 2;
@@ -33,6 +33,7 @@ struct LineChange {
 }
 
 impl Fix {
+    /// Creates a fix from edits to `text`. `None` if the edits overlap, or if the diff could reveal a secret.
     pub(crate) fn new(text: &str, edits: Vec<Edit>) -> Option<Self> {
         Self::with_allowed_key(text, edits, "")
     }
@@ -59,10 +60,10 @@ impl Fix {
                 return None;
             }
             // Each of two neighbouring changes may use half of the lines between them as context.
-            let max_before = index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
-            let max_after =
+            let max_context_before = index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
+            let max_context_after =
                 changes.get(index + 1).map_or(lines.len() - change.to, |next| (next.from - change.to) / 2);
-            write_hunk(&mut hunks, &lines, change, (max_before, max_after), &is_safe_key, &mut line_shift);
+            write_hunk(&mut hunks, &lines, change, (max_context_before, max_context_after), &is_safe_key, &mut line_shift);
         }
         (!hunks.is_empty()).then_some(Self { hunks, edits })
     }
@@ -77,7 +78,7 @@ impl Fix {
         &self.hunks
     }
 
-    /// Applies the change to `text`, which must be the examined text.
+    /// Applies the fix to `text`, which must be the text that the fix was created for.
     pub fn apply(&self, text: &str) -> String {
         let mut changed = String::with_capacity(text.len() + 80);
         let mut cursor = 0;
@@ -136,28 +137,31 @@ fn line_changes(text: &str, lines: &[&str], edits: &[Edit]) -> Option<Vec<LineCh
     Some(expanded.collect())
 }
 
+/// Appends the hunk for one change. `line_shift` is the net number of lines that earlier hunks have added,
+/// and is updated.
 fn write_hunk(
     hunks: &mut String,
     lines: &[&str],
     change: &LineChange,
-    (max_before, max_after): (usize, usize),
+    (max_context_before, max_context_after): (usize, usize),
     is_safe_key: &dyn Fn(&str) -> bool,
     line_shift: &mut isize,
 ) {
     let can_show =
         |line: &&&str| without_comment(line) == line.trim_end() && is_safe_line(line, false, is_safe_key);
-    let before = lines[..change.from]
+    let context_before = lines[..change.from]
         .iter()
         .rev()
-        .take(MAX_CONTEXT_LINES.min(max_before))
+        .take(MAX_CONTEXT_LINES.min(max_context_before))
         .take_while(can_show)
         .count();
-    let after = lines[change.to..].iter().take(MAX_CONTEXT_LINES.min(max_after)).take_while(can_show).count();
-    // With less context on one side, `patch` would assume that the hunk is at the start or end of the file.
-    let context = before.min(after);
-    let (from, to) = (change.from - context, change.to + context);
+    let context_after = lines[change.to..].iter().take(MAX_CONTEXT_LINES.min(max_context_after)).take_while(can_show).count();
+    // Use the same amount of context on both sides. Otherwise `patch` would assume that the hunk is at the
+    // start or end of the file.
+    let context_len = context_before.min(context_after);
+    let (from, to) = (change.from - context_len, change.to + context_len);
     let new_lines: Vec<_> = change.replacement.split_inclusive('\n').collect();
-    let (old_count, new_count) = (to - from, new_lines.len() + 2 * context);
+    let (old_count, new_count) = (to - from, new_lines.len() + 2 * context_len);
     // In a hunk header, an empty range starts at the line before it.
     let header_start = |first: usize, count: usize| if count == 0 { first } else { first + 1 };
     let new_from = from.saturating_add_signed(*line_shift);
@@ -190,7 +194,8 @@ fn write_hunk(
     *line_shift += new_lines.len() as isize - (change.to - change.from) as isize;
 }
 
-/// Returns the key of the nearest less indented line above `from`, for the hunk header.
+/// Returns the key of the section that contains line `from`, for the hunk header. That is the nearest less
+/// indented line above it.
 fn section_heading<'a>(lines: &[&'a str], from: usize) -> Option<&'a str> {
     let indent_of = |line: &str| line.len() - line.trim_start().len();
     let own_indent = lines.get(from).map(|line| indent_of(line)).filter(|indent| *indent > 0)?;
@@ -212,8 +217,8 @@ fn without_comment(line: &str) -> &str {
     line[..end].trim_end()
 }
 
-/// Whether a line holds only safe keys and their values. With `allow_items`, a single list item also
-/// qualifies.
+/// Whether a line holds only safe keys and their values. With `allow_items`, a list item without a key
+/// (`- value`) also qualifies.
 fn is_safe_line(line: &str, allow_items: bool, is_safe_key: &dyn Fn(&str) -> bool) -> bool {
     let text = line.trim();
     if text.is_empty() {
@@ -228,7 +233,8 @@ fn is_safe_line(line: &str, allow_items: bool, is_safe_key: &dyn Fn(&str) -> boo
     while let Some(colon) = rest.find(':') {
         let (before, after) = rest.split_at(colon);
         rest = &after[1..];
-        // After a quoted key no space is needed: {"a":1}.
+        // A colon only ends a key if whitespace or the end of the line follows it, or if the key is quoted:
+        // {"a":1}.
         if !(rest.is_empty() || rest.starts_with([' ', '\t']) || before.ends_with(['"', '\''])) {
             continue;
         }
@@ -245,5 +251,5 @@ fn is_safe_line(line: &str, allow_items: bool, is_safe_key: &dyn Fn(&str) -> boo
 /// The keys that may appear in a diff.
 static SAFE_KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     let names = SECTIONS.iter().flat_map(|section| section.key_names());
-    names.filter(|name| *name != "storage").chain(KEYS.shown_in_fixes.iter().copied()).collect()
+    names.filter(|name| *name != "storage").chain(KEY_LISTS.shown_in_fixes.iter().copied()).collect()
 });

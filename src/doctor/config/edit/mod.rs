@@ -15,19 +15,20 @@ pub(crate) struct Edit {
     pub(super) replacement: String,
 }
 
-/// A text with its syntax tree, for editing.
+/// Creates edits to a YAML text, using its syntax tree.
 #[derive(Clone, Copy)]
-pub(super) struct Editor<'a> {
+pub(super) struct YamlEditor<'a> {
     pub(super) text: &'a str,
     pub(super) tree: &'a YamlTree,
 }
 
-impl Editor<'_> {
-    /// Sets the value at a path from `root` and creates missing mappings. `None` if that would affect a template, an
-    /// alias, or anything but a single value.
+impl YamlEditor<'_> {
+    /// Returns an edit that sets the value at `path` below `root`, creating any missing mappings. `None` if
+    /// the path leads through a template or an alias, or if the current value is a mapping, a block list or a
+    /// multi-line scalar.
     pub(super) fn set(self, root: NodeId, path: &[&str], value: &str) -> Option<Edit> {
         let (first, rest) = path.split_first()?;
-        let Some(entry) = self.tree.own_entry(root, first) else { return self.insert(root, path, value) };
+        let Some(entry) = self.tree.own_entry(root, first) else { return self.insert_key(root, path, value) };
         let node = self.tree.node(entry.value.node);
         if entry.value.is_alias || node.is_template {
             return None;
@@ -50,7 +51,7 @@ impl Editor<'_> {
     }
 
     /// Replaces a value that is on one line.
-    pub(super) fn replace(self, node: &Node, value: &str) -> Option<Edit> {
+    pub(super) fn replace_value(self, node: &Node, value: &str) -> Option<Edit> {
         let is_editable = !node.is_template && self.is_one_line(node) && !node.span.is_empty();
         is_editable.then(|| Edit { range: node.span.clone(), replacement: value.to_owned() })
     }
@@ -125,7 +126,7 @@ impl Editor<'_> {
     }
 
     /// Adds a new key at the start of a mapping.
-    fn insert(self, map: NodeId, path: &[&str], value: &str) -> Option<Edit> {
+    fn insert_key(self, map: NodeId, path: &[&str], value: &str) -> Option<Edit> {
         let node = self.tree.node(map);
         let NodeKind::Map { entries, is_flow } = &node.kind else { return None };
         if node.is_template {

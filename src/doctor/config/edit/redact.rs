@@ -9,8 +9,9 @@ use crate::base::redact::redact;
 use crate::doctor::config::source::wrapper;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 
-/// Replaces every value that may be a secret with `x`, or with `y` on `changed_lines`, so that a comparison
-/// with another text still sees a change there. `None` unless the whole text consists of YAML mappings.
+/// Replaces every value that may be a secret with `x`. On `changed_lines` it uses `y` instead, so that a
+/// comparison with another redacted text still finds the change. `None` unless every YAML document in the
+/// text is a mapping.
 pub fn redact_config(text: &str, changed_lines: &BTreeSet<usize>) -> Option<String> {
     let mut tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
     wrapper::expand_embedded_yaml(&mut tree, text);
@@ -96,14 +97,14 @@ impl Redactor<'_> {
         let mut comment_end = 0;
         for (offset, _) in self.text.match_indices('#') {
             let before = self.text[..offset].chars().next_back();
-            let next = self.token_spans.partition_point(|span| span.start <= offset);
-            let is_inside_token = next > 0 && self.token_spans[next - 1].end > offset;
+            let next_span_index = self.token_spans.partition_point(|span| span.start <= offset);
+            let is_inside_token = next_span_index > 0 && self.token_spans[next_span_index - 1].end > offset;
             if offset < comment_end || is_inside_token || before.is_some_and(|before| !before.is_whitespace())
             {
                 continue;
             }
             comment_end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
-            // This comment is kept, because it names the chart version.
+            // A `helm.sh/chart` comment is kept, because it names the chart version.
             if !self.text[offset..comment_end].contains("helm.sh/chart") {
                 self.edits.push((offset..comment_end, String::new()));
             }

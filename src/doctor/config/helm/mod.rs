@@ -1,4 +1,4 @@
-//! Works out which pods the values of Loki's Helm chart deploy, and where the values hold Loki's
+//! Interprets a values file of Loki's Helm chart: which pods it deploys, and which of its paths hold Loki's
 //! configuration.
 //!
 //! Follows the chart's `templates/_helpers.tpl`, `_workload.tpl` and `validate.yaml`. Differences between
@@ -19,7 +19,7 @@ use crate::sim::Target;
 
 /// The chart's `deploymentMode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mode {
+pub enum DeploymentMode {
     /// One process runs everything.
     SingleBinary,
     /// The `read`, `write` and `backend` targets.
@@ -31,13 +31,13 @@ pub enum Mode {
     Between,
 }
 
-/// The pods of one component.
+/// How many pods one component has.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Replicas {
+pub struct ComponentReplicas {
     /// The chart's name for the component, such as `write`.
     pub name: &'static str,
     pub target: Target,
-    /// Number of pods; `None` if autoscaling or a template decides.
+    /// The number of pods; `None` if it depends on autoscaling or a template.
     pub count: Option<usize>,
     /// The line of the key that sets `count`.
     pub line: Option<usize>,
@@ -46,11 +46,11 @@ pub struct Replicas {
 /// The deployment that a values file describes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Topology {
-    pub mode: Mode,
+    pub mode: DeploymentMode,
     /// The line of `deploymentMode`; `None` if the default applies.
     pub mode_line: Option<usize>,
     /// The pods by component, ingesters first. Components without pods are omitted.
-    pub pods: Vec<Replicas>,
+    pub pods: Vec<ComponentReplicas>,
     /// Number of ingesters; `None` if unknown.
     pub ingesters: Option<usize>,
     /// The key that sets the number of ingesters.
@@ -59,7 +59,7 @@ pub struct Topology {
     pub has_zones: bool,
     /// `memberlist.service.publishNotReadyAddresses`; `None` if unknown.
     pub publish_not_ready: Option<bool>,
-    /// Loki's version from `loki.image.tag`.
+    /// Loki's major and minor version, from `loki.image.tag`.
     pub version: Option<(u32, u32)>,
     /// The rollout settings: how an upgrade restarts the ingesters.
     pub updates: RolloutSettings,
@@ -73,15 +73,15 @@ const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
 
 /// Works out what the values deploy with the given chart version.
 pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> Topology {
-    let name = mode_name(values, chart_version);
-    let mode_spec = name.and_then(|name| versions::find_mode(chart_version, name));
+    let configured_mode = mode_name(values, chart_version);
+    let mode_spec = configured_mode.and_then(|name| versions::find_mode(chart_version, name));
     let component_names = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
     let deploys = |name: &str| component_names.iter().any(|component| component == name);
     let mode = match (deploys("singleBinary"), deploys("write"), deploys("ingester")) {
-        (true, false, false) => Mode::SingleBinary,
-        (false, true, false) => Mode::SimpleScalable,
-        (false, false, true) => Mode::Distributed,
-        _ => Mode::Between,
+        (true, false, false) => DeploymentMode::SingleBinary,
+        (false, true, false) => DeploymentMode::SimpleScalable,
+        (false, false, true) => DeploymentMode::Distributed,
+        _ => DeploymentMode::Between,
     };
     let is_zoned =
         deploys("ingester") && get_bool(values, "ingester.zoneAwareReplication.enabled", true) != Some(false);
@@ -96,14 +96,14 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
         // Each of the three StatefulSets gets a third of the replicas, rounded up.
         ingesters.count = ingesters.count.map(|count| count.div_ceil(3) * 3);
     }
-    let with_ingester = pods.iter().filter(|pods| pods.target.has_ingester());
-    let ingesters = with_ingester.map(|pods| pods.count).sum::<Option<usize>>().filter(|_| name.is_some());
+    let ingester_components = pods.iter().filter(|pods| pods.target.has_ingester());
+    let ingester_count = ingester_components.map(|pods| pods.count).sum::<Option<usize>>().filter(|_| configured_mode.is_some());
     pods.retain(|pods| pods.count != Some(0));
     let has_zones = is_zoned && pods.iter().any(|pods| pods.target == Target::Ingester);
     let ingesters_key = match mode {
-        Mode::SingleBinary => "singleBinary.replicas",
-        Mode::Distributed => "ingester.replicas",
-        Mode::SimpleScalable | Mode::Between => "write.replicas",
+        DeploymentMode::SingleBinary => "singleBinary.replicas",
+        DeploymentMode::Distributed => "ingester.replicas",
+        DeploymentMode::SimpleScalable | DeploymentMode::Between => "write.replicas",
     };
     let mode_line = values.entry_at("deploymentMode").map(|entry| entry.line);
     let publish_not_ready = get_bool(values, "memberlist.service.publishNotReadyAddresses", false);
@@ -114,7 +114,7 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
         mode,
         mode_line,
         pods,
-        ingesters,
+        ingesters: ingester_count,
         ingesters_key,
         has_zones,
         publish_not_ready,
@@ -134,14 +134,15 @@ fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
     get_scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::parse_loki_version)
 }
 
-/// Returns the name of the deployment mode: empty for `null`, `None` if a template decides.
+/// Returns the name of the deployment mode: empty for `null`, `None` if it is a template.
 pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Option<&'a str> {
     let node = values.entry_at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
     match (node, versions::default_value(chart_version, "deploymentMode")) {
         (Some(node), Some(_)) if node.is_template => None,
         (Some(node), Some(_)) => Some(node.text().unwrap_or_default()),
         (None, Some(default)) => Some(default),
-        // In chart versions without `deploymentMode`, the replicas and the storage type decide.
+        // In chart versions without `deploymentMode`, the mode follows from the replica count and the storage
+        // type.
         (_, None) => {
             let is_single = configured_replicas(values, "singleBinary")? > 0 || !has_object_store(values)?;
             Some(if is_single { "SingleBinary" } else { "SimpleScalable" })
@@ -149,12 +150,13 @@ pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Opti
     }
 }
 
-/// Whether the storage is one that several pods can share; `None` if a template decides.
+/// Whether the storage type is an object store, which several pods can share; `None` if the type is a
+/// template.
 pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
-    const STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
+    const OBJECT_STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
     match get_scalar(values, "loki.storage.type") {
         Some(node) if node.is_template => None,
-        Some(node) => Some(node.text().is_some_and(|store| STORES.contains(&store))),
+        Some(node) => Some(node.text().is_some_and(|store| OBJECT_STORES.contains(&store))),
         None => Some(true),
     }
 }
@@ -174,7 +176,7 @@ fn component_replicas(
     values: Subtree<'_>,
     component: &'static ComponentSpec,
     chart_version: Version,
-) -> Replicas {
+) -> ComponentReplicas {
     let ComponentSpec { name, target, .. } = component;
     let flag = |path: &str, default| get_bool(values, &format!("{name}.{path}"), default);
     let is_dynamic = flag("autoscaling.enabled", false) != Some(false)
@@ -191,17 +193,17 @@ fn component_replicas(
         (count, _) => count,
     };
     let line = values.entry_at(&format!("{name}.replicas")).map(|entry| entry.line);
-    Replicas { name, target: *target, count, line }
+    ComponentReplicas { name, target: *target, count, line }
 }
 
-/// Returns one of the chart's own values, unless it is missing or null.
+/// Returns the node at `path` in the Helm values, unless it is missing or null.
 pub(super) fn get_scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node> {
     let node = values.tree.node(values.entry_at(path)?.value.node);
     (!node.is_null()).then_some(node)
 }
 
-/// Returns one of the chart's booleans, or `default` if it isn't set. `None` for a template or an invalid
-/// value.
+/// Returns the boolean at `path` in the Helm values, or `default` if it isn't set. `None` for a template or
+/// an invalid value.
 pub(super) fn get_bool(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
     match get_scalar(values, path) {
         None => Some(default),

@@ -6,7 +6,7 @@ use crate::doctor::config::syntax::yaml::Subtree;
 use crate::doctor::config::value::parse_bool;
 use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
 
-/// The Helm values that determine how the ingesters are rolled out, each with its line.
+/// The Helm values that determine how the ingesters are rolled out, each with the line that sets it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RolloutSettings {
     /// The chart version whose defaults are used.
@@ -17,9 +17,10 @@ pub struct RolloutSettings {
     pub prefix: String,
     /// `RollingUpdate` or `OnDelete`. The key is empty if this chart version has no setting for it.
     pub strategy: EffectiveValue,
-    /// Whether the rollout operator runs, which deletes pods zone by zone.
+    /// Whether the rollout operator is enabled. It restarts pods by deleting them zone by zone.
     pub operator: EffectiveValue,
-    /// Whether the ingesters run in three zones. This only applies if they are separate pods.
+    /// Whether the ingesters run in three zones. This only applies if they have pods of their own, as in the
+    /// `Distributed` mode.
     pub zones: EffectiveValue,
     /// The percentage of a zone's pods that the rollout operator deletes at once.
     pub percent_at_once: EffectiveValue,
@@ -27,7 +28,8 @@ pub struct RolloutSettings {
     pub persistence: EffectiveValue,
     /// `terminationGracePeriodSeconds`.
     pub grace_seconds: EffectiveValue,
-    /// Set if the values keep ingesters without zones alongside the zoned ones.
+    /// The state of the zone migration, if one is enabled: ingesters without zones then run alongside the
+    /// zoned ones.
     pub migration: Option<ZoneMigration>,
 }
 
@@ -55,7 +57,7 @@ impl RolloutSettings {
     ) -> Self {
         let default_strategy = "RollingUpdate";
         let zone_strategy = versions::zone_update_strategy(chart_version).filter(|_| component == "ingester");
-        let (key, default) = match zone_strategy {
+        let (strategy_key, strategy_default) = match zone_strategy {
             _ if chart_version >= STRATEGY_KEY_SINCE => {
                 (format!("{component}.strategy.type"), default_strategy)
             }
@@ -69,13 +71,13 @@ impl RolloutSettings {
             other => format!("{other}.persistence.enabled"),
         };
         let default_grace_seconds = if component == "singleBinary" { 30 } else { 300 };
-        let read = |key: &str, default: ConfigValue| chart_setting(values, key, default);
+        let read_setting = |key: &str, default: ConfigValue| chart_setting(values, key, default);
         let migration_flag = |name: &str| {
             let key = format!("ingester.zoneAwareReplication.migration.{name}");
-            read(&key, ConfigValue::Bool(false)).value == ConfigValue::Bool(true)
+            read_setting(&key, ConfigValue::Bool(false)).value == ConfigValue::Bool(true)
         };
         let unzoned_count =
-            || usize::try_from(read("ingester.replicas", ConfigValue::Int(0)).value.as_int()?).ok();
+            || usize::try_from(read_setting("ingester.replicas", ConfigValue::Int(0)).value.as_int()?).ok();
         let migration = (is_zoned && migration_flag("enabled")).then(|| ZoneMigration {
             old: unzoned_count(),
             pushes: migration_flag("writePath"),
@@ -85,13 +87,13 @@ impl RolloutSettings {
             release: chart_version.to_string(),
             is_named: false,
             prefix: full_name(values),
-            strategy: read(&key, ConfigValue::Text(default.to_owned())),
-            operator: read("rollout_operator.enabled", ConfigValue::Bool(false)),
-            zones: read("ingester.zoneAwareReplication.enabled", ConfigValue::Bool(true)),
-            percent_at_once: read("ingester.zoneAwareReplication.maxUnavailablePct", ConfigValue::Int(33)),
-            persistence: read(&persistence_key, ConfigValue::Bool(component != "ingester")),
+            strategy: read_setting(&strategy_key, ConfigValue::Text(strategy_default.to_owned())),
+            operator: read_setting("rollout_operator.enabled", ConfigValue::Bool(false)),
+            zones: read_setting("ingester.zoneAwareReplication.enabled", ConfigValue::Bool(true)),
+            percent_at_once: read_setting("ingester.zoneAwareReplication.maxUnavailablePct", ConfigValue::Int(33)),
+            persistence: read_setting(&persistence_key, ConfigValue::Bool(component != "ingester")),
             migration,
-            grace_seconds: read(
+            grace_seconds: read_setting(
                 &format!("{component}.terminationGracePeriodSeconds"),
                 ConfigValue::Int(default_grace_seconds),
             ),
@@ -99,7 +101,7 @@ impl RolloutSettings {
     }
 }
 
-/// Reads one of the chart's own values, as the same type as its default.
+/// Reads the Helm value at `key`, and parses it as the same type as `default`.
 fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> EffectiveValue {
     let entry =
         values.entry_at(key).filter(|entry| !key.is_empty() && !values.tree.node(entry.value.node).is_null());

@@ -17,7 +17,7 @@ const RELEASES_JSON: &str = include_str!("releases.json");
 #[serde(deny_unknown_fields)]
 struct ChartTables {
     /// The newest chart version that the tables cover.
-    #[serde(deserialize_with = "numbers")]
+    #[serde(deserialize_with = "deserialize_version")]
     newest: Version,
     /// The Loki version that each chart version deploys by default, oldest first.
     loki: Vec<BundledLoki>,
@@ -36,16 +36,18 @@ struct ChartTables {
     zone_updates: Vec<ChartDefault>,
     /// The values that the chart writes into Loki's configuration.
     configuration: Vec<ChartDefault>,
-    /// The validation errors with which the chart rejects values.
+    /// The checks with which the chart rejects invalid values.
     refusals: Vec<ChartValidation>,
 }
 
-/// The Loki version (`runs`) that the chart deploys from version `from` on, unless `loki.image.tag` is set.
+/// The Loki version that the chart deploys unless `loki.image.tag` is set.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct BundledLoki {
-    #[serde(deserialize_with = "numbers")]
+    /// The first chart version that deploys this Loki version.
+    #[serde(deserialize_with = "deserialize_version")]
     from: Version,
+    /// The Loki version, such as `3.0`.
     runs: String,
 }
 
@@ -53,11 +55,13 @@ struct BundledLoki {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct VersionedValue {
+    /// The value's dotted key, such as `deploymentMode`.
     pub(crate) value: String,
-    #[serde(default, deserialize_with = "numbers")]
+    /// The first chart version that reads the value.
+    #[serde(default, deserialize_with = "deserialize_version")]
     pub(crate) from: Version,
     /// The last chart version that reads the value.
-    #[serde(default = "no_end", deserialize_with = "numbers")]
+    #[serde(default = "unbounded_version", deserialize_with = "deserialize_version")]
     until: Version,
 }
 
@@ -66,7 +70,8 @@ pub(crate) struct VersionedValue {
 #[serde(deny_unknown_fields)]
 pub(crate) struct ModeSpec {
     pub(crate) name: String,
-    #[serde(deserialize_with = "numbers")]
+    /// The first chart version that has this mode.
+    #[serde(deserialize_with = "deserialize_version")]
     from: Version,
     /// The components that the mode deploys, ingesters first.
     pub(crate) pods: Vec<String>,
@@ -80,11 +85,11 @@ pub(crate) struct ComponentSpec {
     pub(crate) target: Target,
     /// The default replica count.
     pub(crate) replicas: usize,
-    /// Describes what is missing if the component has no pods. Empty if that is reported elsewhere, or if
-    /// Loki works without it.
+    /// A description of what stops working if the component has no pods. Empty if that is reported elsewhere,
+    /// or if Loki works without the component.
     #[serde(default)]
     pub(crate) without: String,
-    /// Whether more than one replica requires `maxUnavailable` to be set.
+    /// Whether more than one replica requires `maxUnavailable` to be set, for the pod disruption budget.
     #[serde(default)]
     pub(crate) needs_budget: bool,
 }
@@ -93,23 +98,23 @@ pub(crate) struct ComponentSpec {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ChartDefault {
-    /// The key that has the default.
+    /// The dotted key that the default belongs to.
     pub(crate) value: String,
-    #[serde(deserialize_with = "numbers")]
+    #[serde(deserialize_with = "deserialize_version")]
     from: Version,
     /// The default value.
     pub(crate) is: String,
 }
 
-/// A validation error that some chart versions raise.
+/// A check with which the chart versions `from` to `until` reject invalid values.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartValidation {
-    /// Identifies the reason for the error.
+    /// The ID of the reason for the rejection; see `rejects`.
     what: String,
-    #[serde(deserialize_with = "numbers")]
+    #[serde(deserialize_with = "deserialize_version")]
     from: Version,
-    #[serde(default = "no_end", deserialize_with = "numbers")]
+    #[serde(default = "unbounded_version", deserialize_with = "deserialize_version")]
     until: Version,
 }
 
@@ -117,25 +122,26 @@ static TABLES: LazyLock<ChartTables> =
     LazyLock::new(|| serde_json::from_str(RELEASES_JSON).unwrap_or_default());
 
 /// Deserializes a chart version from a string such as `6.0.0`.
-fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Version, D::Error> {
+fn deserialize_version<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Version, D::Error> {
     let text = String::deserialize(deserializer)?;
     Version::parse(&text).ok_or_else(|| D::Error::custom(format!("{text:?} is not a release such as 6.0.0")))
 }
 
-const fn no_end() -> Version {
+/// The default for `until`: a version that is later than any real one.
+const fn unbounded_version() -> Version {
     Version::new(u32::MAX, 0, 0)
 }
 
 /// Parses Loki's major and minor version from the start of an image tag.
 pub(crate) fn parse_loki_version(tag: &str) -> Option<(u32, u32)> {
-    Version::from_tag(tag).map(Version::major_minor)
+    Version::from_image_tag(tag).map(Version::major_minor)
 }
 
 pub(crate) fn newest_chart_version() -> Version {
     TABLES.newest
 }
 
-/// Returns the first value that is set but that this chart version ignores.
+/// Returns the first Helm value that is set but that this chart version ignores.
 pub(crate) fn first_ignored_value(
     chart_version: Version,
     is_set: impl Fn(&str) -> bool,
@@ -158,13 +164,13 @@ pub(crate) fn guess_from_values(
     loki_version: Option<(u32, u32)>,
 ) -> Version {
     let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
-    let modes = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
-    let lower_bound = hints().map(|hint| hint.from).chain(modes).max().unwrap_or_default();
+    let mode_versions = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
+    let lower_bound = hints().map(|hint| hint.from).chain(mode_versions).max().unwrap_or_default();
     let upper_bound = hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest);
     // Skip the newest Loki version: for it, the newest chart version is the best guess.
-    let older_loki =
+    let matching_older_loki =
         TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
-    older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
+    matching_older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
 }
 
 /// Returns the chart versions that changed a default, a mode or a validation, newest first. Versions from

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use super::{MemberAddress, RuleContext, yaml_scalar};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::edit::Edit;
 use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
@@ -30,8 +30,8 @@ pub(super) fn check_memberlist(context: &RuleContext<'_>, findings: &mut Vec<Con
     findings.extend(check_bind_vs_advertise(context));
 }
 
-/// Returns the explicitly set keys for the ring setting `field` (an address or interface names) for which
-/// `is_wrong` holds.
+/// Returns the keys that explicitly set the ring setting `field` (an address or interface names) to a value
+/// for which `is_wrong` holds. It looks at `common`, `common.ring` and every ring.
 fn offending_keys(
     context: &RuleContext<'_>,
     field: &str,
@@ -49,7 +49,7 @@ fn offending_keys(
 fn combined_finding(context: &RuleContext<'_>, rule: &str, keys: &[String]) -> Option<ConfigFinding> {
     let mut finding = context.finding_for(rule, keys.first()?, &[]);
     if let other_count @ 1.. = keys.len() - 1 {
-        finding.what.push_str(&format!(" The same applies to {}.", plain_plural(other_count, "more key")));
+        finding.what.push_str(&format!(" The same applies to {}.", plural_without_separators(other_count, "more key")));
     }
     Some(finding.with_fix(context.build_fix(keys.iter().map(|key| context.edit_to_delete(key)))))
 }
@@ -65,15 +65,15 @@ fn check_unspecified_address(context: &RuleContext<'_>) -> Option<ConfigFinding>
 }
 
 fn check_loopback_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_shared = context.uses_memberlist() && context.is_multi_host() || has_remote_store(context);
+    let is_ring_shared = context.uses_memberlist() && context.is_multi_host() || has_remote_store(context);
     let is_loopback = |context: &RuleContext<'_>, key: &str| {
-        is_shared && context.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
+        is_ring_shared && context.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
     };
     combined_finding(context, "ADDRESS-LOOPBACK", &offending_keys(context, "instance_addr", is_loopback))
 }
 
 /// Whether the ring is stored in Consul or etcd on another host, which implies that several machines share
-/// it.
+/// the ring.
 fn has_remote_store(context: &RuleContext<'_>) -> bool {
     let tree = &context.file.tree;
     let is_remote = |text: &str| {
@@ -81,11 +81,11 @@ fn has_remote_store(context: &RuleContext<'_>) -> bool {
         !host.is_empty() && !MemberAddress::parse(host).is_loopback()
     };
     let kvstores = ["common.ring.kvstore", "ingester.lifecycler.ring.kvstore"];
-    let hosts = kvstores
+    let host_keys = kvstores
         .iter()
         .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
-    let mut nodes = hosts.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
-    matches!(context.store(&RINGS[0]), Some("consul" | "etcd"))
+    let mut nodes = host_keys.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
+    matches!(context.kv_store(&RINGS[0]), Some("consul" | "etcd"))
         && nodes.any(|node| {
             let mut items = node.items().iter().filter_map(|item| tree.node(item.node).text());
             node.text().is_some_and(is_remote) || items.any(is_remote)
@@ -106,16 +106,16 @@ fn check_ring_only_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let edits = || {
         [context.edit_to_delete(RING_ADDR_KEY), context.edit_to_set(COMMON_ADDR_KEY, &yaml_scalar(address))]
     };
-    (lacks_gossip_address && context.store(&RINGS[0]) == Some("inmemory"))
+    (lacks_gossip_address && context.kv_store(&RINGS[0]) == Some("inmemory"))
         .then(|| context.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(context.build_fix(edits())))
 }
 
 fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_shared = context.uses_memberlist() && context.is_multi_host();
+    let is_ring_shared = context.uses_memberlist() && context.is_multi_host();
     let is_loopback = |context: &RuleContext<'_>, key: &str| {
         let names = context.list(key).unwrap_or_default();
         let is_loopback_name = |name: &String| matches!(name.as_str(), "lo" | "lo0" | "loopback");
-        is_shared && !names.is_empty() && names.iter().all(is_loopback_name)
+        is_ring_shared && !names.is_empty() && names.iter().all(is_loopback_name)
     };
     combined_finding(
         context,
@@ -131,9 +131,9 @@ fn check_bracketed_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         inner.parse::<IpAddr>().is_ok().then(|| inner.to_owned())
     };
     let keys = offending_keys(context, "instance_addr", |context, key| unbracketed(context, key).is_some());
-    let first = keys.first()?;
+    let first_key = keys.first()?;
     let edits = keys.iter().map(|key| context.edit_to_set(key, &format!("{:?}", unbracketed(context, key)?)));
-    let finding = context.finding_for("ADDRESS-BRACKETS", first, &[("bare", &unbracketed(context, first)?)]);
+    let finding = context.finding_for("ADDRESS-BRACKETS", first_key, &[("bare", &unbracketed(context, first_key)?)]);
     Some(finding.with_fix(context.build_fix(edits)))
 }
 
@@ -157,13 +157,13 @@ fn check_grpc_on_loopback(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     context.text(LISTEN_KEY).filter(|text| MemberAddress::parse(text).is_loopback())?;
     let advertised = context.text(&RINGS[0].key_path("instance_addr"))?;
     let interfaces = context.list(&RINGS[0].key_path("instance_interface_names"))?;
-    let is_local = MemberAddress::parse(advertised).is_loopback()
+    let advertises_loopback = MemberAddress::parse(advertised).is_loopback()
         || advertised.is_empty() && interfaces.iter().any(|name| name.starts_with("lo"));
-    let description = match advertised {
+    let advertised_description = match advertised {
         "" => "the address of its network interface".to_owned(),
         address => display_value(address),
     };
-    (!is_local).then(|| context.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &description)]))
+    (!advertises_loopback).then(|| context.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &advertised_description)]))
 }
 
 fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -175,8 +175,8 @@ fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             &[("address", &display_value(invalid_address))],
         ));
     }
-    let is_first = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
-    let unique: Vec<_> = addresses.iter().enumerate().filter(is_first).map(|(_, address)| address).collect();
+    let is_first_occurrence = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
+    let unique: Vec<_> = addresses.iter().enumerate().filter(is_first_occurrence).map(|(_, address)| address).collect();
     if unique.len() < addresses.len() {
         let fix = context.fix_value(BIND_KEY, &format!("{unique:?}"));
         return Some(context.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));

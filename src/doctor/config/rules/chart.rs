@@ -1,10 +1,10 @@
 //! Rules for Helm values that the grafana/loki chart interprets differently than the user may expect.
 
 use super::{RuleContext, text};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value};
-use crate::doctor::config::{ConfigFinding, Mode, helm};
+use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     if !context.is_helm() {
@@ -28,8 +28,8 @@ fn check_join_list_override(context: &RuleContext<'_>) -> Option<ConfigFinding> 
     }
     let entry = context.file.entry_at(OVERRIDE_KEY)?;
     let rename_edit = context.editor().rename_key(entry, "extraMemberlistConfig");
-    // An empty list is deleted; otherwise it would move along with the section, and no pod would join
-    // another.
+    // Also delete an empty `join_members` list. Otherwise it would move to the renamed section, and no pod
+    // would join another.
     let fix = match context.file.tree.own_entry(entry.value.node, "join_members") {
         Some(empty_list) => context.build_fix([rename_edit, context.editor().delete_entry(empty_list)]),
         None => context.build_fix([rename_edit]),
@@ -37,7 +37,7 @@ fn check_join_list_override(context: &RuleContext<'_>) -> Option<ConfigFinding> 
     Some(context.finding_for("CHART-MEMBERLIST", OVERRIDE_KEY, &[]).with_fix(fix))
 }
 
-/// Reports a value that was only introduced in a later chart version.
+/// Reports a Helm value that the chart version in use ignores, because it was only introduced later.
 fn check_value_too_new(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let version = context.file.chart.version?;
     let VersionedValue { value, from, .. } =
@@ -48,9 +48,9 @@ fn check_value_too_new(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_pattern_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const KEY: &str = "pattern_ingester.enabled";
 
-    let count = helm::get_scalar(context.file.values(), "patternIngester.replicas");
-    let has_none = count.is_none_or(|count| count.text() == Some("0"));
-    (context.topology()?.mode == Mode::Distributed && context.is_true(KEY) && has_none)
+    let replicas_node = helm::get_scalar(context.file.values(), "patternIngester.replicas");
+    let has_no_replicas = replicas_node.is_none_or(|count| count.text() == Some("0"));
+    (context.topology()?.mode == DeploymentMode::Distributed && context.is_true(KEY) && has_no_replicas)
         .then(|| context.finding_for("PATTERNS-NONE", KEY, &[]))
 }
 
@@ -58,7 +58,7 @@ fn check_pattern_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn explain_default_zones(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let topology =
         context.topology().filter(|topology| topology.has_zones && topology.ingesters != Some(0))?;
-    let per_zone = topology.ingesters.map(|count| format!(", {} in each", plain_plural(count / 3, "pod")));
+    let per_zone = topology.ingesters.map(|count| format!(", {} in each", plural_without_separators(count / 3, "pod")));
     let key = context.key_with_line("ingester.replicas", "deploymentMode");
     Some(context.finding_for("CHART-ZONES", key, &[("each", &per_zone.unwrap_or_default())]))
 }
@@ -71,8 +71,8 @@ fn check_publish_not_ready(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const ABORT_JOIN_KEY: &str = "memberlist.abort_if_cluster_join_fails";
     const PUBLISH_KEY: &str = "memberlist.service.publishNotReadyAddresses";
 
-    let is_hidden = context.topology()?.publish_not_ready == Some(false) && context.uses_memberlist();
-    if !is_hidden || context.value(JOIN_MEMBERS_KEY).is_empty() {
+    let hides_unready_pods = context.topology()?.publish_not_ready == Some(false) && context.uses_memberlist();
+    if !hides_unready_pods || context.value(JOIN_MEMBERS_KEY).is_empty() {
         return None;
     }
     if context.is_explicit(JOIN_MEMBERS_KEY)
@@ -80,8 +80,8 @@ fn check_publish_not_ready(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     {
         return None;
     }
-    // From chart 13.1.0 on, aborting after a failed join and hiding unready pods are both defaults, and most
-    // clusters do start with that combination.
+    // From chart 13.1.0 on, aborting after a failed join and hiding unready pods are both defaults. Most
+    // clusters start successfully with that combination, so it isn't reported as a deadlock.
     let is_chart_default =
         versions::config_default(context.file.chart_version, ABORT_JOIN_KEY) == Some("true");
     let (rule, key) = match (context.is_true(ABORT_FAST_JOIN_KEY), context.is_true(ABORT_JOIN_KEY)) {

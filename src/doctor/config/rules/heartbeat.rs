@@ -1,4 +1,4 @@
-//! Checks heartbeats and their timeouts.
+//! Checks the heartbeat periods and heartbeat timeouts of the rings.
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use super::RuleContext;
 use crate::base::go::duration;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
 
-const PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
+const INGESTER_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 /// The first Loki version in which a heartbeat timeout of 0 doesn't disable the timeout.
 const STRICT_TIMEOUT_SINCE: (u32, u32) = (3, 7);
 
@@ -16,11 +16,11 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_heartbeat_disabled(context));
     findings.extend(check_rejected_zero(context));
     let mut reported_lines = Vec::new();
-    for ring in context.rings() {
+    for ring in context.enabled_rings() {
         let (period_key, timeout_key) =
             (ring.key_path("heartbeat_period"), ring.key_path("heartbeat_timeout"));
         // A problem that several rings inherit from `common.ring` is reported once.
-        let source_lines = (context.line(&period_key), context.line(&timeout_key));
+        let source_lines = (context.line_of(&period_key), context.line_of(&timeout_key));
         if reported_lines.contains(&source_lines) {
             continue;
         }
@@ -32,18 +32,18 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_timeout_too_long(context));
 }
 
-/// Reports that the ingesters inherit the default heartbeat period of `common.ring`, which is longer than
-/// their own.
+/// Reports that the ingesters inherit the default heartbeat period of `common.ring` (15s), which is longer
+/// than their own default.
 fn check_inherited_period(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let ValueOrigin::Derived { from, .. } = &context.values.get(PERIOD_KEY)?.origin else { return None };
+    let ValueOrigin::Derived { from, .. } = &context.values.get(INGESTER_PERIOD_KEY)?.origin else { return None };
     let explanation = if from.starts_with("common.ring") {
         String::new()
     } else {
         format!("{from} also sets a key of common.ring. ")
     };
-    let is_common = from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
-    (is_common && context.duration(PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
-        context.finding_for("HEARTBEAT-COMMON", PERIOD_KEY, &[("from", from), ("link", &explanation)])
+    let inherits_common_default = from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
+    (inherits_common_default && context.duration(INGESTER_PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
+        context.finding_for("HEARTBEAT-COMMON", INGESTER_PERIOD_KEY, &[("from", from), ("link", &explanation)])
     })
 }
 
@@ -66,14 +66,14 @@ fn check_timeout_too_short(
     } else {
         "HEARTBEAT-TIMEOUT"
     };
-    let suggested = duration::format((period * 4).max(Duration::from_secs(60)));
+    let suggested_timeout = duration::format((period * 4).max(Duration::from_secs(60)));
     let [period, timeout] = [period, timeout].map(duration::format);
     let args = &[
         ("ring", &ring_name as &dyn Display),
         ("period", &period),
         ("timeout", &timeout),
         ("place", &key_to_edit(context, timeout_key)),
-        ("wanted", &suggested),
+        ("wanted", &suggested_timeout),
     ];
     Some(context.finding_for(rule, context.key_with_line(timeout_key, period_key), args))
 }
@@ -96,7 +96,7 @@ fn check_rejected_zero(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 /// Reports a heartbeat period of 0. Without heartbeats, every ring entry eventually times out.
 fn check_heartbeat_disabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let keys = context.rings().into_iter().map(|ring| (ring, ring.key_path("heartbeat_period")));
+    let keys = context.enabled_rings().into_iter().map(|ring| (ring, ring.key_path("heartbeat_period")));
     let (ring, key) =
         keys.into_iter().find(|(_, key)| context.duration(key).is_some_and(|period| period.is_zero()))?;
     let timeout = context.duration(&ring.key_path("heartbeat_timeout")).unwrap_or(Duration::from_secs(60));
@@ -123,15 +123,15 @@ fn key_to_edit(context: &RuleContext<'_>, key: &str) -> String {
 fn check_timeout_too_long(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_long =
         |key: &String| context.duration(key).is_some_and(|timeout| timeout >= Duration::from_secs(600));
-    let keys = context.rings().into_iter().map(|ring| (ring.kind.name(), ring.key_path("heartbeat_timeout")));
+    let keys = context.enabled_rings().into_iter().map(|ring| (ring.kind.name(), ring.key_path("heartbeat_timeout")));
     let offenders: Vec<_> = keys.filter(|(_, key)| is_long(key)).collect();
     let (name, key) = offenders.first()?;
-    let rings = match offenders.len() {
+    let rings_text = match offenders.len() {
         1 => format!("the {name} ring"),
         count => format!("{count} rings"),
     };
     let mut edit_keys: Vec<_> = offenders.iter().map(|(_, key)| key_to_edit(context, key)).collect();
     edit_keys.dedup();
     let edits = edit_keys.iter().map(|edit_key| context.edit_to_set(edit_key, "1m"));
-    Some(context.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings)]).with_fix(context.build_fix(edits)))
+    Some(context.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings_text)]).with_fix(context.build_fix(edits)))
 }

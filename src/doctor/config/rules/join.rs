@@ -13,7 +13,7 @@ const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
 const PLACEHOLDER_MARKERS: [&str; 8] =
     ["example.com", "example.org", "changeme", "change-me", "todo", "<", "your-", "xxx"];
 const OTHER_PRODUCTS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "thanos"];
-/// Ports used by other parts of Loki.
+/// Ports of other services, such as HTTP, gRPC and Consul, that users enter instead of the gossip port.
 const NON_GOSSIP_PORTS: [&str; 6] = ["80", "443", "3100", "9095", "9096", "8500"];
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -62,7 +62,7 @@ pub(super) fn check_members(context: &RuleContext<'_>, findings: &mut Vec<Config
     findings.extend(check_custom_port(context, members));
 }
 
-/// Further items of `join_members` aren't checked. Real clusters list only a handful.
+/// The maximum number of `join_members` items that are checked. Real clusters list only a handful.
 const MAX_CHECKED_MEMBERS: usize = 100;
 
 type FindingWithEdit = (ConfigFinding, Option<Edit>);
@@ -95,14 +95,15 @@ impl<'a, 'b> JoinEntry<'a, 'b> {
     }
 
     fn replace_edit(&self, text: &str) -> Option<Edit> {
-        self.context.editor().replace(self.item_node()?, &yaml_scalar(text))
+        self.context.editor().replace_value(self.item_node()?, &yaml_scalar(text))
     }
 
     fn remove_edit(&self) -> Option<Edit> {
         self.context.editor().remove_item(self.list_node()?, self.index)
     }
 
-    /// Builds a rule's finding for this item, which fills the placeholder `{member}`.
+    /// Builds a rule's finding for this item. The item's text fills the `{member}` placeholder in the rule's
+    /// messages.
     fn finding_for(&self, rule: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
         let member = display_value(self.member.raw);
         let args = [args, &[("member", &member)]].concat();
@@ -117,12 +118,12 @@ fn check_empty_join_list(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     // A single process with its own ring is fine.
-    let factor = context.replication_factor().filter(|factor| *factor > 1)?;
+    let replication_factor = context.replication_factor().filter(|factor| *factor > 1)?;
     // If the key is absent, a flag may set it. An explicitly empty list, as in the output of /config, rules
     // that out.
     let severity = if context.is_explicit(JOIN_MEMBERS_KEY) { Act } else { Look };
     let key = context.key_with_line(JOIN_MEMBERS_KEY, "ingester.lifecycler.ring.kvstore.store");
-    Some(ConfigFinding { severity, ..context.finding_for("JOIN-NONE", key, &[("factor", &factor)]) })
+    Some(ConfigFinding { severity, ..context.finding_for("JOIN-NONE", key, &[("factor", &replication_factor)]) })
 }
 
 fn check_malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
@@ -204,8 +205,8 @@ fn check_unlikely_port(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
     Some((entry.finding_for("JOIN-PORT", &[("usual", &gossip_ports[0]), ("port", &port)]), edit))
 }
 
-/// Reports members without a port if `bind_port` is changed. Such members are contacted on port 7946, even if
-/// this node uses another port.
+/// Reports members without a port if `bind_port` isn't the default. Such members are contacted on port 7946,
+/// even if this node uses another port.
 fn check_custom_port(context: &RuleContext<'_>, members: &[String]) -> Option<ConfigFinding> {
     let port = context.int("memberlist.bind_port")?;
     if !context.is_explicit("memberlist.bind_port") || port == 7946 {
@@ -215,9 +216,9 @@ fn check_custom_port(context: &RuleContext<'_>, members: &[String]) -> Option<Co
     let entries: Vec<_> = entries.filter(|entry| entry.member.port.is_none()).collect();
     let uses_default_port =
         |entry: &&JoinEntry<'_, '_>| entry.member.lookup.is_none() && !entry.member.raw.contains("://");
-    let first = entries.iter().find(uses_default_port)?;
+    let first_entry = entries.iter().find(uses_default_port)?;
     let edits = entries.iter().map(|entry| entry.replace_edit(&format!("{}:{port}", entry.member.raw)));
-    Some(first.finding_for("JOIN-PORT-MOVED", &[("port", &port)]).with_fix(context.build_fix(edits)))
+    Some(first_entry.finding_for("JOIN-PORT-MOVED", &[("port", &port)]).with_fix(context.build_fix(edits)))
 }
 
 fn check_loopback_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {

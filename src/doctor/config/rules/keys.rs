@@ -1,10 +1,10 @@
-//! Checks for unknown keys and invalid values.
+//! Checks a configuration for unknown and duplicate keys, and for invalid values.
 
 use super::{MAX_KEYS_PER_SECTION, RuleContext, build_finding, misplaced, yaml_scalar};
 use crate::base::go::duration;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
-use crate::doctor::config::keys::KEYS;
+use crate::doctor::config::keys::KEY_LISTS;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::syntax::yaml::{MapEntry, Node};
 use crate::doctor::config::value::display_value;
@@ -13,11 +13,11 @@ use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKi
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {
-        for entry in context.file.sections(section.path) {
+        for entry in context.file.section_entries(section.path) {
             check_section(context, section.path, entry, &section.key_names(), findings);
         }
         let kvstore = format!("{}.kvstore", section.path);
-        for entry in context.file.sections(&kvstore) {
+        for entry in context.file.section_entries(&kvstore) {
             check_section(context, &kvstore, entry, &KVSTORE_KEYS, findings);
         }
     }
@@ -33,7 +33,7 @@ fn check_section(
     context: &RuleContext<'_>,
     path: &str,
     section: &MapEntry,
-    names: &[&'static str],
+    valid_keys: &[&'static str],
     findings: &mut Vec<ConfigFinding>,
 ) {
     let node = context.file.tree.node(section.value.node);
@@ -41,8 +41,8 @@ fn check_section(
         if entry.is_template || entry.key == "<<" {
             continue;
         }
-        if !names.contains(&entry.key.as_str()) {
-            findings.push(unknown_key_finding(context, path, node, entry, names));
+        if !valid_keys.contains(&entry.key.as_str()) {
+            findings.push(unknown_key_finding(context, path, node, entry, valid_keys));
         }
         findings.extend(check_duplicate_key(context, node, index, entry));
     }
@@ -53,7 +53,7 @@ fn unknown_key_finding(
     path: &str,
     section: &Node,
     entry: &MapEntry,
-    names: &[&'static str],
+    valid_keys: &[&'static str],
 ) -> ConfigFinding {
     let (key, line) = (entry.key.as_str(), Some(entry.line));
     let name = display_value(key);
@@ -61,11 +61,11 @@ fn unknown_key_finding(
     if let Some(misplaced_finding) = misplaced::check_entry(context, path, section, entry) {
         return misplaced_finding;
     }
-    if KEYS.not_settable.contains(&key) {
+    if KEY_LISTS.not_settable.contains(&key) {
         return build_finding("KEY-FIXED", line, &[("path", &path), ("name", &name)])
             .with_fix(context.fix_unknown_key(context.editor().delete_entry(entry), key));
     }
-    match suggest_key(key, names).filter(|name| is_unused(name)) {
+    match suggest_key(key, valid_keys).filter(|name| is_unused(name)) {
         Some(suggestion) => build_finding(
             "KEY-UNKNOWN/name",
             line,
@@ -83,8 +83,9 @@ fn check_duplicate_key(
     entry: &MapEntry,
 ) -> Option<ConfigFinding> {
     let is_duplicate = section.entries()[..index].iter().any(|earlier| earlier.key == entry.key);
-    // In a template with branches, the duplicates may be alternatives, of which only one is rendered.
-    if !is_duplicate || context.file.tree.has_branches {
+    // In a template with `if`/`else` branches, the duplicates may be alternatives, of which only one is
+    // rendered.
+    if !is_duplicate || context.file.tree.has_template_branches {
         return None;
     }
     let rule = if context.is_helm() { "KEY-TWICE/chart" } else { "KEY-TWICE" };
@@ -97,28 +98,28 @@ fn check_top_level(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>)
     let mut seen_promtail_key = false;
     for (index, entry) in root.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         let key = entry.key.as_str();
-        if KEYS.sections.contains(&key) {
+        if KEY_LISTS.sections.contains(&key) {
             findings.extend(check_duplicate_key(context, root, index, entry));
         } else if is_loki && !entry.is_template && key != "<<" {
             // Only the first Promtail section is reported.
-            if !KEYS.promtail.contains(&key) || !seen_promtail_key {
+            if !KEY_LISTS.promtail.contains(&key) || !seen_promtail_key {
                 findings.push(unknown_section_finding(context, root, entry));
             }
-            seen_promtail_key |= KEYS.promtail.contains(&key);
+            seen_promtail_key |= KEY_LISTS.promtail.contains(&key);
         }
     }
 }
 
 fn unknown_section_finding(context: &RuleContext<'_>, root: &Node, entry: &MapEntry) -> ConfigFinding {
     let (key, line, name) = (entry.key.as_str(), Some(entry.line), display_value(&entry.key));
-    if KEYS.promtail.contains(&key) {
+    if KEY_LISTS.promtail.contains(&key) {
         return build_finding("KEY-UNKNOWN/promtail", line, &[("name", &name)]);
     }
     if let Some(section) = SECTIONS.iter().find(|section| section.has_key(key)) {
         return build_finding("KEY-UNKNOWN/place", line, &[("name", &name), ("path", &section.path)]);
     }
     let is_unused = |name: &&str| root.entries().iter().all(|entry| entry.key != *name);
-    match suggest_key(key, &KEYS.sections).filter(is_unused) {
+    match suggest_key(key, &KEY_LISTS.sections).filter(is_unused) {
         Some(suggestion) => {
             build_finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &suggestion)])
                 .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key))
@@ -149,9 +150,9 @@ fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     for (loki_name, chart_name) in CHART_SECTION_NAMES {
         let key = format!("loki.{loki_name}");
         let Some(entry) = context.file.entry_at(&key) else { continue };
-        let has_list = tree.get(entry.value.node, "join_members").is_some();
+        let has_join_list = tree.get(entry.value.node, "join_members").is_some();
         let chart_name =
-            if loki_name == "memberlist" && !has_list { "extraMemberlistConfig" } else { chart_name };
+            if loki_name == "memberlist" && !has_join_list { "extraMemberlistConfig" } else { chart_name };
         let can_rename =
             context.file.entry_at(&format!("loki.{chart_name}")).is_none() && !chart_name.contains('.');
         let fix = context.build_fix([context.editor().rename_key(entry, chart_name).filter(|_| can_rename)]);
@@ -174,12 +175,12 @@ fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> C
         ValueKind::Span { .. } if lacks_unit => context.fix_value(key, &format!("{found}s")),
         ValueKind::Span { .. } => {
             let compact: String = found.split_whitespace().collect();
-            let seconds = compact
+            let with_short_seconds = compact
                 .to_ascii_lowercase()
                 .replace("seconds", "s")
                 .replace("second", "s")
                 .replace("sec", "s");
-            let text = seconds.replace("minutes", "m").replace("minute", "m").replace("min", "m");
+            let text = with_short_seconds.replace("minutes", "m").replace("minute", "m").replace("min", "m");
             duration::parse(&text).ok().and_then(|_| context.fix_value(key, &text))
         }
         ValueKind::List if !found.is_empty() => context.fix_value(key, &format!("[{}]", yaml_scalar(found))),
@@ -224,30 +225,31 @@ fn check_fixed_values(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 /// Reports a missing `schema_config` if the file looks complete. A pasted excerpt may leave it out.
 fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let has = |key: &str| context.file.entry_at(key).is_some();
+    let has_key = |key: &str| context.file.entry_at(key).is_some();
     let is_complete = context.file.flavour == ConfigFlavour::Loki
-        && has("server")
-        && has("auth_enabled")
-        && !has("scrape_configs")
+        && has_key("server")
+        && has_key("auth_enabled")
+        && !has_key("scrape_configs")
         && !context.file.text.lines().any(paste::is_omission_marker);
     let schema_finding =
-        (is_complete && !has("schema_config")).then(|| build_finding("SCHEMA-NONE", None, &[]))?;
-    // People who ask about rings often paste only those sections.
-    let is_about_rings = ["common", "memberlist", "ingester"].iter().any(|key| has(key));
+        (is_complete && !has_key("schema_config")).then(|| build_finding("SCHEMA-NONE", None, &[]))?;
+    // Users who ask about rings often paste only the ring sections, so the severity is lower if the text has
+    // any.
+    let is_about_rings = ["common", "memberlist", "ingester"].iter().any(|key| has_key(key));
     Some(if is_about_rings { ConfigFinding { severity: Look, ..schema_finding } } else { schema_finding })
 }
 
 /// Suggests the key that was probably meant, from a list of common mistakes or by similarity.
-fn suggest_key<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
-    let alias = KEYS.misnamed.get(key);
-    if let Some(name) = alias.and_then(|correct_name| names.iter().find(|name| *name == correct_name)) {
+fn suggest_key<'a>(key: &str, valid_keys: &[&'a str]) -> Option<&'a str> {
+    let alias = KEY_LISTS.misnamed.get(key);
+    if let Some(name) = alias.and_then(|correct_name| valid_keys.iter().find(|name| *name == correct_name)) {
         return Some(name);
     }
     let normalized = key.replace('-', "_").to_ascii_lowercase();
     // Some sections end with `_config`, and some do not.
     let stem = |name: &str| name.trim_end_matches("_config").replace('_', "");
-    let same_stem = names.iter().find(|name| **name == normalized || stem(name) == stem(&normalized));
-    same_stem.or_else(|| names.iter().find(|name| is_typo_of(&normalized, name))).copied()
+    let same_stem = valid_keys.iter().find(|name| **name == normalized || stem(name) == stem(&normalized));
+    same_stem.or_else(|| valid_keys.iter().find(|name| is_typo_of(&normalized, name))).copied()
 }
 
 /// Whether two words differ, but only by a typo or two.
@@ -263,7 +265,8 @@ fn is_typo_of(word: &str, candidate: &str) -> bool {
     edit_distance(word.as_bytes(), candidate.as_bytes()) <= max_edits.clamp(1, 3)
 }
 
-/// Counts insertions, deletions, substitutions and swaps of adjacent bytes.
+/// The Damerau-Levenshtein distance (optimal string alignment): the number of insertions, deletions,
+/// substitutions and swaps of adjacent bytes that turn `a` into `b`.
 fn edit_distance(a: &[u8], b: &[u8]) -> usize {
     let mut rows = [(0..=b.len()).collect::<Vec<_>>(), vec![0; b.len() + 1], vec![0; b.len() + 1]];
     for i in 1..=a.len() {

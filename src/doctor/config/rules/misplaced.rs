@@ -7,7 +7,7 @@ use crate::doctor::config::syntax::yaml::{MapEntry, Node};
 use crate::doctor::config::value::display_value;
 use crate::dskit::settings::{KVSTORE_KEYS, LIFECYCLER, RING, RINGS};
 
-/// In these sections, only ring-related keys are checked.
+/// The component sections that are searched for misplaced ring settings. Their other keys aren't checked.
 const COMPONENT_SECTIONS: [&str; 10] = [
     "ingester",
     "pattern_ingester",
@@ -24,7 +24,7 @@ const COMPONENT_SECTIONS: [&str; 10] = [
 /// Where a misplaced key belongs.
 #[derive(Debug, PartialEq, Eq)]
 enum CorrectLocation {
-    /// Below these keys of the same section.
+    /// In the same section, nested under these keys.
     Below(&'static [&'static str]),
     /// In the same section, under this name.
     Renamed(String),
@@ -38,7 +38,7 @@ enum CorrectLocation {
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for path in COMPONENT_SECTIONS {
-        for section in context.file.sections(path) {
+        for section in context.file.section_entries(path) {
             let node = context.file.tree.node(section.value.node);
             findings.extend(
                 node.entries()

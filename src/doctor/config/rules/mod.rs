@@ -1,9 +1,9 @@
 //! The configuration rules. Each checks the values that Loki would use, and reports what is wrong, why, and
 //! how to fix it.
 //!
-//! `rules.json` holds all messages, and the rules that only compare values. The [`table`] module reads it;
-//! the other modules here implement the remaining rules. A rule that would have to guess reports nothing. No
-//! rule complains about a default just because it is written out.
+//! `rules.json` holds the messages of all rules, and defines the rules that only compare values. The
+//! [`table`] module reads it; the other modules here implement the remaining rules. A rule that would have to
+//! guess reports nothing, and no rule reports a default value just because it is written out.
 
 mod addresses;
 mod chart;
@@ -31,7 +31,7 @@ pub(super) use table::{ConfigRule, cross_file_rules};
 pub(super) use text::{chart_version_finding, first_line_indent_finding, flags_only_finding};
 
 use super::edit::diff::Fix;
-use super::edit::{Edit, Editor};
+use super::edit::{Edit, YamlEditor};
 use super::effective::{InvalidValue, rings_in_use};
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
@@ -68,7 +68,8 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
         stores::check,
         modes::check,
     ];
-    // These rules apply to every database that uses dskit's memberlist.
+    // The rules for related products such as Mimir and Tempo. They apply to anything that uses dskit's
+    // memberlist.
     const SIBLING_RULES: [Check; 4] =
         [text::check, join::check_members, addresses::check_memberlist, table::check];
     let rules: &[Check] =
@@ -77,7 +78,8 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     for rule in rules {
         rule(context, &mut findings);
     }
-    // Values that Helm rejects deploy nothing, so those findings come first.
+    // Within a severity, values that Helm rejects come first, because nothing is deployed until they are
+    // fixed.
     let sorts_later = |finding: &ConfigFinding| finding.source != validate::VALIDATE_YAML_URL;
     findings.sort_by_key(|finding| (std::cmp::Reverse(finding.severity), sorts_later(finding), finding.line));
     findings
@@ -116,16 +118,16 @@ impl<'a> RuleContext<'a> {
 
     /// Returns the line that determines the value of `key`, which is a key of Loki's configuration or a path
     /// in the file.
-    fn line(&self, key: &str) -> Option<usize> {
+    fn line_of(&self, key: &str) -> Option<usize> {
         match self.values.get(key) {
             Some(effective) => effective.line(),
             None => self.file.entry_at(key).map(|entry| entry.line),
         }
     }
 
-    /// Returns `first` if it has a line in the text, otherwise `second`.
-    fn key_with_line<'k>(&self, first: &'k str, second: &'k str) -> &'k str {
-        if self.line(first).is_some() { first } else { second }
+    /// Returns `preferred` if a line in the text determines its value, and `fallback` otherwise.
+    fn key_with_line<'k>(&self, preferred: &'k str, fallback: &'k str) -> &'k str {
+        if self.line_of(preferred).is_some() { preferred } else { fallback }
     }
 
     /// Whether the text sets `key`, which is a key of Loki's configuration or a path in the text.
@@ -153,29 +155,30 @@ impl<'a> RuleContext<'a> {
         usize::try_from(self.int("ingester.lifecycler.ring.replication_factor")?).ok()
     }
 
-    fn store(&self, ring: &RingSection) -> Option<&'a str> {
+    fn kv_store(&self, ring: &RingSection) -> Option<&'a str> {
         self.text(&ring.key_path("kvstore.store"))
     }
 
     /// Returns the rings that the configuration is known to enable.
-    fn rings(&self) -> Vec<&'static RingSection> {
+    fn enabled_rings(&self) -> Vec<&'static RingSection> {
         rings_in_use(|key| self.value(key))
     }
 
     /// Whether the ingesters' ring is stored in memberlist.
     fn uses_memberlist(&self) -> bool {
-        self.store(&RINGS[0]) == Some("memberlist")
+        self.kv_store(&RINGS[0]) == Some("memberlist")
     }
 
-    /// Whether the cluster seems to span several machines, because its pods join others outside this host.
+    /// Whether the cluster seems to span several machines: it may have several ingesters, and it is deployed
+    /// with Helm or joins an address other than loopback.
     fn is_multi_host(&self) -> bool {
         let members = self.list("memberlist.join_members").unwrap_or_default();
         self.ingester_count().is_none_or(|count| count > 1)
             && (self.is_helm() || members.iter().any(|member| !MemberAddress::parse(member).is_loopback()))
     }
 
-    fn editor(&self) -> Editor<'a> {
-        Editor { text: self.file.text, tree: &self.file.tree }
+    fn editor(&self) -> YamlEditor<'a> {
+        YamlEditor { text: self.file.text, tree: &self.file.tree }
     }
 
     /// Returns an edit that sets a key of Loki's configuration or one of the chart's own values. The special
@@ -212,13 +215,13 @@ impl<'a> RuleContext<'a> {
 
     /// Builds a fix that changes the replication factor: on the ingesters' ring if it is set there, otherwise
     /// in `common`.
-    fn fix_replication_factor(&self, factor: usize) -> Option<Fix> {
+    fn fix_replication_factor(&self, replication_factor: usize) -> Option<Fix> {
         let ring_key = "ingester.lifecycler.ring.replication_factor";
         let key = if self.is_explicit(ring_key) { ring_key } else { "common.replication_factor" };
-        self.fix_value(key, &factor.to_string())
+        self.fix_value(key, &replication_factor.to_string())
     }
 
-    /// Shorthand for a fix that sets one key of Loki's configuration.
+    /// Builds a fix that sets one key.
     fn fix_value(&self, key: &str, value: &str) -> Option<Fix> {
         self.build_fix([self.edit_to_set(key, value)])
     }

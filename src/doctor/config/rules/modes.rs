@@ -6,7 +6,7 @@ use crate::doctor::config::Severity::{Act, Look, Note};
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::syntax::yaml::NodeId;
 use crate::doctor::config::value::display_value;
-use crate::doctor::config::{ConfigFinding, Mode, helm};
+use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_simple_scalable(context));
@@ -23,8 +23,8 @@ fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             Some(version) if version >= (3, 8) => Look,
             _ => Note,
         };
-        let is_set = topology.mode == Mode::SimpleScalable && topology.mode_line.is_some();
-        return is_set.then(|| ConfigFinding {
+        let is_explicitly_scalable = topology.mode == DeploymentMode::SimpleScalable && topology.mode_line.is_some();
+        return is_explicitly_scalable.then(|| ConfigFinding {
             severity,
             ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])
         });
@@ -43,7 +43,8 @@ fn check_deploys_nothing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (rule, suggestion) = match versions::find_mode(chart_version, name) {
         None if name.is_empty() => ("CHART-EMPTY", None),
         None => ("CHART-EMPTY/unknown", suggest_mode(name, &modes)),
-        // With other replica counts, Helm rejects these values instead, which `validate` reports.
+        // Nothing to report if there is an object store, if the mode has a single binary, or if Helm rejects
+        // these values, which the `validate` module reports.
         Some(mode)
             if helm::has_object_store(values) != Some(false)
                 || mode.pods.iter().any(|component| component == "singleBinary")
@@ -69,7 +70,7 @@ fn suggest_mode<'m>(name: &str, modes: &[&'m str]) -> Option<&'m str> {
     modes.get(index).copied()
 }
 
-/// Finds a NetworkPolicy in `extraObjects` that opens the gossip port for UDP only, although Loki gossips
+/// Reports a NetworkPolicy in `extraObjects` that opens the gossip port for UDP only, although Loki gossips
 /// over TCP.
 fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let tree = &context.file.tree;
@@ -100,7 +101,7 @@ fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let entry = tree.own_entry(udp_port, "protocol")?;
     let edits = gossip_ports.iter().map(|port| {
-        context.editor().replace(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP")
+        context.editor().replace_value(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP")
     });
     Some(build_finding("POLICY-UDP", Some(entry.line), &[]).with_fix(context.build_fix(edits)))
 }

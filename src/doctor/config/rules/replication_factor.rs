@@ -1,12 +1,12 @@
 //! Checks the number of ingesters against the replication factor.
 
 use super::{RuleContext, TemplateArgs};
-use crate::base::text::{is_or_are, plain_plural};
+use crate::base::text::{is_or_are, plural_without_separators};
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::{ConfigFinding, Mode, helm};
+use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 use crate::dskit::ring::{push_quorum, query_quorum};
 
-const RING_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
+const INGESTER_RING_RF_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_no_ingesters(context));
@@ -16,11 +16,11 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_common_ring_factor(context));
 }
 
-/// Returns the key to report: the one that sets the replication factor, or else the one for the number of
-/// ingesters.
-fn factor_key<'a>(context: &RuleContext<'a>) -> &'a str {
-    let replicas_key = context.topology().map_or(RING_FACTOR_KEY, |topology| topology.ingesters_key);
-    context.key_with_line("common.replication_factor", context.key_with_line(RING_FACTOR_KEY, replicas_key))
+/// The key to attach a finding to: the one that sets the replication factor, or else the one that sets the
+/// number of ingesters.
+fn key_to_report<'a>(context: &RuleContext<'a>) -> &'a str {
+    let replicas_key = context.topology().map_or(INGESTER_RING_RF_KEY, |topology| topology.ingesters_key);
+    context.key_with_line("common.replication_factor", context.key_with_line(INGESTER_RING_RF_KEY, replicas_key))
 }
 
 fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -36,9 +36,9 @@ fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         && helm::has_object_store(values) != Some(false);
     has_no_ingesters.then(|| {
         let replicas_key = topology.ingesters_key;
-        let suggested = context.replication_factor().unwrap_or(3).max(1);
+        let suggested_replicas = context.replication_factor().unwrap_or(3).max(1);
         let (default_note, location_note) = match topology.mode {
-            Mode::Distributed => ("0 is the chart’s default for this key. ", String::new()),
+            DeploymentMode::Distributed => ("0 is the chart’s default for this key. ", String::new()),
             _ => {
                 let component = replicas_key.trim_end_matches(".replicas");
                 ("", format!("in this deploymentMode they run in the {component} pods, and "))
@@ -48,7 +48,7 @@ fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             ("place", &location_note),
             ("replicas", &replicas_key),
             ("default", &default_note),
-            ("wanted", &suggested),
+            ("wanted", &suggested_replicas),
         ];
         context.finding_for("INGESTERS-NONE", "deploymentMode", args)
     })
@@ -62,13 +62,14 @@ fn check_missing_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         helm::mode_name(context.file.values(), context.file.chart_version)?,
     )?;
     let is_missing = |component: &&versions::ComponentSpec| {
+        // `without` describes what breaks without the component; it is empty for optional components.
         !component.without.is_empty() && topology.pods.iter().all(|pods| pods.name != component.name)
     };
     let component = mode.pods.iter().filter_map(|name| versions::find_component(name)).find(is_missing)?;
     let replicas_key = format!("{}.replicas", component.name);
     let args: &TemplateArgs<'_> =
         &[("without", &component.without), ("replicas", &replicas_key), ("pods", &component.name)];
-    (topology.mode != Mode::Between).then(|| context.finding_for("PODS-NONE", "deploymentMode", args))
+    (topology.mode != DeploymentMode::Between).then(|| context.finding_for("PODS-NONE", "deploymentMode", args))
 }
 
 /// Finds a component that has replicas in the values but isn't part of the deployment mode. Returns its name
@@ -83,7 +84,7 @@ fn find_ignored_component(context: &RuleContext<'_>) -> Option<(&'static str, &'
             && helm::configured_replicas(values, component).is_some_and(|count| count > 0)
     };
     let is_empty_single_binary =
-        topology.mode == Mode::SingleBinary && helm::configured_replicas(values, "singleBinary") == Some(0);
+        topology.mode == DeploymentMode::SingleBinary && helm::configured_replicas(values, "singleBinary") == Some(0);
     let (component, mode_index) = COMPONENT_MODES
         .into_iter()
         .find(|(component, _)| is_empty_single_binary && has_replicas(component))?;
@@ -100,66 +101,68 @@ fn check_ignored_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let (ingesters, factor) = (context.ingester_count()?, context.replication_factor()?);
-    if ingesters == 0 || ingesters >= factor {
+    let (ingester_count, replication_factor) = (context.ingester_count()?, context.replication_factor()?);
+    if ingester_count == 0 || ingester_count >= replication_factor {
         return None;
     }
-    let (required, query_required) = (push_quorum(factor), query_quorum(ingesters, factor));
-    let (key, replicas_key) = (factor_key(context), context.topology()?.ingesters_key);
-    let count_text = plain_plural(ingesters, "ingester");
-    let add_replicas = || context.fix_value(replicas_key, &factor.to_string());
-    if ingesters >= required {
+    let (push_required, query_required) = (push_quorum(replication_factor), query_quorum(ingester_count, replication_factor));
+    let (key, replicas_key) = (key_to_report(context), context.topology()?.ingesters_key);
+    let count_text = plural_without_separators(ingester_count, "ingester");
+    let add_replicas = || context.fix_value(replicas_key, &replication_factor.to_string());
+    if ingester_count >= push_required {
         // With an even replication factor, a query needs one ingester fewer than a push.
-        let affected = if query_required == required { "Pushes and queries" } else { "Pushes" };
-        let (tolerance_text, failure_time_text) = match ingesters - required {
+        let affected_requests = if query_required == push_required { "Pushes and queries" } else { "Pushes" };
+        let (tolerance_text, failure_time_text) = match ingester_count - push_required {
             0 => {
-                let any = if ingesters == 2 { "either one" } else { "any of them" };
+                let loss_subject = if ingester_count == 2 { "either one" } else { "any of them" };
                 (
-                    format!("losing {any} breaks {}", affected.to_lowercase()),
+                    format!("losing {loss_subject} breaks {}", affected_requests.to_lowercase()),
                     "during every restart".to_owned(),
                 )
             }
             spare => (format!("only {spare} can be lost"), format!("once {} are down", spare + 1)),
         };
-        // With fewer than 3 replicas, the first loss breaks requests or loses logs.
-        let rule = if ingesters >= 3 && factor > 3 { "RF-SLACK/or-fewer" } else { "RF-SLACK" };
+        // Only offer a lower replication factor if there are at least 3 ingesters. With fewer replicas, the
+        // first loss breaks requests or loses logs.
+        let rule = if ingester_count >= 3 && replication_factor > 3 { "RF-SLACK/or-fewer" } else { "RF-SLACK" };
         let args: &TemplateArgs<'_> = &[
             ("count", &count_text),
-            ("factor", &factor),
+            ("factor", &replication_factor),
             ("spare", &tolerance_text),
-            ("required", &required),
-            ("found", &ingesters),
-            ("who", &affected),
+            ("required", &push_required),
+            ("found", &ingester_count),
+            ("who", &affected_requests),
             ("when", &failure_time_text),
             ("replicas", &replicas_key),
         ];
         return Some(context.finding_for(rule, key, args));
     }
-    let suggested_factor = ingesters - usize::from(ingesters % 2 == 0);
-    // Values that set replicas for other components were not written for a single binary.
-    let ignored = find_ignored_component(context)
+    let suggested_factor = ingester_count - usize::from(ingester_count % 2 == 0);
+    // If the values set replicas for other components but no deployment mode, the mode is the real mistake:
+    // they weren't written for a single binary.
+    let ignored_component = find_ignored_component(context)
         .filter(|_| context.topology().is_some_and(|topology| topology.mode_line.is_none()));
-    let (rule, fix) = match ignored {
+    let (rule, fix) = match ignored_component {
         Some((_, mode)) => ("RF-REPLICAS/mode", context.fix_value("deploymentMode", mode)),
         None if helm::has_object_store(context.file.values()) == Some(false) => {
             ("RF-REPLICAS/disk", context.fix_replication_factor(suggested_factor))
         }
         // With a factor of 1, every lost ingester would lose logs, so the fix adds pods instead.
-        None if suggested_factor == 1 && ingesters > 1 => ("RF-REPLICAS/pods", add_replicas()),
+        None if suggested_factor == 1 && ingester_count > 1 => ("RF-REPLICAS/pods", add_replicas()),
         None => ("RF-REPLICAS", context.fix_replication_factor(suggested_factor)),
     };
-    let (component, mode) = ignored.unwrap_or_default();
-    let query_note = if ingesters < query_required { " Every query fails as well." } else { "" };
-    let subject_phrase = match ingesters {
+    let (component, mode) = ignored_component.unwrap_or_default();
+    let query_note = if ingester_count < query_required { " Every query fails as well." } else { "" };
+    let subject_phrase = match ingester_count {
         1 => "the ingester reports that it’s",
         _ => "the ingesters report that they’re",
     };
     let args: &TemplateArgs<'_> = &[
         ("count", &count_text),
-        ("are", &is_or_are(ingesters)),
-        ("factor", &factor),
-        ("required", &required),
-        ("found", &ingesters),
+        ("are", &is_or_are(ingester_count)),
+        ("factor", &replication_factor),
+        ("required", &push_required),
+        ("found", &ingester_count),
         ("also", &query_note),
         ("they_are", &subject_phrase),
         ("fitting", &suggested_factor),
@@ -171,34 +174,34 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn check_even_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let factor = context.replication_factor()?;
-    if factor == 0 || factor % 2 == 1 {
+    let replication_factor = context.replication_factor()?;
+    if replication_factor == 0 || replication_factor % 2 == 1 {
         return None;
     }
-    let can_increase = context.ingester_count().is_none_or(|ingesters| ingesters > factor);
-    let suggested = if can_increase { factor + 1 } else { factor - 1 };
+    let can_increase = context.ingester_count().is_none_or(|ingesters| ingesters > replication_factor);
+    let suggested_factor = if can_increase { replication_factor + 1 } else { replication_factor - 1 };
     let args: &TemplateArgs<'_> = &[
-        ("factor", &factor),
-        ("required", &push_quorum(factor)),
-        ("fewer", &(factor - 1)),
-        ("better", &suggested),
+        ("factor", &replication_factor),
+        ("required", &push_quorum(replication_factor)),
+        ("fewer", &(replication_factor - 1)),
+        ("better", &suggested_factor),
     ];
     Some(
         context
-            .finding_for("RF-EVEN", factor_key(context), args)
-            .with_fix(context.fix_replication_factor(suggested)),
+            .finding_for("RF-EVEN", key_to_report(context), args)
+            .with_fix(context.fix_replication_factor(suggested_factor)),
     )
 }
 
 /// Reports `common.ring.replication_factor`, which looks like the right key but is ignored by the ingesters.
 fn check_common_ring_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let key = "common.ring.replication_factor";
-    let (configured, factor) = (context.int(key)?, context.replication_factor()?);
+    let (configured, replication_factor) = (context.int(key)?, context.replication_factor()?);
     let intended =
-        usize::try_from(configured).ok().filter(|intended| *intended > 0 && *intended != factor)?;
+        usize::try_from(configured).ok().filter(|intended| *intended > 0 && *intended != replication_factor)?;
     (context.is_explicit(key) && configured != 3).then(|| {
         context
-            .finding_for("RF-PLACE", key, &[("factor", &factor)])
+            .finding_for("RF-PLACE", key, &[("factor", &replication_factor)])
             .with_fix(context.fix_replication_factor(intended))
     })
 }

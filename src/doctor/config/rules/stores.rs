@@ -1,7 +1,7 @@
 //! Checks the key-value stores that hold the rings.
 
 use super::{RuleContext, build_finding};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
 use crate::dskit::ring::push_quorum;
@@ -44,15 +44,15 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if context.text(&key) != Some("inmemory") {
         return None;
     }
-    let has_members = context.list(JOIN_MEMBERS_KEY).is_some_and(|has_members| !has_members.is_empty());
-    let has_join_list = has_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
+    let has_join_members = context.list(JOIN_MEMBERS_KEY).is_some_and(|members| !members.is_empty());
+    let has_join_list = has_join_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
     let switch_to_memberlist =
         || context.fix_value(if context.is_explicit(&key) { &key } else { COMMON_STORE_KEY }, "memberlist");
     if let Some(ingesters) = context.ingester_count().filter(|ingesters| *ingesters > 1) {
-        let count = plain_plural(ingesters, "ingester");
+        let count_text = plural_without_separators(ingesters, "ingester");
         return Some(
             context
-                .finding_for("INMEMORY/several", &key, &[("count", &count)])
+                .finding_for("INMEMORY/several", &key, &[("count", &count_text)])
                 .with_fix(switch_to_memberlist()),
         );
     }
@@ -61,18 +61,19 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         let finding = context.finding_for("INMEMORY/target", &key, &[("target", &target)]);
         return Some(finding.with_fix(switch_to_memberlist().filter(|_| has_join_list)));
     }
-    let factor = context.replication_factor()?;
-    if factor < 2 || context.ingester_count().is_some() {
+    let replication_factor = context.replication_factor()?;
+    if replication_factor < 2 || context.ingester_count().is_some() {
         return None;
     }
     let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
-    let required = push_quorum(factor);
-    Some(context.finding_for("INMEMORY", &key, &[("factor", &factor), ("required", &required)]).with_fix(fix))
+    let required = push_quorum(replication_factor);
+    Some(context.finding_for("INMEMORY", &key, &[("factor", &replication_factor), ("required", &required)]).with_fix(fix))
 }
 
+/// Reports `join_members` that is set although no ring is stored in memberlist.
 fn check_memberlist_unused(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_join_list = context.is_explicit(JOIN_MEMBERS_KEY) && !context.value(JOIN_MEMBERS_KEY).is_empty();
-    let stores: Vec<_> = context.rings().into_iter().map(|ring| context.store(ring)).collect();
+    let stores: Vec<_> = context.enabled_rings().into_iter().map(|ring| context.kv_store(ring)).collect();
     if !has_join_list || stores.iter().any(|store| matches!(store, None | Some("memberlist" | "multi"))) {
         return None;
     }
@@ -86,13 +87,14 @@ fn check_memberlist_unused(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     ))
 }
 
+/// Reports rings that use a different store than the ingesters' ring.
 fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let store = context.store(&RINGS[0])?;
-    let uses_other_store = |ring: &&RingSection| context.store(ring).is_some_and(|other| other != store);
-    let other_rings: Vec<_> = context.rings().into_iter().filter(uses_other_store).collect();
+    let store = context.kv_store(&RINGS[0])?;
+    let uses_other_store = |ring: &&RingSection| context.kv_store(ring).is_some_and(|other| other != store);
+    let other_rings: Vec<_> = context.enabled_rings().into_iter().filter(uses_other_store).collect();
     let (ingester_key, other_key) =
         (RINGS[0].key_path("kvstore.store"), other_rings.first()?.key_path("kvstore.store"));
-    // Only explicit settings are a mistake, not defaults that are never used.
+    // Only report stores that the user set explicitly. A differing default may never be used.
     if !other_rings.iter().any(|ring| context.is_explicit(&ring.key_path("kvstore.store")))
         && !context.is_explicit(&ingester_key)
     {
@@ -100,7 +102,7 @@ fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let names = other_rings
         .iter()
-        .map(|ring| format!("the {} ring in {}", ring.kind.name(), context.store(ring).unwrap_or("?")));
+        .map(|ring| format!("the {} ring in {}", ring.kind.name(), context.kv_store(ring).unwrap_or("?")));
     let names = names.collect::<Vec<_>>().join(", ");
     let edits = other_rings.iter().map(|ring| context.edit_to_set(&ring.key_path("kvstore.store"), store));
     let finding = context.finding_for(

@@ -1,5 +1,5 @@
-//! Loads `rules.json`, which holds the messages of all rules, and the conditions of those that only compare
-//! values. It can be extended without writing Rust; docs/extending.md explains its fields.
+//! Loads `rules.json`, which holds the messages of all rules, and the conditions of the rules that only
+//! compare values. Such rules can be added without writing Rust; docs/extending.md explains the fields.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -10,8 +10,8 @@ use serde::Deserialize;
 use super::RuleContext;
 use crate::base::go::duration;
 use crate::base::redact::redact;
-use crate::base::text::{fill_template, plain_plural};
-use crate::cluster::platform::unmark_commands;
+use crate::base::text::{fill_template, plural_without_separators};
+use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::value::{ConfigValue, parse_bool};
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, helm};
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
@@ -28,6 +28,7 @@ pub(crate) struct ConfigRule {
     siblings: bool,
     /// Whether the rule requires all processes to have the same value for `key`.
     shared: bool,
+    /// The configuration key that the rule is about.
     pub(crate) key: String,
     /// Conditions that must all hold. If there are none, Rust code decides when the rule applies.
     when: Vec<String>,
@@ -35,7 +36,9 @@ pub(crate) struct ConfigRule {
     what: String,
     /// The template of the explanation of why the problem matters.
     why: String,
+    /// The template of the recommended action.
     advice: String,
+    /// References for the rule: links, or locations in source code.
     source: String,
     /// The keys that the fix sets, with their values; `null` removes a key.
     fix: BTreeMap<String, Option<String>>,
@@ -62,7 +65,7 @@ impl ConfigRule {
         resolve: &dyn Fn(&str) -> Option<String>,
     ) -> ConfigFinding {
         let resolve_plain_text =
-            |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
+            |placeholder: &str| resolve(placeholder).map(|value| neutralize_commands(&value).into_owned());
         let [what, why, advice] = [&self.what, &self.why, &self.advice]
             .map(|text| redact(&fill_template(text, resolve_plain_text)).into_owned());
         ConfigFinding {
@@ -113,7 +116,7 @@ impl RuleContext<'_> {
             _ if let Some(text) = lookup_arg(args, placeholder) => Some(text),
             "key" => Some(key.to_owned()),
             "value" => Some(self.lookup(key).to_string()),
-            "ingesters" => Some(plain_plural(self.ingester_count()?, "ingester")),
+            "ingesters" => Some(plural_without_separators(self.ingester_count()?, "ingester")),
             _ => Some(self.lookup(placeholder))
                 .filter(|value| *value != ConfigValue::Unknown)
                 .map(|value| value.to_string()),
@@ -123,11 +126,11 @@ impl RuleContext<'_> {
             Some(value) => self.edit_to_set(&fill_template(key, resolve), &fill_template(value, resolve)),
             None => self.edit_to_delete(&fill_template(key, resolve)),
         });
-        rule.to_finding(self.line(key), &resolve).with_fix(self.build_fix(edits))
+        rule.to_finding(self.line_of(key), &resolve).with_fix(self.build_fix(edits))
     }
 
-    /// Looks up a key of Loki's configuration, a path in the text, or a fact about the whole file, such as
-    /// `chart`.
+    /// Resolves a name in a condition or a placeholder. The name is a fact about the whole file (such as
+    /// `chart`), a key of Loki's configuration, or a path in the input's YAML.
     fn lookup(&self, name: &str) -> ConfigValue {
         match name {
             "chart" => ConfigValue::Bool(self.is_helm()),
@@ -149,7 +152,8 @@ impl RuleContext<'_> {
     }
 
     /// Evaluates a condition such as `memberlist.rejoin_interval < 10s`. The name `it` refers to the rule's
-    /// key. An unknown value fails every test of its content except `is not empty`.
+    /// key. If the value is unknown, every comparison is false, and so are `is empty` and `is set`;
+    /// `is not empty` is true.
     fn condition_holds(&self, rule: &ConfigRule, condition: &str) -> bool {
         let Some((name, test)) = condition.split_once(' ') else { return false };
         let name = if name == "it" { rule.key.as_str() } else { name };
@@ -198,10 +202,10 @@ mod tests {
             let texts = [("what", what), ("why", why), ("advice", advice), ("source", source)];
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        let mut problems = templates::validate(texts);
-        let facts = ["it", "chart", "ingesters", "program", "store"];
+        let mut problems = templates::validate_table(texts);
+        let fact_names = ["it", "chart", "ingesters", "program", "store"];
         let is_known =
-            |name: &str| facts.contains(&name) || settings::find(name).is_some() || name.contains('.');
+            |name: &str| fact_names.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in
             rules.iter().flat_map(|rule| rule.when.iter().map(move |condition| (rule, condition)))
         {

@@ -2,7 +2,7 @@
 //! products, legacy charts and command lines.
 
 use super::{RuleContext, build_finding};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::version::Version;
 use crate::doctor::config::Severity::{Act, Look};
 use crate::doctor::config::syntax::indent::IndentError;
@@ -33,10 +33,10 @@ fn check_excerpt(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports lines that were replaced with a note such as `<redacted>`.
 fn check_redacted_lines(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let lines = context.file.text.lines().enumerate().filter(|(_, line)| paste::is_redaction_note(line));
-    let lines: Vec<_> = lines.map(|(index, _)| index + 1).collect();
-    let (first, count) = (*lines.first()?, lines.len());
+    let line_numbers: Vec<_> = lines.map(|(index, _)| index + 1).collect();
+    let (first_line, count) = (*line_numbers.first()?, line_numbers.len());
     let rule = if count == 1 { "TEXT-TAKEN-OUT" } else { "TEXT-TAKEN-OUT/lines" };
-    Some(build_finding(rule, Some(first), &[("line", &first), ("count", &count)]))
+    Some(build_finding(rule, Some(first_line), &[("line", &first_line), ("count", &count)]))
 }
 
 /// Reports that the first line is indented differently from its siblings.
@@ -44,31 +44,31 @@ pub(crate) fn first_line_indent_finding(error: &IndentError) -> ConfigFinding {
     let expected = error.expected.first().copied().unwrap_or_default();
     let describe_indent = |spaces: usize| match spaces {
         0 => "n’t indented".to_owned(),
-        _ => format!(" indented by {}", plain_plural(spaces, "space")),
+        _ => format!(" indented by {}", plural_without_separators(spaces, "space")),
     };
     let (actual_text, expected_text) = (describe_indent(error.spaces), describe_indent(expected));
-    let spaces = plain_plural(expected, "space");
+    let expected_spaces_text = plural_without_separators(expected, "space");
     build_finding(
         "FIRST-LINE",
         Some(error.line),
-        &[("is", &actual_text), ("should", &expected_text), ("spaces", &spaces)],
+        &[("is", &actual_text), ("should", &expected_text), ("spaces", &expected_spaces_text)],
     )
 }
 
-/// Reports that the findings depend on the chart version. The input names no version, so `assumed` was used,
-/// with which the rules in `assumed_rules` need action. Versions from `other` up to, but not including,
-/// `next_change` give `findings` instead.
+/// Reports that the findings depend on the chart version. The input names no version, so `assumed_version`
+/// was used, and `assumed_rules` are the rules that need action with it. Versions from `other_version` up to,
+/// but not including, `next_change` give `other_findings` instead.
 pub(crate) fn chart_version_finding(
-    assumed: Version,
-    (other, next_change): (Version, Option<Version>),
-    findings: &[ConfigFinding],
+    assumed_version: Version,
+    (other_version, next_change): (Version, Option<Version>),
+    other_findings: &[ConfigFinding],
     assumed_rules: &[&str],
 ) -> ConfigFinding {
-    let version_range = match next_change.filter(|next_change| *next_change <= assumed) {
+    let version_range = match next_change.filter(|next_change| *next_change <= assumed_version) {
         Some(next_change) => format!("Before chart {next_change}"),
-        None => format!("From chart {other} on"),
+        None => format!("From chart {other_version} on"),
     };
-    let actionable = || findings.iter().filter(|finding| finding.severity == Act);
+    let actionable = || other_findings.iter().filter(|finding| finding.severity == Act);
     let outcome = match actionable().find(|finding| !assumed_rules.contains(&finding.rule)) {
         Some(additional) => additional.what.as_str(),
         None if actionable().next().is_none() => "these values work.",
@@ -77,16 +77,17 @@ pub(crate) fn chart_version_finding(
     let base = build_finding(
         "CHART-RELEASE",
         None,
-        &[("release", &assumed), ("when", &version_range), ("there", &outcome)],
+        &[("release", &assumed_version), ("when", &version_range), ("there", &outcome)],
     );
-    // The values work with the assumed version, but an upgrade would break them.
-    let severity = if assumed_rules.is_empty() && assumed < other { Look } else { base.severity };
+    // Use severity `Look` if the values work with the assumed version but an upgrade would break them.
+    let severity = if assumed_rules.is_empty() && assumed_version < other_version { Look } else { base.severity };
     ConfigFinding { severity, ..base }
 }
 
-/// Reports that the input only had flags. `file` is the value of `-config.file`, with its line.
-pub(crate) fn flags_only_finding(file: Option<(&str, usize)>) -> ConfigFinding {
-    match file {
+/// Reports that the input has only command-line flags and no configuration. `config_file` is the value of
+/// `-config.file`, with its line number.
+pub(crate) fn flags_only_finding(config_file: Option<(&str, usize)>) -> ConfigFinding {
+    match config_file {
         Some((path, line)) => {
             build_finding("FLAGS-ONLY/file", Some(line), &[("path", &value::display_value(path))])
         }

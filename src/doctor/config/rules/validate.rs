@@ -2,18 +2,18 @@
 //! all of them.
 
 use super::{RuleContext, TemplateArgs, build_finding};
-use crate::base::text::{format_list, plain_plural};
+use crate::base::text::{format_list, plural_without_separators};
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::{ConfigFinding, Mode, helm};
+use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) const VALIDATE_YAML_URL: &str =
     "https://github.com/grafana-community/helm-charts/blob/main/charts/loki/templates/validate.yaml";
 
 /// A check for one of the chart's validation errors. `releases.json` lists the chart versions that raise each
 /// error, under its name in `CHECKS`.
-type Check = fn(&RuleContext<'_>) -> Option<ConfigFinding>;
+type ValidationCheck = fn(&RuleContext<'_>) -> Option<ConfigFinding>;
 
-const CHECKS: [(&str, Check); 10] = [
+const CHECKS: [(&str, ValidationCheck); 10] = [
     ("config", check_top_level_config),
     ("canary", check_test_without_canary),
     ("minio", check_deprecated_minio),
@@ -26,31 +26,31 @@ const CHECKS: [(&str, Check); 10] = [
     ("budgets", check_max_unavailable),
 ];
 
-/// The components of one deployment mode.
-struct ModeGroup {
+/// One of the chart's deployment modes, which determines the components that run.
+struct ModeInfo {
     /// The mode as it is described in findings.
     description: &'static str,
-    mode: Mode,
+    mode: DeploymentMode,
     /// The mode's original name in `releases.json`.
     mode_name: &'static str,
 }
 
 /// The deployment modes, in the order of `versions::mode_names`.
-const MODE_GROUPS: [ModeGroup; 3] = [
-    ModeGroup { description: "a single binary", mode: Mode::SingleBinary, mode_name: "SingleBinary" },
-    ModeGroup {
+const DEPLOYMENT_MODES: [ModeInfo; 3] = [
+    ModeInfo { description: "a single binary", mode: DeploymentMode::SingleBinary, mode_name: "SingleBinary" },
+    ModeInfo {
         description: "SimpleScalable (write, read and backend)",
-        mode: Mode::SimpleScalable,
+        mode: DeploymentMode::SimpleScalable,
         mode_name: "SimpleScalable",
     },
-    ModeGroup {
+    ModeInfo {
         description: "Distributed (ingester, querier and others)",
-        mode: Mode::Distributed,
+        mode: DeploymentMode::Distributed,
         mode_name: "Distributed",
     },
 ];
 
-impl ModeGroup {
+impl ModeInfo {
     fn components(&self) -> impl Iterator<Item = &'static str> {
         let mode = versions::find_mode(versions::newest_chart_version(), self.mode_name);
         mode.into_iter().flat_map(|mode| &mode.pods).map(String::as_str)
@@ -58,17 +58,17 @@ impl ModeGroup {
 }
 
 pub(super) fn check_all(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let applies = |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
+    let is_validated_by_chart = |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
     findings
-        .extend(CHECKS.iter().filter(|(reason, _)| applies(reason)).filter_map(|(_, check)| check(context)));
+        .extend(CHECKS.iter().filter(|(reason, _)| is_validated_by_chart(reason)).filter_map(|(_, check)| check(context)));
 }
 
-/// Returns one of the chart's booleans, or `None` if it is unknown.
-fn chart_flag(context: &RuleContext<'_>, path: &str, default: bool) -> Option<bool> {
+/// The boolean at `path` in the Helm values, or `default` if it isn't set; `None` if its value is unknown.
+fn chart_bool(context: &RuleContext<'_>, path: &str, default: bool) -> Option<bool> {
     helm::get_bool(context.file.values(), path, default)
 }
 
-fn has_non_empty(context: &RuleContext<'_>, path: &str) -> bool {
+fn has_non_empty_value(context: &RuleContext<'_>, path: &str) -> bool {
     let node = context.file.entry_at(path).map(|entry| context.file.tree.node(entry.value.node));
     node.is_some_and(|node| {
         !node.entries().is_empty()
@@ -80,26 +80,26 @@ fn has_non_empty(context: &RuleContext<'_>, path: &str) -> bool {
 /// Whether the text looks like a complete values file, so that a value missing here is probably also missing
 /// for Helm.
 fn is_complete_file(context: &RuleContext<'_>) -> bool {
-    let mut components = MODE_GROUPS.iter().flat_map(ModeGroup::components).chain(["deploymentMode"]);
+    let mut components = DEPLOYMENT_MODES.iter().flat_map(ModeInfo::components).chain(["deploymentMode"]);
     let has_pods = components.any(|component| context.file.entry_at(component).is_some());
-    has_pods && ["loki.storage", "loki.schemaConfig"].iter().any(|path| has_non_empty(context, path))
+    has_pods && ["loki.storage", "loki.schemaConfig"].iter().any(|path| has_non_empty_value(context, path))
 }
 
 fn check_top_level_config(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    has_non_empty(context, "config").then(|| context.finding_for("CHART-CONFIG/top", "config", &[]))
+    has_non_empty_value(context, "config").then(|| context.finding_for("CHART-CONFIG/top", "config", &[]))
 }
 
 fn check_test_without_canary(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (is_canary_enabled, is_test_enabled) =
-        (chart_flag(context, "lokiCanary.enabled", true)?, chart_flag(context, "test.enabled", true)?);
+        (chart_bool(context, "lokiCanary.enabled", true)?, chart_bool(context, "test.enabled", true)?);
     (!is_canary_enabled && is_test_enabled)
         .then(|| context.finding_for("CHART-CANARY", "lokiCanary.enabled", &[]))
 }
 
 fn check_deprecated_minio(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_on = chart_flag(context, "minio.enabled", false)?
-        && !chart_flag(context, "ignoreMinioDeprecation", false)?;
-    is_on.then(|| context.finding_for("CHART-MINIO", "minio.enabled", &[]))
+    let uses_deprecated_minio = chart_bool(context, "minio.enabled", false)?
+        && !chart_bool(context, "ignoreMinioDeprecation", false)?;
+    uses_deprecated_minio.then(|| context.finding_for("CHART-MINIO", "minio.enabled", &[]))
 }
 
 /// Returns a component's replica count from the values, regardless of the deployment mode.
@@ -110,7 +110,7 @@ fn replica_count(context: &RuleContext<'_>, component: &str) -> usize {
 pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let uses_filesystem = helm::has_object_store(context.file.values()) == Some(false);
     let single_binary_count = helm::configured_replicas(context.file.values(), "singleBinary")?;
-    let mut other_components = MODE_GROUPS.iter().skip(1).flat_map(ModeGroup::components);
+    let mut other_components = DEPLOYMENT_MODES.iter().skip(1).flat_map(ModeInfo::components);
     let deployed_component = other_components.find(|component| replica_count(context, component) > 0);
     if !uses_filesystem
         || single_binary_count == 1
@@ -121,7 +121,7 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
     let key = "loki.storage.type";
     Some(match deployed_component.filter(|_| single_binary_count == 0) {
         Some(component) => {
-            let pods = plain_plural(replica_count(context, component), &format!("{component} pod"));
+            let pods = plural_without_separators(replica_count(context, component), &format!("{component} pod"));
             let mode =
                 versions::mode_names(context.file.chart_version).first().copied().unwrap_or("SingleBinary");
             context.finding_for("CHART-STORAGE", key, &[("pods", &pods), ("mode", &mode)])
@@ -131,15 +131,15 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
 }
 
 fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let name = helm::mode_name(context.file.values(), context.file.chart_version)?;
-    let active_groups = MODE_GROUPS
+    let configured_mode_name = helm::mode_name(context.file.values(), context.file.chart_version)?;
+    let active_modes = DEPLOYMENT_MODES
         .iter()
-        .filter(|group| group.components().any(|component| replica_count(context, component) > 0));
-    let active_groups: Vec<_> = active_groups.into_iter().collect();
-    let is_allowed = match active_groups[..] {
+        .filter(|mode_info| mode_info.components().any(|component| replica_count(context, component) > 0));
+    let active_modes: Vec<_> = active_modes.into_iter().collect();
+    let is_allowed = match active_modes[..] {
         [] | [_] => true,
-        [ModeGroup { mode: Mode::SimpleScalable, .. }, _] => name == "SimpleScalable<->Distributed",
-        [_, ModeGroup { mode: Mode::SimpleScalable, .. }] => name.ends_with("<->SimpleScalable"),
+        [ModeInfo { mode: DeploymentMode::SimpleScalable, .. }, _] => configured_mode_name == "SimpleScalable<->Distributed",
+        [_, ModeInfo { mode: DeploymentMode::SimpleScalable, .. }] => configured_mode_name.ends_with("<->SimpleScalable"),
         _ => false,
     };
     if is_allowed {
@@ -147,34 +147,34 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let topology = context.topology()?;
     let replicas_key = |component: &str| format!("{component}.replicas");
-    let matches_mode = |group: &&&ModeGroup| topology.mode_line.is_some() && topology.mode == group.mode;
-    // Default replica counts don't show which mode was intended.
-    let has_explicit_replicas = |group: &&&ModeGroup| {
-        group.components().any(|component| {
+    let matches_mode = |mode_info: &&&ModeInfo| topology.mode_line.is_some() && topology.mode == mode_info.mode;
+    // Only explicit replica counts show which mode was intended; defaults don't.
+    let has_explicit_replicas = |mode_info: &&&ModeInfo| {
+        mode_info.components().any(|component| {
             replica_count(context, component) > 0 && context.is_explicit(&replicas_key(component))
         })
     };
-    let intended = *active_groups
+    let intended = *active_modes
         .iter()
         .find(matches_mode)
-        .or_else(|| active_groups.iter().find(has_explicit_replicas))?;
-    let index = MODE_GROUPS.iter().position(|group| group.mode == intended.mode)?;
-    let mode = *versions::mode_names(context.file.chart_version).get(index)?;
+        .or_else(|| active_modes.iter().find(has_explicit_replicas))?;
+    let index = DEPLOYMENT_MODES.iter().position(|mode_info| mode_info.mode == intended.mode)?;
+    let intended_mode_name = *versions::mode_names(context.file.chart_version).get(index)?;
     let conflicting_components =
-        active_groups.iter().filter(|group| group.mode != intended.mode).flat_map(|group| group.components());
+        active_modes.iter().filter(|mode_info| mode_info.mode != intended.mode).flat_map(|mode_info| mode_info.components());
     let conflicting_keys =
         conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
     let conflicting_keys: Vec<_> = conflicting_keys.into_iter().collect();
     let mut edits: Vec<_> = conflicting_keys.iter().map(|key| context.edit_to_set(key, "0")).collect();
     if topology.mode != intended.mode {
-        edits.push(context.edit_to_set("deploymentMode", mode));
+        edits.push(context.edit_to_set("deploymentMode", intended_mode_name));
     }
-    let names = active_groups.iter().map(|group| group.description).collect::<Vec<_>>().join(" and for ");
+    let descriptions = active_modes.iter().map(|mode_info| mode_info.description).collect::<Vec<_>>().join(" and for ");
     let explicit_key = intended.components().map(replicas_key).find(|key| context.is_explicit(key));
     let args: &TemplateArgs<'_> = &[
-        ("names", &names),
+        ("names", &descriptions),
         ("wanted", &intended.description),
-        ("mode", &mode),
+        ("mode", &intended_mode_name),
         ("others", &format_list(&conflicting_keys)),
     ];
     Some(
@@ -185,12 +185,12 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_on = |component: &str, scaler: &str| {
-        chart_flag(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
+    let is_scaler_enabled = |component: &str, scaler: &str| {
+        chart_bool(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
     };
-    let mut components = MODE_GROUPS.iter().flat_map(ModeGroup::components);
+    let mut components = DEPLOYMENT_MODES.iter().flat_map(ModeInfo::components);
     let component = components
-        .find(|component| is_on(component, "autoscaling") && is_on(component, "kedaAutoscaling"))?;
+        .find(|component| is_scaler_enabled(component, "autoscaling") && is_scaler_enabled(component, "kedaAutoscaling"))?;
     Some(context.finding_for(
         "CHART-SCALERS",
         &format!("{component}.kedaAutoscaling"),
@@ -201,19 +201,19 @@ fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn has_schema(context: &RuleContext<'_>) -> bool {
     ["loki.schemaConfig", "loki.structuredConfig.schema_config"]
         .iter()
-        .any(|path| has_non_empty(context, path))
+        .any(|path| has_non_empty_value(context, path))
 }
 
 fn check_conflicting_schemas(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let uses_test_schema = chart_flag(context, "loki.useTestSchema", false)?;
+    let uses_test_schema = chart_bool(context, "loki.useTestSchema", false)?;
     (uses_test_schema && has_schema(context))
         .then(|| context.finding_for("CHART-SCHEMA", "loki.useTestSchema", &[]))
 }
 
 fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let uses_test_schema = chart_flag(context, "loki.useTestSchema", false)?;
+    let uses_test_schema = chart_bool(context, "loki.useTestSchema", false)?;
     // A schema under the wrong name is reported by another rule.
-    let is_misnamed = has_non_empty(context, "loki.schema_config");
+    let is_misnamed = has_non_empty_value(context, "loki.schema_config");
     (!uses_test_schema && !has_schema(context) && !is_misnamed && is_complete_file(context))
         .then(|| build_finding("CHART-SCHEMA/none", None, &[]))
 }
@@ -222,12 +222,12 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let file = context.file;
     let needs_no_buckets = file.has_config_template
         || helm::overrides_config(file.values())
-        || chart_flag(context, "minio.enabled", false)?
+        || chart_bool(context, "minio.enabled", false)?
         || !helm::has_object_store(file.values())?;
-    let has_bucket_name = |name: &str| has_non_empty(context, &format!("loki.storage.bucketNames.{name}"));
+    let has_bucket_name = |name: &str| has_non_empty_value(context, &format!("loki.storage.bucketNames.{name}"));
     let has_aws_bucket = ["s3", "bucketnames"]
         .iter()
-        .any(|key| has_non_empty(context, &format!("loki.storage_config.aws.{key}")));
+        .any(|key| has_non_empty_value(context, &format!("loki.storage_config.aws.{key}")));
     let is_ruler_local = file
         .entry_at("loki.rulerConfig.storage.type")
         .is_some_and(|entry| file.tree.node(entry.value.node).text() == Some("local"));
@@ -238,15 +238,17 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     Some(context.finding_for("CHART-BUCKETS", "loki.storage", &[("name", &name)]))
 }
 
+/// Reports components with several replicas whose PodDisruptionBudget needs `maxUnavailable`, but that don't
+/// set it.
 fn check_max_unavailable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let values = context.file.values();
-    let is_missing = |component: &&str| {
+    let lacks_max_unavailable = |component: &&str| {
         versions::find_component(component).is_some_and(|spec| spec.needs_budget)
             && replica_count(context, component) > 1
             && helm::get_scalar(values, &format!("{component}.maxUnavailable")).is_none()
     };
     let components: Vec<_> =
-        context.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
+        context.topology()?.pods.iter().map(|pods| pods.name).filter(lacks_max_unavailable).collect();
     let first = components.first()?;
     let edits =
         components.iter().map(|component| context.edit_to_set(&format!("{component}.maxUnavailable"), "1"));

@@ -8,7 +8,7 @@ use crate::doctor::config::edit::diff::Fix;
 use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::dskit::settings::MEMBERLIST;
 
-/// The output of `/config` has at least this many sections. Files written by hand have fewer.
+/// The minimum number of top-level sections in the output of `/config`. Files written by hand have fewer.
 const MIN_DUMP_SECTIONS: usize = 20;
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -18,13 +18,13 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     }
     findings.extend(changed_keys::all_removed().flat_map(|change| check_removed_key(context, change)));
     let Some(loki_version) = context.file.loki_version() else { return };
-    let is_later = |since: &(u32, u32)| loki_version < *since;
+    let is_after_loki_version = |since: &(u32, u32)| loki_version < *since;
     let memberlist_keys = MEMBERLIST.iter().filter_map(|key| {
-        let since = key.since.filter(is_later)?;
+        let since = key.since.filter(is_after_loki_version)?;
         Some((format!("memberlist.{}", key.name), since))
     });
     let other_keys = changed_keys::all_added()
-        .filter_map(|change| Some((change, parse_loki_version(&change.release).filter(is_later)?)))
+        .filter_map(|change| Some((change, parse_loki_version(&change.release).filter(is_after_loki_version)?)))
         .flat_map(|(change, since)| change.paths().map(move |path| (path, since)));
     findings.extend(
         memberlist_keys
@@ -39,9 +39,9 @@ fn delete_fix(context: &RuleContext<'_>, path: &str) -> Option<Fix> {
 }
 
 fn check_removed_key(context: &RuleContext<'_>, change: &'static KeyChange) -> Vec<ConfigFinding> {
-    let Some(since) = parse_loki_version(&change.release) else { return Vec::new() };
+    let Some(removed_in) = parse_loki_version(&change.release) else { return Vec::new() };
     let loki_version = context.file.loki_version();
-    if loki_version.is_some_and(|loki_version| loki_version < since) {
+    if loki_version.is_some_and(|loki_version| loki_version < removed_in) {
         return Vec::new();
     }
     let replacement_note = match change.instead.as_str() {
@@ -69,10 +69,10 @@ fn check_key_too_new(
     context: &RuleContext<'_>,
     path: &str,
     loki_version: (u32, u32),
-    since: (u32, u32),
+    added_in: (u32, u32),
 ) -> Option<ConfigFinding> {
     let line = context.file.explicit_entry(path)?.line;
-    let [loki_version, since] = [loki_version, since].map(|(major, minor)| format!("{major}.{minor}"));
+    let [loki_version, since] = [loki_version, added_in].map(|(major, minor)| format!("{major}.{minor}"));
     let args: &TemplateArgs<'_> = &[("own", &loki_version), ("key", &path), ("since", &since)];
     Some(build_finding("KEY-TOO-NEW", Some(line), args).with_fix(delete_fix(context, path)))
 }

@@ -2,7 +2,7 @@
 //! ingesters.
 
 use super::{RuleContext, TemplateArgs};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::{ConfigFinding, ValueOrigin, helm};
@@ -10,6 +10,7 @@ use crate::dskit::ring::push_quorum;
 
 const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
 const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
+/// The number of zones that the Helm chart deploys.
 const CHART_ZONE_COUNT: usize = 3;
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -25,20 +26,20 @@ fn check_zone_name(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let finding = context.finding_for("ZONE-MISSING", ZONE_AWARENESS_KEY, &[]);
-    // Each pod may set its zone with a flag. Only the output of /config or the chart's values can rule that
-    // out.
+    // The finding is only certain for the output of `/config` or for Helm values. With a plain file, each pod
+    // may set its zone with a flag.
     let is_certain = context.is_helm() || context.values.get(ZONE_KEY)?.origin != ValueOrigin::Default;
     Some(if is_certain { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
 fn check_zone_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let factor = context.replication_factor()?;
-    if !context.is_true(ZONE_AWARENESS_KEY) || !context.topology()?.has_zones || factor <= CHART_ZONE_COUNT {
+    let replication_factor = context.replication_factor()?;
+    if !context.is_true(ZONE_AWARENESS_KEY) || !context.topology()?.has_zones || replication_factor <= CHART_ZONE_COUNT {
         return None;
     }
-    let (count, required) = (plain_plural(CHART_ZONE_COUNT, "zone"), push_quorum(factor));
+    let (zone_count_text, required) = (plural_without_separators(CHART_ZONE_COUNT, "zone"), push_quorum(replication_factor));
     let args: &TemplateArgs<'_> =
-        &[("count", &count), ("zones", &CHART_ZONE_COUNT), ("factor", &factor), ("required", &required)];
+        &[("count", &zone_count_text), ("zones", &CHART_ZONE_COUNT), ("factor", &replication_factor), ("required", &required)];
     let finding = context.finding_for(
         "ZONES-FEW",
         context.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
@@ -68,12 +69,12 @@ fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports an update strategy with which an upgrade restarts one ingester in every zone at once, or never
 /// restarts any.
 fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let strategy_default = versions::zone_update_strategy(context.file.chart_version)
+    let default_strategy = versions::zone_update_strategy(context.file.chart_version)
         .filter(|_| context.topology().is_some_and(|topology| topology.has_zones))?;
-    let (values, key) = (context.file.values(), strategy_default.value.as_str());
+    let (values, key) = (context.file.values(), default_strategy.value.as_str());
     let strategy = match helm::get_scalar(values, key).filter(|_| !key.is_empty()) {
         Some(node) => node.text().filter(|_| !node.is_template)?,
-        None => strategy_default.is.as_str(),
+        None => default_strategy.is.as_str(),
     };
     let has_operator = helm::get_bool(values, "rollout_operator.enabled", false);
     let line_key = context.key_with_line("ingester.replicas", "deploymentMode");
@@ -83,9 +84,9 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             .then(|| context.finding_for("ZONES-ROLLOUT/none", line_key, &[("strategy", &strategy)]));
     }
     let has_operator = has_operator == Some(true);
-    let per_zone =
-        context.ingester_count().map(|per_zone| per_zone / CHART_ZONE_COUNT).filter(|per_zone| *per_zone > 0);
-    let push_failure_text = match per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT))
+    let ingesters_per_zone =
+        context.ingester_count().map(|count| count / CHART_ZONE_COUNT).filter(|count| *count > 0);
+    let push_failure_text = match ingesters_per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT))
     {
         None => "pushes to some streams fail".to_owned(),
         Some(1) => "every push fails".to_owned(),
@@ -104,8 +105,8 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     } else {
         ""
     };
-    let old_key = "ingester.updateStrategy";
-    let is_ignored = !key.starts_with(old_key) && context.file.entry_at(old_key).is_some();
+    let legacy_key = "ingester.updateStrategy";
+    let is_ignored = !key.starts_with(legacy_key) && context.file.entry_at(legacy_key).is_some();
     let ignored_note = if is_ignored { " ingester.updateStrategy no longer has any effect." } else { "" };
     let operator_edit = (!has_operator).then(|| context.edit_to_set("rollout_operator.enabled", "true"));
     let edits = std::iter::once(context.edit_to_set(key, "OnDelete")).chain(operator_edit);

@@ -35,6 +35,7 @@ fn find_health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)
     text_at(tree, service, &["image"])?.contains("loki").then_some((command, test.line))
 }
 
+/// Reports a `/ready` health check on a service with several replicas.
 fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Option<ConfigFinding> {
     let (command, line) = find_health_check(tree, service)?;
     let replicas = text_at(tree, service, &["deploy", "replicas"])?.parse::<u32>().ok()?;
@@ -42,10 +43,11 @@ fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Opti
         .then(|| build_finding("HEALTH-HIDES", Some(line), &[("name", &name)]))
 }
 
+/// Reports a health check that uses `wget` or `curl` on an image that has neither.
 fn find_missing_tool(tree: &YamlTree, service: NodeId) -> Option<ConfigFinding> {
     let (command, line) = find_health_check(tree, service)?;
     let (_, tag) = text_at(tree, service, &["image"])?.rsplit_once(':')?;
-    let version = Version::from_tag(tag)?;
+    let version = Version::from_image_tag(tag)?;
     let tool = ["wget", "curl"].into_iter().find(|tool| command.contains(tool))?;
     (version >= FIRST_DISTROLESS_VERSION)
         .then(|| build_finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))

@@ -27,7 +27,7 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) root: NodeId,
     pub(crate) flavour: ConfigFlavour,
     pub(crate) topology: Option<Topology>,
-    /// The command-line flags in the Helm values. Each overrides the key of the same name.
+    /// The names of the command-line flags in the Helm values. Each overrides the key of the same name.
     pub(crate) flags: BTreeSet<String>,
     /// Whether the Helm values supply Loki's configuration as a template string, which is not examined.
     pub(crate) has_config_template: bool,
@@ -36,7 +36,7 @@ pub(crate) struct ConfigFile<'a> {
     /// The number of other non-empty YAML documents in the text.
     pub(crate) other_document_count: usize,
     /// The dotted path to `root`, if it is nested in another document.
-    pub(crate) location: String,
+    pub(crate) root_path: String,
     /// The chart and its version, if the text names them.
     pub(crate) chart: ChartRef,
     /// The chart version for which the values are interpreted. It is guessed unless the text names it.
@@ -75,7 +75,7 @@ impl<'a> ConfigFile<'a> {
         for (range, lines_before) in paste::candidate_blocks(clean_text) {
             match Self::parse_range(text, clean_text, range, lines_before) {
                 Ok(file) => return Ok(file),
-                // An error in a configuration matters more than a block that is not a configuration.
+                // Prefer an error from a block that is a configuration over the error that a block isn't one.
                 Err(error @ (ConfigError::Other { .. } | ConfigError::Empty)) => {
                     best_error.get_or_insert(error);
                 }
@@ -99,12 +99,12 @@ impl<'a> ConfigFile<'a> {
             let is_non_null = |root: &NodeId| !tree.node(*root).is_null();
             tree.documents.iter().copied().filter(is_non_null).collect::<Vec<_>>()
         };
-        let Some(&first) = non_empty_documents(&tree).first() else { return Err(ConfigError::Empty) };
+        let Some(&first_document) = non_empty_documents(&tree).first() else { return Err(ConfigError::Empty) };
         let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
-        let mut section = None;
+        let mut excerpt_section = None;
         let location = wrapper::find_config(&tree).or_else(|| {
-            section = recognise::detect_section(&tree, first);
-            let root = tree.wrap_in_path(first, section?);
+            excerpt_section = recognise::detect_excerpt_section(&tree, first_document);
+            let root = tree.wrap_in_path(first_document, excerpt_section?);
             Some(ConfigLocation {
                 root,
                 flavour: ConfigFlavour::Loki,
@@ -113,15 +113,15 @@ impl<'a> ConfigFile<'a> {
             })
         });
         let Some(ConfigLocation { mut root, mut flavour, path, mut chart }) = location else {
-            return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first)));
+            return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first_document)));
         };
-        let from_text = ChartRef::from_text(text);
+        let chart_from_text = ChartRef::from_text(text);
         chart =
-            ChartRef { name: chart.name.or(from_text.name), version: chart.version.or(from_text.version) };
-        let is_before_v3 = path == "config"
-            && tree.own_entry(first, "persistence").or(tree.own_entry(first, "image")).is_some();
+            ChartRef { name: chart.name.or(chart_from_text.name), version: chart.version.or(chart_from_text.version) };
+        let is_chart_before_v3 = path == "config"
+            && tree.own_entry(first_document, "persistence").or(tree.own_entry(first_document, "image")).is_some();
         let mut legacy_chart =
-            if is_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
+            if is_chart_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
         if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
             let nested = entry.value.node;
             let subchart_keys = ["loki", "deploymentMode", "singleBinary"];
@@ -141,7 +141,7 @@ impl<'a> ConfigFile<'a> {
                 .find(|node| recognise::detect_flavour(&tree, *node).is_some());
             (root, flavour) = (config.ok_or(ConfigError::OldChart { name })?, ConfigFlavour::Loki);
         }
-        let other_documents = non_empty_documents(&tree).len() - 1;
+        let other_document_count = non_empty_documents(&tree).len() - 1;
         let mut file = Self {
             text,
             tree,
@@ -152,14 +152,14 @@ impl<'a> ConfigFile<'a> {
             topology: None,
             flags: BTreeSet::new(),
             has_config_template: false,
-            is_partial: section.is_some(),
-            other_document_count: other_documents,
-            location: path,
+            is_partial: excerpt_section.is_some(),
+            other_document_count: other_document_count,
+            root_path: path,
             chart,
             chart_version: versions::newest_chart_version(),
             loki_version: wrapper::find_loki_version(text),
             legacy_chart,
-            excerpt_section: section,
+            excerpt_section: excerpt_section,
         };
         if flavour == ConfigFlavour::Helm {
             file.set_chart_version(
@@ -195,6 +195,7 @@ impl<'a> ConfigFile<'a> {
         self.values().entry_at(path)
     }
 
+    /// The YAML below `root`: the Helm values, or Loki's configuration.
     pub(crate) fn values(&self) -> Subtree<'_> {
         Subtree { tree: &self.tree, root: self.root }
     }
@@ -210,6 +211,7 @@ impl<'a> ConfigFile<'a> {
         }
     }
 
+    /// The dotted path in the text at which a key of Loki's configuration is set, or would be added.
     pub(crate) fn path_for_key(&self, key: &str) -> String {
         match self.flavour {
             ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => key.to_owned(),
@@ -223,7 +225,7 @@ impl<'a> ConfigFile<'a> {
 
     /// Returns the entries that hold a section of Loki's configuration. The chart splits some sections over
     /// two paths.
-    pub(crate) fn sections(&self, path: &str) -> Vec<&MapEntry> {
+    pub(crate) fn section_entries(&self, path: &str) -> Vec<&MapEntry> {
         let paths = match self.flavour {
             ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => vec![path.to_owned()],
             ConfigFlavour::Helm => helm::candidate_paths(self.values(), path),

@@ -14,7 +14,7 @@ pub(crate) struct CommandLine {
     /// The settings converted to YAML, with one key per line.
     pub(crate) yaml: String,
     /// For each line of `yaml`, the line of its flag in the original text.
-    pub(crate) lines: Vec<usize>,
+    pub(crate) source_lines: Vec<usize>,
     /// The value of `-config.file`, and its line.
     pub(crate) config_file: Option<(String, usize)>,
 }
@@ -25,7 +25,7 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     let settings_by_flag: BTreeMap<_, _> =
         all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
     // Maps each key path to (kind, values, line, whether all processes agree on the value).
-    let mut by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
+    let mut settings_by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
     let mut config_file = None;
     for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {
         if name == "config.file" {
@@ -33,7 +33,7 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
             continue;
         }
         let Some((key, kind)) = settings_by_flag.get(name) else { continue };
-        let entry = by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
+        let entry = settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
         match kind {
             // Several pods may repeat the same value.
             ValueKind::List if entry.1.iter().any(|existing| existing == value) => {}
@@ -44,8 +44,8 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
             _ => entry.3 &= entry.1[0] == value,
         }
     }
-    by_path.retain(|_, (.., is_consistent)| *is_consistent);
-    let rendered = by_path.into_iter().map(|(path, (kind, values, line, _))| {
+    settings_by_path.retain(|_, (.., is_consistent)| *is_consistent);
+    let rendered = settings_by_path.into_iter().map(|(path, (kind, values, line, _))| {
         let value = match kind {
             ValueKind::List => format!("{values:?}"),
             ValueKind::Text | ValueKind::Store => format!("{:?}", values[0]),
@@ -53,32 +53,32 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
         };
         (path, (value, line))
     });
-    let command = CommandLine { config_file, ..CommandLine::from_settings(&rendered.collect()) };
-    (!command.yaml.is_empty() || command.config_file.is_some()).then_some(command)
+    let command_line = CommandLine { config_file, ..CommandLine::from_settings(&rendered.collect()) };
+    (!command_line.yaml.is_empty() || command_line.config_file.is_some()).then_some(command_line)
 }
 
 impl CommandLine {
     /// Renders settings as YAML. `settings` maps each key path to its value and its line in the original
     /// text.
     pub(crate) fn from_settings(settings: &BTreeMap<Vec<&str>, (String, usize)>) -> Self {
-        let (mut command, mut open_sections) = (Self::default(), Vec::<&str>::new());
+        let (mut command_line, mut open_sections) = (Self::default(), Vec::<&str>::new());
         for (path, (value, line)) in settings {
             let Some((name, sections)) = path.split_last() else { continue };
             let shared_depth = open_sections.iter().zip(sections).take_while(|(a, b)| a == b).count();
             open_sections.truncate(shared_depth);
             for section in &sections[shared_depth..] {
-                command.push_line(&format!("{}{section}:", "  ".repeat(open_sections.len())), *line);
+                command_line.push_line(&format!("{}{section}:", "  ".repeat(open_sections.len())), *line);
                 open_sections.push(section);
             }
-            command.push_line(&format!("{}{name}: {value}", "  ".repeat(open_sections.len())), *line);
+            command_line.push_line(&format!("{}{name}: {value}", "  ".repeat(open_sections.len())), *line);
         }
-        command
+        command_line
     }
 
     fn push_line(&mut self, text: &str, line: usize) {
         self.yaml.push_str(text);
         self.yaml.push('\n');
-        self.lines.push(line);
+        self.source_lines.push(line);
     }
 }
 
@@ -86,13 +86,13 @@ impl CommandLine {
 fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
     let sections =
         [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHER_SETTINGS)];
-    let general = sections.into_iter().flat_map(|(path, settings)| {
+    let general_settings = sections.into_iter().flat_map(|(path, settings)| {
         settings.iter().map(move |setting| (format!("{path}{}", setting.name), setting.kind))
     });
-    let rings = RINGS.iter().flat_map(|ring| {
+    let ring_settings = RINGS.iter().flat_map(|ring| {
         ring.settings().map(|setting| (format!("{}.{}", ring.path, setting.name), setting.kind))
     });
-    general.chain(rings)
+    general_settings.chain(ring_settings)
 }
 
 /// Yields (name, value, line) for anything that looks like a Go flag: `-a.b=c` or `--a.b c`, quoted or not.
@@ -132,18 +132,18 @@ mod tests {
 
     #[test]
     fn flags_become_the_keys_that_they_set() {
-        let command = parse(
+        let command_line = parse(
             "services:\n  loki:\n    command: \"-config.file=/etc/loki/loki.yaml -memberlist.join=a:7946 --memberlist.join b\"\n    \
              args:\n      - -ring.store=memberlist\n",
         )
         .unwrap();
         assert_eq!(
-            command.yaml,
+            command_line.yaml,
             "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: \"memberlist\"\nmemberlist:\n  \
              join_members: [\"a:7946\", \"b\"]\n"
         );
-        assert_eq!(command.lines, [5, 5, 5, 5, 5, 3, 3]);
-        assert_eq!(command.config_file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
+        assert_eq!(command_line.source_lines, [5, 5, 5, 5, 5, 3, 3]);
+        assert_eq!(command_line.config_file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
     }
 
     #[test]

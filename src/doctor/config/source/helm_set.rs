@@ -8,43 +8,43 @@ const MAX_VALUES: usize = 1000;
 
 /// Collects the values in a text and converts them to YAML.
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
-    let pairs =
+    let assignments =
         if text.contains("helm_release") { terraform_set_blocks(text) } else { helm_set_arguments(text) };
-    let mut by_path = BTreeMap::new();
-    for (name, value, line) in pairs.into_iter().take(MAX_VALUES) {
+    let mut values_by_path = BTreeMap::new();
+    for (name, value, line) in assignments.into_iter().take(MAX_VALUES) {
         // Paths with list indexes are skipped, as they are never ring settings.
-        let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+        let is_path_char = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
         let path: Vec<_> = name.split('.').collect();
-        if name.chars().all(is_plain) && path.iter().all(|key| !key.is_empty()) {
-            by_path.insert(path, (value.to_owned(), line));
+        if name.chars().all(is_path_char) && path.iter().all(|key| !key.is_empty()) {
+            values_by_path.insert(path, (value.to_owned(), line));
         }
     }
     // A key can't have both a value and children, so the children win.
-    let paths: Vec<_> = by_path.keys().cloned().collect();
-    by_path.retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
-    (!by_path.is_empty()).then(|| CommandLine::from_settings(&by_path))
+    let paths: Vec<_> = values_by_path.keys().cloned().collect();
+    values_by_path.retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
+    (!values_by_path.is_empty()).then(|| CommandLine::from_settings(&values_by_path))
 }
 
 /// Returns (name, value, line) for each `name = "a.b"` and the `value = "c"` after it.
 fn terraform_set_blocks(text: &str) -> Vec<(&str, &str, usize)> {
-    let (mut pairs, mut name) = (Vec::new(), None);
+    let (mut assignments, mut name) = (Vec::new(), None);
     for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim_start().starts_with('#')) {
         for part in line.split([',', '{', '}', '[', ']']) {
             let Some((key, value)) = part.split_once('=') else { continue };
             let value = value.trim().trim_matches('"');
             match key.trim() {
                 "name" => name = Some(value),
-                "value" => pairs.extend(name.take().map(|name| (name, value, index + 1))),
+                "value" => assignments.extend(name.take().map(|name| (name, value, index + 1))),
                 _ => {}
             }
         }
     }
-    pairs
+    assignments
 }
 
 /// Returns (name, value, line) for each pair in `--set a.b=c,d=e`.
 fn helm_set_arguments(text: &str) -> Vec<(&str, &str, usize)> {
-    let mut pairs = Vec::new();
+    let mut assignments = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let mut words = line.split([' ', '\t', '"', '\'']).filter(|word| !word.is_empty());
         while let Some(word) = words.next() {
@@ -54,12 +54,12 @@ fn helm_set_arguments(text: &str) -> Vec<(&str, &str, usize)> {
                 None => None,
             };
             let list = list.into_iter().flat_map(|list| list.split(','));
-            pairs.extend(
+            assignments.extend(
                 list.filter_map(|pair| pair.split_once('=')).map(|(name, value)| (name, value, index + 1)),
             );
         }
     }
-    pairs
+    assignments
 }
 
 #[cfg(test)]

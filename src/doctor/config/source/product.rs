@@ -1,10 +1,10 @@
 //! Recognises configurations that resemble Loki's but have different keys: those of Grafana's other
 //! databases, and of Loki's legacy charts.
 
-use crate::doctor::config::keys::KEYS;
+use crate::doctor::config::keys::KEY_LISTS;
 use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
 
-/// A database that shares dskit's rings with Loki.
+/// Another database that uses dskit's rings, as Loki does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Product {
     Mimir,
@@ -24,21 +24,21 @@ impl Product {
 
 /// Detects which other database a mapping configures. `None` if it may be Loki's configuration.
 pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
-    let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
+    let has_path = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
     if has_loki_only_key(tree, root) {
         return None;
     }
-    if KEYS.tempo.iter().any(|key| has(key)) {
+    if KEY_LISTS.tempo.iter().any(|key| has_path(key)) {
         Some(Product::Tempo)
-    } else if KEYS.mimir.iter().any(|key| has(key)) {
+    } else if KEY_LISTS.mimir.iter().any(|key| has_path(key)) {
         Some(Product::Mimir)
-    } else if KEYS.cortex.iter().any(|key| has(key)) {
+    } else if KEY_LISTS.cortex.iter().any(|key| has_path(key)) {
         Some(Product::Cortex)
-    } else if has("ingester.ring") && joins_mimir(tree, root) {
+    } else if has_path("ingester.ring") && join_members_mention_mimir(tree, root) {
         Some(Product::Mimir)
-    } else if !KEYS.mimir_or_cortex.iter().any(|key| has(key)) {
+    } else if !KEY_LISTS.mimir_or_cortex.iter().any(|key| has_path(key)) {
         None
-    } else if has("auth_enabled") || has("ingester.lifecycler") {
+    } else if has_path("auth_enabled") || has_path("ingester.lifecycler") {
         Some(Product::Cortex)
     } else {
         Some(Product::Mimir)
@@ -46,7 +46,7 @@ pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
 }
 
 /// Whether a name in `join_members` contains "mimir", as it does with Mimir's chart.
-fn joins_mimir(tree: &YamlTree, root: NodeId) -> bool {
+fn join_members_mention_mimir(tree: &YamlTree, root: NodeId) -> bool {
     let members = tree.find(root, &["memberlist", "join_members"]).map(|entry| tree.node(entry.value.node));
     let items =
         members.into_iter().flat_map(|members| members.items().iter().map(|item| tree.node(item.node)));
@@ -54,7 +54,7 @@ fn joins_mimir(tree: &YamlTree, root: NodeId) -> bool {
 }
 
 fn has_loki_only_key(tree: &YamlTree, root: NodeId) -> bool {
-    KEYS.never_a_sibling.iter().any(|key| tree.own_entry(root, key).is_some())
+    KEY_LISTS.never_a_sibling.iter().any(|key| tree.own_entry(root, key).is_some())
 }
 
 /// Like `detect`, but falls back to the text's other documents, which configure other processes of the same
@@ -74,9 +74,9 @@ pub(crate) fn find_in_chart_values(tree: &YamlTree, root: NodeId) -> Option<(Pro
     let (section, product) =
         CHARTS.iter().find_map(|(key, product)| Some((tree.own_entry(root, key)?, *product)))?;
     let section = section.value.node;
-    let inner = ["structuredConfig", "config"].iter().find_map(|key| tree.own_entry(section, key));
-    let inner = inner.map(|entry| entry.value.node).filter(|inner| tree.node(*inner).is_map());
-    tree.node(section).is_map().then_some((product, inner.unwrap_or(section)))
+    let config_entry = ["structuredConfig", "config"].iter().find_map(|key| tree.own_entry(section, key));
+    let config_node = config_entry.map(|entry| entry.value.node).filter(|inner| tree.node(*inner).is_map());
+    tree.node(section).is_map().then_some((product, config_node.unwrap_or(section)))
 }
 
 /// Charts that deployed Loki before, or alongside, the current `loki` chart.
@@ -87,16 +87,16 @@ pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
 
 /// Detects values for a legacy chart by keys that only that chart has.
 pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
-    let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
-    if has("deploymentMode") {
-        // Recent versions of the `loki` chart share keys with `loki-distributed`, such as
-        // `compactor.enabled`.
+    let has_path = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
+    if has_path("deploymentMode") {
+        // Only the `loki` chart has `deploymentMode`. Check it first, because recent versions share keys with
+        // `loki-distributed`, such as `compactor.enabled`.
         None
-    } else if KEYS.chart_loki_distributed.iter().any(|key| has(key)) {
+    } else if KEY_LISTS.chart_loki_distributed.iter().any(|key| has_path(key)) {
         Some("loki-distributed")
-    } else if KEYS.chart_loki.iter().any(|key| has(key)) {
+    } else if KEY_LISTS.chart_loki.iter().any(|key| has_path(key)) {
         None
-    } else if has("loki") && KEYS.chart_loki_stack.iter().any(|key| has(key)) {
+    } else if has_path("loki") && KEY_LISTS.chart_loki_stack.iter().any(|key| has_path(key)) {
         Some("loki-stack")
     } else {
         None

@@ -3,7 +3,7 @@
 
 use super::product::{self, Product};
 use crate::doctor::config::ConfigFlavour;
-use crate::doctor::config::keys::KEYS;
+use crate::doctor::config::keys::KEY_LISTS;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId, YamlTree};
 use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
@@ -11,7 +11,7 @@ use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 /// Classifies a mapping. Also returns a score: the number of keys that support the result.
 pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFlavour, usize)> {
     let entries = tree.node(root).entries();
-    let count = |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
+    let count_keys = |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
     let chart_paths = [
         ["memberlist", "service"],
         ["ingester", "replicas"],
@@ -20,11 +20,11 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         ["compactor", "replicas"],
         ["ingester", "zoneAwareReplication"],
     ];
-    let nested_chart_keys = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
+    let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
     let (loki_score, chart_score, shared_score) = (
-        count(&KEYS.only_loki),
-        count(&KEYS.only_chart) + 2 * nested_chart_keys,
-        count(&KEYS.loki_and_chart),
+        count_keys(&KEY_LISTS.only_loki),
+        count_keys(&KEY_LISTS.only_chart) + 2 * nested_chart_key_count,
+        count_keys(&KEY_LISTS.loki_and_chart),
     );
     if let Some(product) = product::detect(tree, root) {
         return Some((ConfigFlavour::Sibling(product), loki_score + shared_score + 1));
@@ -45,9 +45,10 @@ pub(crate) fn detect_nested_flavour(tree: &YamlTree, map: NodeId) -> Option<(Con
     let is_distinctive = |entry: &MapEntry| {
         let inner = tree.node(entry.value.node);
         match entry.key.as_str() {
-            // Many things are named `loki_score`, such as a service in a compose file.
-            "loki" => inner.entries().iter().any(|entry| KEYS.below_loki.contains(&entry.key.as_str())),
-            key => KEYS.telling.contains(&key) && (inner.is_map() || key.contains('_')),
+            // The key `loki` alone proves nothing, because many things have that name, such as a service in a
+            // compose file.
+            "loki" => inner.entries().iter().any(|entry| KEY_LISTS.below_loki.contains(&entry.key.as_str())),
+            key => KEY_LISTS.telling.contains(&key) && (inner.is_map() || key.contains('_')),
         }
     };
     let is_other_product =
@@ -56,7 +57,7 @@ pub(crate) fn detect_nested_flavour(tree: &YamlTree, map: NodeId) -> Option<(Con
 }
 
 /// If a text is only an excerpt of a configuration, returns the section that its keys belong to.
-pub(crate) fn detect_section(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
+pub(crate) fn detect_excerpt_section(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
     let entries = tree.node(root).entries();
     let is_distinctive = |key: &str| key.contains('_') || matches!(key, "kvstore" | "lifecycler" | "ring");
     if !entries.iter().any(|entry| is_distinctive(&entry.key)) {
@@ -80,7 +81,7 @@ pub(crate) fn detect_section(tree: &YamlTree, root: NodeId) -> Option<&'static s
 
 /// Whether the text has a known section with keys below it. If so, a text that fails to parse was probably
 /// meant as a configuration.
-pub(crate) fn has_section(text: &str) -> bool {
+pub(crate) fn has_known_section(text: &str) -> bool {
     let clean_text = paste::strip_markup(text);
     let is_content = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
     let mut lines = clean_text.lines().filter(is_content).peekable();
@@ -88,11 +89,11 @@ pub(crate) fn has_section(text: &str) -> bool {
         let indent_of = |line: &str| line.len() - line.trim_start().len();
         let Some((key, "")) = line.trim().split_once(':') else { continue };
         let is_key = |word: &str| !word.is_empty() && !word.contains([' ', '"', '{']);
-        let has_keys = |next: &&str| {
+        let is_nested_key = |next: &&str| {
             indent_of(next) > indent_of(line)
                 && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
         };
-        if is_known_section(key) && lines.peek().is_some_and(has_keys) {
+        if is_known_section(key) && lines.peek().is_some_and(is_nested_key) {
             return true;
         }
     }
@@ -101,6 +102,6 @@ pub(crate) fn has_section(text: &str) -> bool {
 
 /// Whether a key begins a section of Loki's configuration or of its chart's values.
 pub(crate) fn is_known_section(key: &str) -> bool {
-    let lists = [&KEYS.only_loki, &KEYS.only_chart, &KEYS.loki_and_chart];
+    let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.only_chart, &KEY_LISTS.loki_and_chart];
     lists.iter().any(|names| names.contains(&key)) && key != "test" && key != "target"
 }

@@ -7,12 +7,12 @@ use super::file::ConfigFile;
 use super::wrapper::ChartRef;
 use crate::base::version::Version;
 use crate::doctor::config::ConfigFlavour;
-use crate::doctor::config::edit::changes::{Change, Differ, may_be_secret};
+use crate::doctor::config::edit::changes::{ConfigChange, YamlDiffer, may_be_secret};
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
 
 /// Returns the location of the first difference that `changes` doesn't account for, such as
 /// `spec.replicas in document 2` or `line 7`.
-pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[Change]) -> Option<String> {
+pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigChange]) -> Option<String> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
         let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == "chart"));
@@ -38,7 +38,7 @@ pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[Change]) 
 /// prose or templated keys.
 fn is_incomplete(file: &ConfigFile<'_>) -> bool {
     let has_masked_key = all_entries(file).any(|entry| entry.is_template && !entry.span.is_empty());
-    file.tree.has_branches || file.has_prose || has_masked_key
+    file.tree.has_template_branches || file.has_prose || has_masked_key
 }
 
 fn all_entries<'a>(file: &'a ConfigFile<'_>) -> impl Iterator<Item = &'a MapEntry> {
@@ -56,8 +56,8 @@ fn find_change_outside_root(
     chart_versions: Option<(Version, Version)>,
 ) -> Option<String> {
     let (mut before, mut after) = (non_empty_documents(old), non_empty_documents(new));
-    let has_several = before.len().max(after.len()) > 1;
-    let mut differ = Differ::new(old, new);
+    let has_several_documents = before.len().max(after.len()) > 1;
+    let mut differ = YamlDiffer::new(old, new);
     // For an excerpt of one section, `root` is synthetic and belongs to no document, so the document's own
     // root is used.
     let examined_root = |file: &ConfigFile<'_>, documents: &[NodeId]| {
@@ -79,7 +79,7 @@ fn find_change_outside_root(
         differ.diff_maps("", before.first().copied(), after.first().copied(), None, 0);
     }
     Some(match differ.changes.first() {
-        Some(change) if has_several => format!("{} in document {document_number}", change.key),
+        Some(change) if has_several_documents => format!("{} in document {document_number}", change.key),
         Some(change) => change.key.clone(),
         None if after.is_empty() => format!("document {document_number} of the old file"),
         None => format!("document {document_number}"),
@@ -96,7 +96,7 @@ fn version_nodes(file: &ConfigFile<'_>, version: Version) -> impl Iterator<Item 
 
 /// Returns the first changed key whose value is a template, so that the effect of the change is unknown.
 fn find_change_in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Option<String> {
-    let mut differ = Differ::new(old, new);
+    let mut differ = YamlDiffer::new(old, new);
     differ.diff_maps("", Some(old.root), Some(new.root), None, 0);
     let has_config_template = old.has_config_template || new.has_config_template;
     let config_key = differ
@@ -104,7 +104,7 @@ fn find_change_in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Optio
         .into_iter()
         .map(|change| change.key)
         .find(|key| has_config_template && key == "loki.config");
-    // Credentials don't affect the ring, whatever their value is.
+    // Skip credentials: they don't affect the ring, whatever their value is.
     config_key.or_else(|| differ.template_keys.into_iter().find(|key| !may_be_secret(key)))
 }
 
@@ -129,7 +129,7 @@ fn tokenize(text: &str, include_line: impl Fn(usize) -> bool) -> Vec<(usize, &st
 fn find_change_in_tokens(
     old: &[(usize, &str)],
     new: &[(usize, &str)],
-    changes: &[Change],
+    changes: &[ConfigChange],
     chart_versions: Option<(Version, Version)>,
 ) -> Option<String> {
     let mut known_changes: BTreeSet<_> = changes

@@ -11,10 +11,10 @@ use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour};
 
-/// Limits how many block scalars are parsed as YAML.
+/// The maximum number of block scalars that are parsed as YAML.
 const MAX_EMBEDDED_TEXTS: usize = 100;
 const MAX_VISITED_NODES: usize = 20_000;
-/// Limits how deeply a configuration may be nested in its wrapper.
+/// The maximum depth at which a configuration may be nested in its wrapper.
 const MAX_WRAPPER_DEPTH: usize = 12;
 
 #[derive(Debug)]
@@ -37,19 +37,19 @@ pub(crate) struct ChartRef {
 /// Parses the block scalars that look like a configuration, and grafts them into the tree. Returns the first
 /// parse error.
 pub(crate) fn expand_embedded_yaml(tree: &mut YamlTree, text: &str) -> Option<ConfigError> {
-    let mut error = None;
+    let mut first_error = None;
     let (mut node, mut parsed_count) = (0, 0);
     // New nodes are appended, so the loop also reaches YAML that is embedded in embedded YAML.
     while node < tree.len().min(MAX_VISITED_NODES) && parsed_count < MAX_EMBEDDED_TEXTS {
         if let Some((range, lines_before)) = embedded_yaml_range(tree, node, text) {
             parsed_count += 1;
             if let Err(parse_error) = tree.graft(node, text, range, lines_before) {
-                error.get_or_insert(parse_error);
+                first_error.get_or_insert(parse_error);
             }
         }
         node += 1;
     }
-    error
+    first_error
 }
 
 /// If a node is a block scalar with configuration sections, returns its byte range and the number of lines
@@ -65,15 +65,15 @@ fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<(std
         return None;
     }
     let source = text.get(node.span.clone())?;
-    let header = source.find('\n').filter(|_| source.starts_with(['|', '>']));
-    let start = match header {
+    let header_end = source.find('\n').filter(|_| source.starts_with(['|', '>']));
+    let start = match header_end {
         Some(end) => node.span.start + end + 1,
         // A quoted string has no source lines that could be parsed in place.
         None if source.starts_with(['"', '\'']) => return None,
         None => text[..node.span.start].rfind('\n').map_or(0, |end| end + 1),
     };
     let range = start..node.span.end.max(start);
-    // A template takes its sections from the Helm values, which are examined directly instead.
+    // Skip a Helm template: its sections come from the Helm values, which are examined directly instead.
     if text.get(range.clone())?.contains(".Values.") {
         return None;
     }
@@ -103,16 +103,17 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
             });
         }
         let mut stack = vec![(document, Vec::new(), ChartRef::default())];
-        let mut visited = 0;
+        let mut visited_count = 0;
         while let Some((map, path, chart)) = stack.pop() {
-            visited += 1;
+            visited_count += 1;
             let node = tree.node(map);
-            if visited > MAX_VISITED_NODES || path.len() > MAX_WRAPPER_DEPTH {
+            if visited_count > MAX_VISITED_NODES || path.len() > MAX_WRAPPER_DEPTH {
                 continue;
             }
             let chart = chart_in_mapping(tree, map).unwrap_or(chart);
             let candidate = recognise::detect_nested_flavour(tree, map).filter(|_| !path.is_empty());
-            // The charts of Tempo and Mimir share keys with Loki’s.
+            // Prefer candidates in a Loki chart, because the charts of Tempo and Mimir share keys with
+            // Loki's.
             let may_be_loki = chart.name.as_ref().is_none_or(|name| name.contains("loki"));
             if let Some((flavour, score)) = candidate
                 && best.as_ref().is_none_or(|(best_score, _)| (may_be_loki, score) > *best_score)
@@ -142,15 +143,15 @@ fn path_segment(key: &str) -> String {
 
 /// Returns the chart that a mapping names, in the formats of Argo, Flux, Kustomize and K3s.
 fn chart_in_mapping(tree: &YamlTree, map: NodeId) -> Option<ChartRef> {
-    let text = |path: &[&str]| tree.find(map, path).and_then(|entry| tree.node(entry.value.node).text());
-    let name = text(&["chart", "spec", "chart"])
-        .or_else(|| text(&["chart"]))
-        .or_else(|| text(&["name"]).filter(|_| tree.own_entry(map, "valuesInline").is_some()))?;
-    let version = text(&["chart", "spec", "version"])
-        .or_else(|| text(&["targetRevision"]))
-        .or_else(|| text(&["version"]));
+    let text_at = |path: &[&str]| tree.find(map, path).and_then(|entry| tree.node(entry.value.node).text());
+    let name = text_at(&["chart", "spec", "chart"])
+        .or_else(|| text_at(&["chart"]))
+        .or_else(|| text_at(&["name"]).filter(|_| tree.own_entry(map, "valuesInline").is_some()))?;
+    let version = text_at(&["chart", "spec", "version"])
+        .or_else(|| text_at(&["targetRevision"]))
+        .or_else(|| text_at(&["version"]));
     let name = name.rsplit('/').next().unwrap_or(name);
-    // A parent chart has its own version numbers.
+    // Only use the version of the `loki` chart itself, because a parent chart has its own version numbers.
     let version = version.filter(|_| name == "loki").and_then(Version::parse);
     Some(ChartRef { name: Some(name.chars().take(60).collect()), version })
 }
@@ -158,7 +159,7 @@ fn chart_in_mapping(tree: &YamlTree, map: NodeId) -> Option<ChartRef> {
 impl ChartRef {
     /// Finds a chart that is named outside the text's YAML: in Terraform, or in a command in a comment.
     pub(crate) fn from_text(text: &str) -> Self {
-        let attribute = |key: &str| {
+        let terraform_attribute = |key: &str| {
             let lines =
                 text.lines().filter_map(|line| line.trim().strip_prefix(key)?.trim_start().strip_prefix('='));
             lines.map(|value| value.trim().trim_matches('"').rsplit('/').next().unwrap_or_default()).next()
@@ -166,10 +167,10 @@ impl ChartRef {
         if let Some((name, version)) = chart_from_label(text) {
             return Self { name: Some(name.to_owned()), version: Some(version) };
         }
-        let legacy_chart = LEGACY_CHARTS.into_iter().find(|old| text.contains(&format!("grafana/{old}")));
-        let name = attribute("chart").or(legacy_chart).map(|name| name.chars().take(60).collect::<String>());
+        let legacy_chart = LEGACY_CHARTS.into_iter().find(|chart_name| text.contains(&format!("grafana/{chart_name}")));
+        let name = terraform_attribute("chart").or(legacy_chart).map(|name| name.chars().take(60).collect::<String>());
         let is_loki = name.as_deref() == Some("loki");
-        let version = attribute("version")
+        let version = terraform_attribute("version")
             .filter(|_| is_loki)
             .and_then(Version::parse)
             .or_else(|| version_from_helm_command(text));
@@ -198,7 +199,7 @@ fn chart_from_label(text: &str) -> Option<(&str, Version)> {
         let (name, version) = label.rsplit_once('-')?;
         Some((name, Version::parse(version)?))
     });
-    // Other charts in the same text also have labels.
+    // Skip the labels of other charts in the same text.
     charts.find(|(name, _)| *name == "loki" || LEGACY_CHARTS.contains(name))
 }
 
@@ -221,6 +222,6 @@ pub(crate) fn find_loki_version(text: &str) -> Option<(u32, u32)> {
     let mut versions = text_after("loki:")
         .chain(labels)
         .filter_map(|rest| parse_loki_version(rest.split(|c| !is_name_char(c)).next()?));
-    // Custom images have their own version numbers.
+    // Only accept plausible Loki versions, because custom images have their own version numbers.
     versions.find(|(major, _)| (2..10).contains(major))
 }

@@ -41,8 +41,8 @@ fn decode_multiline(text: &str) -> Option<String> {
     if text.contains('\n') && text.contains(": ") {
         return Some(text.to_owned());
     }
-    let compact: String = text.split_whitespace().collect();
-    let decoded = BASE64_STANDARD.decode(compact).ok().filter(|bytes| bytes.len() > 16)?;
+    let without_whitespace: String = text.split_whitespace().collect();
+    let decoded = BASE64_STANDARD.decode(without_whitespace).ok().filter(|bytes| bytes.len() > 16)?;
     String::from_utf8(decoded).ok().filter(|text| text.contains('\n'))
 }
 

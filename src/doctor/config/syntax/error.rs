@@ -1,6 +1,6 @@
 //! The errors for input that can't be examined as a configuration, and the size limits of the YAML parser.
 
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 
 /// Maximum size of the input, in bytes.
 pub const MAX_BYTES: usize = 2 << 20;
@@ -18,7 +18,7 @@ pub enum ConfigError {
     /// Empty, or only white space and comments.
     #[error("there is no text: paste Loki’s configuration, the output of /config, or the chart’s values")]
     Empty,
-    /// More than 2 MiB.
+    /// The input is larger than `MAX_BYTES`.
     #[error("this is {} KiB; a configuration may be at most {} KiB", .bytes >> 10, MAX_BYTES >> 10)]
     TooLarge { bytes: usize },
     #[error("this is an HTML page: paste the text that `curl -s http://LOKI:3100/config` prints")]
@@ -34,6 +34,7 @@ pub enum ConfigError {
         /// The line at which the limit is exceeded.
         line: usize,
     },
+    /// A single value is larger than `MAX_SCALAR_BYTES`.
     #[error("line {line}: a single value of {} KiB; the limit is {} KiB", .bytes >> 10, MAX_SCALAR_BYTES >> 10)]
     LongValue {
         /// The 1-based line on which the value starts.
@@ -53,7 +54,7 @@ pub enum ConfigError {
     /// A line whose indentation matches none of the levels above it.
     #[error(
         "line {line} is indented by {}, but the keys above it by {}: Loki won’t start until you align it with the key it \
-         belongs to", plain_plural(*.found, "space"), join_with_or(.wanted)
+         belongs to", plural_without_separators(*.found, "space"), join_with_or(.wanted)
     )]
     Indent {
         line: usize,
@@ -68,14 +69,14 @@ pub enum ConfigError {
     /// Not valid YAML for another reason.
     #[error("line {line}, column {column}: this isn’t valid YAML, so Loki won’t start: {message}{}", syntax_hint(.message))]
     Syntax {
-        /// 1-based.
+        /// The 1-based line number.
         line: usize,
-        /// 1-based.
+        /// The 1-based column.
         column: usize,
         /// The parser's message.
         message: String,
     },
-    /// A Kubernetes object without a configuration.
+    /// A Kubernetes object of this `kind` that contains no Loki configuration.
     #[error(
         "this Kubernetes {kind} contains no Loki configuration: get it from a running process, `curl -s \
          http://LOKI:3100/config`, or from its ConfigMap or Secret, `kubectl -n loki get configmap NAME -o \

@@ -3,24 +3,26 @@
 /// A line whose indentation matches none of the levels above it.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct IndentError {
-    /// 1-based.
+    /// The 1-based line number.
     pub(crate) line: usize,
+    /// The line's actual indentation.
     pub(crate) spaces: usize,
     /// The indentations that would be valid.
     pub(crate) expected: Vec<usize>,
 }
 
 /// A line, split into its indentation and its trimmed text.
-struct Line<'a> {
+struct IndentedLine<'a> {
     number: usize,
     spaces: usize,
     text: &'a str,
 }
 
-fn content_lines(text: &str) -> impl Iterator<Item = Line<'_>> {
+/// The lines that are neither blank nor comments.
+fn content_lines(text: &str) -> impl Iterator<Item = IndentedLine<'_>> {
     let numbered = text.lines().enumerate().map(|(index, line)| {
         let text = line.trim_start_matches(' ');
-        Line { number: index + 1, spaces: line.len() - text.len(), text: text.trim_end() }
+        IndentedLine { number: index + 1, spaces: line.len() - text.len(), text: text.trim_end() }
     });
     numbered.filter(|line| !line.text.is_empty() && !line.text.starts_with('#'))
 }
@@ -31,7 +33,7 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
     let mut open_columns: Vec<usize> = Vec::new();
     let mut expects_value = true;
     let mut block_scalar_column = None;
-    for Line { number, spaces, text } in content_lines(text).take_while(|line| line.number <= error_line + 1)
+    for IndentedLine { number, spaces, text } in content_lines(text).take_while(|line| line.number <= error_line + 1)
     {
         if block_scalar_column.is_some_and(|column| spaces > column) {
             continue;
@@ -41,27 +43,27 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
             open_columns.clear();
             continue;
         }
-        let top = open_columns.last().copied();
-        match top {
-            Some(top) if spaces > top && !expects_value => {
-                return Some(IndentError { line: number, spaces, expected: vec![top] });
+        let current_column = open_columns.last().copied();
+        match current_column {
+            Some(current_column) if spaces > current_column && !expects_value => {
+                return Some(IndentError { line: number, spaces, expected: vec![current_column] });
             }
-            Some(top) if spaces < top => {
-                let next = open_columns.iter().copied().find(|column| *column > spaces);
+            Some(current_column) if spaces < current_column => {
+                let next_deeper_column = open_columns.iter().copied().find(|column| *column > spaces);
                 open_columns.retain(|column| *column <= spaces);
                 if open_columns.last() != Some(&spaces) {
-                    let expected = open_columns.last().copied().into_iter().chain(next).collect();
+                    let expected = open_columns.last().copied().into_iter().chain(next_deeper_column).collect();
                     return Some(IndentError { line: number, spaces, expected });
                 }
             }
-            _ if top != Some(spaces) => open_columns.push(spaces),
+            _ if current_column != Some(spaces) => open_columns.push(spaces),
             _ => {}
         }
-        let inner = text.trim_start_matches(['-', ' ']);
-        if inner.len() < text.len() && text.starts_with("- ") {
-            open_columns.push(spaces + text.len() - inner.len());
+        let after_dashes = text.trim_start_matches(['-', ' ']);
+        if after_dashes.len() < text.len() && text.starts_with("- ") {
+            open_columns.push(spaces + text.len() - after_dashes.len());
         }
-        let content = inner.split(" #").next().unwrap_or(inner).trim_end();
+        let content = after_dashes.split(" #").next().unwrap_or(after_dashes).trim_end();
         // Values in brackets or quotes may continue in any column.
         expects_value = content.ends_with(':')
             || content.ends_with(['[', '{', ',', '\\'])
@@ -74,10 +76,10 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
     None
 }
 
-/// Returns the number of the last content line before `line`, where the parser failed, if it has a key
-/// without a colon.
-pub(crate) fn find_missing_colon(text: &str, line: usize) -> Option<usize> {
-    let above = content_lines(text).take_while(|above| above.number < line).last()?;
+/// Looks for a key without a colon in the last content line before `error_line`, where the parser failed.
+/// Returns that line's number.
+pub(crate) fn find_missing_colon(text: &str, error_line: usize) -> Option<usize> {
+    let above = content_lines(text).take_while(|above| above.number < error_line).last()?;
     let is_key = |word: &str| word.contains('_') && word.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
     let first_word = above.text.split_whitespace().next()?;
     (!above.text.contains(':') && is_key(first_word)).then_some(above.number)
@@ -89,14 +91,15 @@ pub(crate) fn expected_indent(text: &str, line: usize) -> usize {
     above.map_or(0, |above| above.spaces + if above.text.ends_with(':') { 2 } else { 0 })
 }
 
-/// Gives the first line the indentation of its siblings, which is lost when a mouse selection starts at the
-/// first letter. Returns the repaired text and the error that was repaired.
+/// Restores the first line's indentation to that of its siblings. The indentation is lost when a mouse
+/// selection starts at the first letter. Returns the repaired text and the error that was repaired.
 pub(crate) fn reindent_first_line(text: &str) -> Option<(String, IndentError)> {
     let text = text.trim_start_matches('\u{feff}');
     let first = content_lines(text).next()?;
     let second = content_lines(text).nth(1)?;
     let min_indent = content_lines(text).skip(1).map(|line| line.spaces).min()?;
-    // If the first line opens a section, its children are indented more than its siblings.
+    // If the first line opens a section and the least indented line follows it directly, that line is its
+    // child, so nothing needs repair.
     let is_section = first.text.ends_with(':');
     if min_indent == first.spaces || is_section && second.spaces == min_indent {
         return None;

@@ -61,10 +61,10 @@ fn parse_bold_line(line: &str) -> Option<(&str, &str)> {
 
 /// Whether a line only marks an omission. In YAML, `...` would end the document.
 pub(crate) fn is_omission_marker(line: &str) -> bool {
-    let word = line.trim().trim_start_matches(['#', '/', ' ']);
-    let bare = word.trim_matches(['[', ']', '(', ')', '<', '>']);
-    !word.is_empty()
-        && (matches!(bare, "..." | "…" | "snip" | "...snip..." | "…snip…") || is_redaction_note(line))
+    let marker = line.trim().trim_start_matches(['#', '/', ' ']);
+    let unbracketed = marker.trim_matches(['[', ']', '(', ')', '<', '>']);
+    !marker.is_empty()
+        && (matches!(unbracketed, "..." | "…" | "snip" | "...snip..." | "…snip…") || is_redaction_note(line))
 }
 
 /// Whether a line is only a note, such as `<redacted>`, that replaces removed text.
@@ -78,16 +78,16 @@ pub(crate) fn is_redaction_note(line: &str) -> bool {
 }
 
 fn is_redaction_word(word: &str) -> bool {
-    const WORDS: [&str; 7] = ["redacted", "removed", "omitted", "hidden", "masked", "censored", "stripped"];
-    WORDS.iter().any(|candidate| word.eq_ignore_ascii_case(candidate))
+    const REDACTION_WORDS: [&str; 7] = ["redacted", "removed", "omitted", "hidden", "masked", "censored", "stripped"];
+    REDACTION_WORDS.iter().any(|candidate| word.eq_ignore_ascii_case(candidate))
 }
 
 /// Whether a word is a placeholder for a removed value: `<redacted>`, `REDACTED`, `****`.
 pub(crate) fn is_redacted(word: &str) -> bool {
-    let bare = word.trim_matches(|c: char| "<>[](){}*_-".contains(c));
-    let is_marked = bare.len() < word.len() || bare.chars().all(|c| c.is_ascii_uppercase());
+    let unbracketed = word.trim_matches(|c: char| "<>[](){}*_-".contains(c));
+    let is_marked = unbracketed.len() < word.len() || unbracketed.chars().all(|c| c.is_ascii_uppercase());
     let is_mask = word.chars().count() > 2 && word.chars().all(|c| "*xX█•".contains(c));
-    is_mask || is_marked && is_redaction_word(bare)
+    is_mask || is_marked && is_redaction_word(unbracketed)
 }
 
 /// Blanks out the prose around a configuration, as in an email or a chat. `None` if there is no prose.
@@ -122,6 +122,7 @@ fn is_prose(line: &str) -> bool {
 /// Returns the byte ranges that may be YAML, most likely first, each with the number of lines before it.
 pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
     let mut blocks = Vec::new();
+    // The block being read, as (closing lines, start offset, number of lines before it).
     let mut open_block: Option<(Vec<&str>, usize, usize)> = None;
     let mut offset = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {

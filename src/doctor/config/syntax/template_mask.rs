@@ -10,8 +10,9 @@ pub(crate) struct TemplateMask {
     pub(crate) offset: usize,
     /// The masked byte ranges in the original, sorted.
     ranges: Vec<Range<usize>>,
-    /// Whether some line holds only templates, such as `{{- if … }}`.
-    pub(crate) has_branches: bool,
+    /// Whether some line holds only templates, such as `{{- if … }}`, so that the text may contain both
+    /// branches of a conditional.
+    pub(crate) has_template_branches: bool,
 }
 
 impl TemplateMask {
@@ -22,13 +23,13 @@ impl TemplateMask {
         let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
         let offset = start + slice.len() - body.len();
         let mut mask =
-            Self { text: String::with_capacity(body.len()), offset, ranges: Vec::new(), has_branches: false };
-        let mut is_header = body.starts_with("HTTP/");
+            Self { text: String::with_capacity(body.len()), offset, ranges: Vec::new(), has_template_branches: false };
+        let mut is_in_http_header = body.starts_with("HTTP/");
         for line in body.split_inclusive('\n') {
             let content = line.trim_end_matches(['\n', '\r']);
             let line_ending = &line[content.len()..];
-            if is_header {
-                is_header = !content.is_empty();
+            if is_in_http_header {
+                is_in_http_header = !content.is_empty();
                 mask.push_blanks(content);
             } else {
                 mask.push_masked_line(content);
@@ -44,7 +45,8 @@ impl TemplateMask {
 
     fn push_masked_line(&mut self, content: &str) {
         let mut templates = Vec::new();
-        // An opening brace after the last closing one can't start a template, so no search is needed there.
+        // An opening brace after the last closing one can't start a template, so the search for its end is
+        // skipped.
         let (last_close, last_double_close) = (content.rfind('}'), content.rfind("}}"));
         let mut cursor = 0;
         while let Some(distance) = content[cursor..].find(['{', '$']) {
@@ -80,7 +82,7 @@ impl TemplateMask {
         }
         literal_text.push_str(&content[cursor..]);
         if !templates.is_empty() && literal_text.trim().is_empty() {
-            self.has_branches = true;
+            self.has_template_branches = true;
             self.push_blanks(content);
             return;
         }

@@ -1,9 +1,9 @@
 //! Parses YAML into a tree that records the position of every key and value.
 //!
-//! Go decodes a configuration into a struct and discards the positions, which findings and fixes need.
-//! Aliases refer to their node and are never copied, so a text cannot expand when it is parsed. Templates
-//! (`${VAR}`, `{{ … }}`) are unknown values. They are masked before parsing, in a way that preserves
-//! positions.
+//! Findings and fixes need those positions, which decoding into a struct (as Loki does) would discard.
+//! Aliases refer to their node and are never copied, so a small text cannot expand into a huge tree.
+//! Templates (`${VAR}`, `{{ … }}`) are treated as unknown values. They are masked before parsing, in a way
+//! that preserves positions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -22,7 +22,7 @@ pub(crate) struct Node {
     pub(crate) kind: NodeKind,
     /// The byte range in the text. For a block mapping or sequence, only the start is exact.
     pub(crate) span: Range<usize>,
-    /// 1-based.
+    /// The 1-based line on which the node starts.
     pub(crate) line: usize,
     /// Whether the node contains a template.
     pub(crate) is_template: bool,
@@ -48,6 +48,7 @@ pub(crate) struct MapEntry {
     /// The byte range of the key.
     pub(crate) span: Range<usize>,
     pub(crate) line: usize,
+    /// Whether the key contains a template, is not a scalar, or was added by `wrap_in_path`.
     pub(crate) is_template: bool,
     pub(crate) value: NodeRef,
 }
@@ -59,8 +60,8 @@ pub(crate) struct YamlTree {
     /// The root of each document.
     pub(crate) documents: Vec<NodeId>,
     /// Whether some lines hold only a template, such as `{{- if … }}`. If so, the tree may contain both
-    /// branches.
-    pub(crate) has_branches: bool,
+    /// branches of a conditional.
+    pub(crate) has_template_branches: bool,
 }
 
 impl Node {
@@ -122,7 +123,7 @@ impl<'a> Subtree<'a> {
 impl YamlTree {
     /// Parses a byte range of `text`. `lines_before` is the number of lines before that range.
     pub(crate) fn parse(text: &str, range: Range<usize>, lines_before: usize) -> Result<Self, ConfigError> {
-        let mut tree = Self { nodes: Vec::new(), documents: Vec::new(), has_branches: false };
+        let mut tree = Self { nodes: Vec::new(), documents: Vec::new(), has_template_branches: false };
         tree.add_documents(text, range, lines_before)?;
         Ok(tree)
     }
@@ -168,7 +169,7 @@ impl YamlTree {
         lines_before: usize,
     ) -> Result<(), ConfigError> {
         let mask = TemplateMask::new(text, byte_range);
-        self.has_branches |= mask.has_branches;
+        self.has_template_branches |= mask.has_template_branches;
         let mut builder =
             TreeBuilder { tree: self, mask: &mask, stack: Vec::new(), anchors: BTreeMap::new() };
         let mut options = Options::default();
@@ -362,14 +363,14 @@ impl TreeBuilder<'_> {
             self.tree.documents.push(item.node);
             return Ok(());
         };
-        let key = || match &self.tree.nodes[item.node].kind {
+        let key_text = || match &self.tree.nodes[item.node].kind {
             NodeKind::Scalar { text, .. } => text.clone(),
             _ => String::new(),
         };
         if matches!(self.tree.nodes[open.node].kind, NodeKind::Map { .. }) && open.pending_key.is_none() {
             let is_template = self.tree.nodes[item.node].is_template
                 || !matches!(self.tree.nodes[item.node].kind, NodeKind::Scalar { .. });
-            open.pending_key = Some((key(), span, line, is_template));
+            open.pending_key = Some((key_text(), span, line, is_template));
             return Ok(());
         }
         match (&mut self.tree.nodes[open.node].kind, open.pending_key.take()) {
@@ -384,20 +385,20 @@ impl TreeBuilder<'_> {
 }
 
 fn to_config_error(error: &ScanError, text: &str, lines_before: usize) -> ConfigError {
-    let (local_line, column) = (error.marker().line(), error.marker().col() + 1);
-    let line = lines_before + local_line;
+    let (line_in_range, column) = (error.marker().line(), error.marker().col() + 1);
+    let line = lines_before + line_in_range;
     match error.kind() {
         ErrorKind::TabNotAllowed
         | ErrorKind::TabInBlockIndentation
         | ErrorKind::TabInIndentation
         | ErrorKind::TabAtBlockScalarStart => {
-            ConfigError::Tab { line, spaces: indent::expected_indent(text, local_line) }
+            ConfigError::Tab { line, spaces: indent::expected_indent(text, line_in_range) }
         }
         ErrorKind::RecursionLimitExceeded => ConfigError::TooDeep { line },
-        _ if indent::find_missing_colon(text, local_line).is_some() => ConfigError::Colon {
-            line: lines_before + indent::find_missing_colon(text, local_line).unwrap_or(local_line),
+        _ if indent::find_missing_colon(text, line_in_range).is_some() => ConfigError::Colon {
+            line: lines_before + indent::find_missing_colon(text, line_in_range).unwrap_or(line_in_range),
         },
-        _ => match indent::find_indent_error(text, local_line) {
+        _ => match indent::find_indent_error(text, line_in_range) {
             Some(indent_error) => ConfigError::Indent {
                 line: lines_before + indent_error.line,
                 found: indent_error.spaces,

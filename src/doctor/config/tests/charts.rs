@@ -8,13 +8,13 @@ struct ValuesCase {
     chart_version: &'static str,
     /// `deploymentMode`; `None` uses the chart's default.
     mode: Option<&'static str>,
-    store: &'static str,
+    storage_type: &'static str,
     /// The replica count of the single binary.
     single_replicas: Option<usize>,
     /// The replica count of each of write, read and backend.
     scalable_replicas: Option<usize>,
     ingester_replicas: Option<usize>,
-    factor: Option<usize>,
+    replication_factor: Option<usize>,
     has_minio: bool,
 }
 
@@ -37,15 +37,15 @@ impl ValuesCase {
         let single_replicas = pick(&[None, None, Some(0), Some(1), Some(2), Some(3)]);
         let scalable_replicas = pick(&[None, Some(0), Some(0), Some(0), Some(1), Some(3)]);
         let ingester_replicas = pick(&[None, None, Some(0), Some(1), Some(3), Some(4)]);
-        let factor = pick(&[None, None, Some(1), Some(2), Some(3)]);
+        let replication_factor = pick(&[None, None, Some(1), Some(2), Some(3)]);
         Self {
             chart_version: CHART_VERSIONS[prng.index(CHART_VERSIONS.len())],
             mode: MODES[prng.index(MODES.len())],
-            store: ["s3", "s3", "gcs", "filesystem"][prng.index(4)],
+            storage_type: ["s3", "s3", "gcs", "filesystem"][prng.index(4)],
             single_replicas,
             scalable_replicas,
             ingester_replicas,
-            factor,
+            replication_factor,
             has_minio: prng.index(10) == 0,
         }
     }
@@ -54,55 +54,55 @@ impl ValuesCase {
         let mut text = format!(
             "# helm.sh/chart: loki-{}\nloki:\n  storage: {{type: {}, bucketNames: {{chunks: a, ruler: b}}}}\n  schemaConfig:\n    \
              configs: [{{from: \"2025-01-01\", store: tsdb, object_store: s3, schema: v13, index: {{prefix: i_, period: 24h}}}}]\n",
-            self.chart_version, self.store
+            self.chart_version, self.storage_type
         );
-        let mut add = |line: String| text.push_str(&(line + "\n"));
-        let replicas =
+        let mut add_line = |line: String| text.push_str(&(line + "\n"));
+        let replicas_line =
             |component: &str, count: usize| format!("{component}: {{replicas: {count}, maxUnavailable: 1}}");
-        if let Some(factor) = self.factor {
-            add(format!("  commonConfig: {{replication_factor: {factor}}}"));
+        if let Some(replication_factor) = self.replication_factor {
+            add_line(format!("  commonConfig: {{replication_factor: {replication_factor}}}"));
         }
         if let Some(mode) = self.mode {
-            add(format!("deploymentMode: {mode}"));
+            add_line(format!("deploymentMode: {mode}"));
         }
         if let Some(count) = self.single_replicas {
-            add(format!("singleBinary: {{replicas: {count}}}"));
+            add_line(format!("singleBinary: {{replicas: {count}}}"));
         }
         for component in ["write", "read", "backend"] {
-            self.scalable_replicas.iter().for_each(|count| add(replicas(component, *count)));
+            self.scalable_replicas.iter().for_each(|count| add_line(replicas_line(component, *count)));
         }
         if let Some(count) = self.ingester_replicas {
-            add(replicas("ingester", count));
+            add_line(replicas_line("ingester", count));
             for component in ["distributor", "querier", "queryFrontend", "queryScheduler", "indexGateway"] {
-                add(replicas(component, count.min(2)));
+                add_line(replicas_line(component, count.min(2)));
             }
         }
         if self.has_minio {
-            add("minio: {enabled: true}".into());
+            add_line("minio: {enabled: true}".into());
         }
         text
     }
 
     /// Returns the number of ingesters that run, or `None` if Helm rejects the values.
     fn deployed_ingesters(&self) -> Option<usize> {
-        let (single, scalable) = (self.single_replicas.unwrap_or(0), self.scalable_replicas.unwrap_or(3));
-        let ingesters = self.ingester_replicas.unwrap_or(0);
-        let is_old = self.chart_version == "6.55.0";
-        let mode = self.mode.unwrap_or(if is_old { "SimpleScalable" } else { "Monolithic" });
-        let has_store = self.store != "filesystem";
+        let (single_count, scalable_count) = (self.single_replicas.unwrap_or(0), self.scalable_replicas.unwrap_or(3));
+        let ingester_count = self.ingester_replicas.unwrap_or(0);
+        let is_chart_6 = self.chart_version == "6.55.0";
+        let mode = self.mode.unwrap_or(if is_chart_6 { "SimpleScalable" } else { "Monolithic" });
+        let has_object_store = self.storage_type != "filesystem";
         let is_rejected = self.has_minio && self.chart_version == "18.11.0"
-            || !has_store && (single > 1 || single == 0 && scalable + ingesters > 0)
-            || scalable > 0 && ingesters > 0 && mode != "SimpleScalable<->Distributed"
-            || single > 0 && ingesters > 0
-            || single > 0 && scalable > 0 && mode != "SingleBinary<->SimpleScalable"
+            || !has_object_store && (single_count > 1 || single_count == 0 && scalable_count + ingester_count > 0)
+            || scalable_count > 0 && ingester_count > 0 && mode != "SimpleScalable<->Distributed"
+            || single_count > 0 && ingester_count > 0
+            || single_count > 0 && scalable_count > 0 && mode != "SingleBinary<->SimpleScalable"
             // This chart version validates the mode against a list.
             || self.chart_version == "12.0.0" && mode == "Microservices";
-        let single_pods = if has_store { single.max(1) } else { 1 };
-        let write_pods = if has_store { scalable } else { 0 };
+        let single_pods = if has_object_store { single_count.max(1) } else { 1 };
+        let write_pods = if has_object_store { scalable_count } else { 0 };
         // Each zone gets a third of the replicas, rounded up.
-        let zoned_pods = if has_store { ingesters.div_ceil(3) * 3 } else { 0 };
+        let zoned_pods = if has_object_store { ingester_count.div_ceil(3) * 3 } else { 0 };
         let count = match mode {
-            "Monolithic" if is_old => 0,
+            "Monolithic" if is_chart_6 => 0,
             "Monolithic" | "SingleBinary" => single_pods,
             "SimpleScalable" => write_pods,
             "Distributed" => zoned_pods,
@@ -125,7 +125,7 @@ fn only_rejected_or_broken_values_need_action() {
         let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
         let actionable: Vec<_> = actionable.map(|finding| (finding.rule, finding.what.as_str())).collect();
         let deployed = values.deployed_ingesters();
-        let works = deployed.is_some_and(|count| count > values.factor.unwrap_or(3) / 2);
+        let works = deployed.is_some_and(|count| count > values.replication_factor.unwrap_or(3) / 2);
         assert_eq!(actionable.is_empty(), works, "{deployed:?} ingesters: {actionable:?}\n{text}");
         if let Some(count) = deployed {
             assert_eq!(report.topology.unwrap().ingesters, Some(count), "{text}");

@@ -15,7 +15,7 @@ fn a_store_address_counts_as_a_common_ring_setting() {
 }
 
 #[test]
-fn join_members_put_every_ring_into_memberlist() {
+fn join_members_sets_every_ring_store_to_memberlist() {
     let report = examine(VALID_CONFIG).unwrap();
     for key in [
         "ingester.lifecycler.ring",
@@ -100,11 +100,11 @@ fn chart_settings_appear_in_the_effective_values() {
     assert_eq!(effective_text(&report, "ingester.lifecycler.unregister_on_shutdown"), "false");
     assert_eq!(effective_text(&report, "ingester.lifecycler.ring.kvstore.store"), "memberlist");
     assert_eq!(effective_text(&report, "common.path_prefix"), "/var/loki");
-    let templated =
+    let templated_report =
         examine("loki:\n  config: |\n    auth_enabled: {{ .Values.a }}\nwrite: {replicas: 3}\n").unwrap();
-    assert_eq!(effective_text(&templated, "common.replication_factor"), "?");
-    let structured = "loki:\n  structuredConfig:\n    memberlist: {cluster_label: a}\n  extraMemberlistConfig: {cluster_label: b}\nwrite: {replicas: 3}\n";
-    assert_eq!(effective_text(&examine(structured).unwrap(), "memberlist.cluster_label"), "a");
+    assert_eq!(effective_text(&templated_report, "common.replication_factor"), "?");
+    let structured_values = "loki:\n  structuredConfig:\n    memberlist: {cluster_label: a}\n  extraMemberlistConfig: {cluster_label: b}\nwrite: {replicas: 3}\n";
+    assert_eq!(effective_text(&examine(structured_values).unwrap(), "memberlist.cluster_label"), "a");
 }
 
 #[test]
@@ -117,23 +117,23 @@ fn subchart_values_are_found_in_a_parent_chart() {
 
 #[test]
 fn only_requests_that_lack_a_quorum_are_reported_as_failing() {
-    let message = |ingesters: usize, factor: usize| {
+    let finding_text = |ingester_count: usize, replication_factor: usize| {
         let text = format!(
-            "deploymentMode: SimpleScalable\nwrite: {{replicas: {ingesters}}}\n\
-             loki: {{commonConfig: {{replication_factor: {factor}}}}}\n"
+            "deploymentMode: SimpleScalable\nwrite: {{replicas: {ingester_count}}}\n\
+             loki: {{commonConfig: {{replication_factor: {replication_factor}}}}}\n"
         );
         let findings = examine(&text).unwrap().findings;
         let finding = findings.into_iter().find(|finding| matches!(finding.rule, "RF-REPLICAS" | "RF-SLACK"));
         finding.map(|finding| finding.what + " " + &finding.why).unwrap()
     };
-    for (ingesters, factor, mentions_queries, has_no_spare) in [
+    for (ingester_count, replication_factor, mentions_queries, has_no_spare) in [
         (1, 3, true, false),
         (1, 2, false, false),
         (2, 3, true, true),
         (3, 4, false, true),
         (4, 5, true, false),
     ] {
-        let message = message(ingesters, factor);
+        let message = finding_text(ingester_count, replication_factor);
         assert_eq!(
             (message.contains("quer"), message.contains("losing")),
             (mentions_queries, has_no_spare),

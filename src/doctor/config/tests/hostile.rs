@@ -47,13 +47,13 @@ fn errors_do_not_quote_values() {
 fn size_depth_and_node_count_are_bounded() {
     let oversized = "a".repeat(MAX_BYTES + 1);
     assert_eq!(examine(&oversized).unwrap_err(), ConfigError::TooLarge { bytes: MAX_BYTES + 1 });
-    let deep = format!("common: {}", "[".repeat(MAX_DEPTH + 1));
-    assert!(matches!(examine(&deep).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error_message(&deep));
-    let nested = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
+    let deep_flow_yaml = format!("common: {}", "[".repeat(MAX_DEPTH + 1));
+    assert!(matches!(examine(&deep_flow_yaml).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error_message(&deep_flow_yaml));
+    let deep_block_yaml = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
     assert!(
-        matches!(examine(&nested).unwrap_err(), ConfigError::TooDeep { .. }),
+        matches!(examine(&deep_block_yaml).unwrap_err(), ConfigError::TooDeep { .. }),
         "{}",
-        error_message(&nested)
+        error_message(&deep_block_yaml)
     );
     let many_nodes = format!("common: [{}]", "1,".repeat(MAX_NODES + 1));
     assert!(matches!(examine(&many_nodes).unwrap_err(), ConfigError::TooMany { .. }));
@@ -91,28 +91,28 @@ fn unclosed_templates_are_plain_text() {
 
 #[test]
 fn many_keys_and_members_give_a_bounded_number_of_findings() {
-    let keys = (0..50_000).map(|key| format!("  k{key}: 1\n")).collect::<String>();
+    let keys = (0..50_000).map(|index| format!("  k{index}: 1\n")).collect::<String>();
     let members = "    - localhost\n".repeat(50_000);
     let text = format!("memberlist:\n{keys}  join_members:\n{members}common:\n  ring: {{a: b}}\n");
     let report = examine(&text).unwrap();
     assert!(report.findings.len() < 600, "{}", report.findings.len());
-    let repeated = "common:\n  replication_factor: 1\n".repeat(20_000);
-    assert!(examine(&repeated).unwrap().findings.len() < 600);
+    let duplicate_keys = "common:\n  replication_factor: 1\n".repeat(20_000);
+    assert!(examine(&duplicate_keys).unwrap().findings.len() < 600);
 }
 
 #[test]
 fn secrets_next_to_a_finding_are_not_shown() {
-    let text = "common:\n  storage:\n    s3:\n      secret_access_key: hunter2\n  replication_factor: 2\n  # hunter2\nmemberlist:\n  \
+    let block_style = "common:\n  storage:\n    s3:\n      secret_access_key: hunter2\n  replication_factor: 2\n  # hunter2\nmemberlist:\n  \
                 join_members:\n    - http://user:hunter2@loki:7946\nextra: {replicas: hunter2}\n";
-    let flow = "common: {replication_factor: 2, storage: {s3: {secret_access_key: hunter2}}}\n";
+    let flow_style = "common: {replication_factor: 2, storage: {s3: {secret_access_key: hunter2}}}\n";
     let args = "write:\n  extraArgs:\n    - -hunter2\n  replicas: 2\n  env: [hunter2]\n";
-    let unknown = "memberlist:\n  passwrod: hunter2\n  join_members: [a]\n";
+    let unknown_key = "memberlist:\n  passwrod: hunter2\n  join_members: [a]\n";
     let comment =
         "common:\n  replication_factor: 2 # hunter2\nmemberlist:\n  join_members: [a] # token: hunter2\n";
     let json = r#"common: {"replication_factor":2,"storage":{"s3":{"secret_access_key":"hunter2"}}}"#;
     let userinfo =
         "common:\n  replication_factor: 2\nmemberlist:\n  join_members: [b, 'user:hunter2@loki:7946']\n";
-    for text in [text, flow, args, unknown, comment, json, userinfo] {
+    for text in [block_style, flow_style, args, unknown_key, comment, json, userinfo] {
         let report = examine(text).unwrap();
         assert!(!report.findings.is_empty());
         for finding in &report.findings {
@@ -128,9 +128,9 @@ fn secrets_next_to_a_finding_are_not_shown() {
 
 #[test]
 fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
-    let mut checked_fixes = 0;
+    let mut checked_fix_count = 0;
     for (rule, text) in super::examples::EXAMPLES {
-        let fixes = |text: &str| {
+        let fixable_findings = |text: &str| {
             let findings = examine(text).map(|report| report.findings).unwrap_or_default();
             findings
                 .into_iter()
@@ -142,16 +142,16 @@ fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
                 .lines()
                 .map(|line| if line.is_empty() { line.into() } else { format!("{line}{comment}") });
             let commented = lines.collect::<Vec<_>>().join("\n") + "\n";
-            let (plain_fixes, commented_fixes) = (fixes(text), fixes(&commented));
-            assert_eq!(plain_fixes.len(), commented_fixes.len(), "{rule}\n{commented}");
-            for fix in commented_fixes.into_iter().filter_map(|finding| finding.fix) {
+            let (plain_findings, commented_findings) = (fixable_findings(text), fixable_findings(&commented));
+            assert_eq!(plain_findings.len(), commented_findings.len(), "{rule}\n{commented}");
+            for fix in commented_findings.into_iter().filter_map(|finding| finding.fix) {
                 assert!(!fix.hunks().contains("hunter2"), "{}", fix.hunks());
                 assert!(fix.apply(&commented).contains("hunter2"), "the text itself keeps its comments");
-                checked_fixes += 1;
+                checked_fix_count += 1;
             }
         }
     }
-    assert!(checked_fixes > 50, "{checked_fixes}");
+    assert!(checked_fix_count > 50, "{checked_fix_count}");
 }
 
 #[test]
@@ -165,7 +165,7 @@ fn http_headers_are_skipped_and_line_numbers_kept() {
 fn mutated_examples_never_panic() {
     let examples = super::examples::EXAMPLES.iter().map(|(_, text)| *text);
     for (index, text) in examples.enumerate() {
-        for offset in (index % 7..text.len()).step_by(29).filter(|cut| text.is_char_boundary(*cut)) {
+        for offset in (index % 7..text.len()).step_by(29).filter(|offset| text.is_char_boundary(*offset)) {
             for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
                 if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..offset], &text[offset..])) {
                     let _ = crate::doctor::config::build_scenario(&report);

@@ -43,16 +43,16 @@ fn apply_patch(text: &str, diff: &str) -> String {
             continue;
         }
         let ranges = header.strip_prefix("@@ -").unwrap_or_else(|| panic!("no head: {header}\n{diff}"));
-        let (old, new) = ranges.split_once(" +").unwrap();
+        let (old_range, new_range) = ranges.split_once(" +").unwrap();
         let parse_range = |text: &str| {
             let text = text.split(' ').next().unwrap();
             let (start, count) = text.split_once(',').unwrap();
             (start.parse::<usize>().unwrap(), count.parse::<usize>().unwrap())
         };
-        let ((start, old_count), (_, new_count)) = (parse_range(old), parse_range(new));
-        let first = if old_count == 0 { start } else { start - 1 };
-        patched.extend(lines[cursor..first].iter().copied());
-        cursor = first;
+        let ((start, old_count), (_, new_count)) = (parse_range(old_range), parse_range(new_range));
+        let hunk_start = if old_count == 0 { start } else { start - 1 };
+        patched.extend(lines[cursor..hunk_start].iter().copied());
+        cursor = hunk_start;
         let (mut old_seen, mut new_seen) = (0, 0);
         while let Some(line) = diff_lines.next_if(|line| !line.starts_with("@@ ")) {
             let lacks_newline = diff_lines.peek().is_some_and(|next| next.starts_with('\\'));
@@ -60,11 +60,11 @@ fn apply_patch(text: &str, diff: &str) -> String {
             match line.as_bytes()[0] {
                 b'+' => patched.push_str(content),
                 b'\\' => continue,
-                sign => {
+                marker => {
                     assert_eq!(lines[cursor], content, "{diff}");
                     cursor += 1;
                     old_seen += 1;
-                    if sign == b' ' {
+                    if marker == b' ' {
                         patched.push_str(content);
                         new_seen += 1;
                     }
@@ -101,9 +101,9 @@ fn every_rule_has_an_example_that_triggers_it() {
 #[test]
 fn every_rule_name_in_the_code_is_in_rules_json() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/doctor/config");
-    let files = ["", "edit", "helm", "rules", "source", "syntax"]
+    let directory_listings = ["", "edit", "helm", "rules", "source", "syntax"]
         .map(|name| std::fs::read_dir(format!("{folder}/{name}")).unwrap());
-    let paths = files.into_iter().flatten().map(|file| file.unwrap().path());
+    let paths = directory_listings.into_iter().flatten().map(|file| file.unwrap().path());
     let is_rule_name = |text: &&str| {
         let (id, _) = text.split_once('/').unwrap_or((text, ""));
         id.len() > 3 && id.contains('-') && id.bytes().all(|b| b.is_ascii_uppercase() || b == b'-')
@@ -131,7 +131,7 @@ fn each_fix_resolves_its_finding_and_causes_no_other() {
             let remaining = triggered_rules(&patched, Severity::Note);
             assert!(!remaining.contains(rule), "{rule} is still there:\n{diff}\n{patched}");
             // A warning about other chart versions isn't caused by the fix.
-            let is_new = |id: &&str| !rules_before.contains(id) && *id != "CHART-RELEASE";
+            let is_new = |rule_id: &&str| !rules_before.contains(rule_id) && *rule_id != "CHART-RELEASE";
             let new_rules: Vec<_> =
                 triggered_rules(&patched, Severity::Look).into_iter().filter(is_new).collect();
             assert!(new_rules.is_empty(), "{rule} leads to {new_rules:?}:\n{diff}\n{patched}");

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use super::triggered_rules;
 use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine};
 
-fn read_fixtures(name: &str) -> Vec<(String, String)> {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(name);
+/// Returns the name and the contents of each file in a fixture directory, sorted by name.
+fn read_fixtures(directory: &str) -> Vec<(String, String)> {
+    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(directory);
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .unwrap()
         .map(|file| {
@@ -23,7 +24,8 @@ fn read_fixtures(name: &str) -> Vec<(String, String)> {
 #[test]
 fn configs_shipped_with_loki_and_its_chart_have_no_false_positives() {
     for (name, text) in read_fixtures("shipped") {
-        // The chart's rollout of zoned ingesters is a real problem, although these values don't mention it.
+        // The chart rolls out zone-aware ingesters unsafely by default, so this finding is correct even
+        // though these values don't configure the rollout.
         let expected: &[&str] = if name.starts_with("chart-distributed") { &["ZONES-ROLLOUT"] } else { &[] };
         assert_eq!(triggered_rules(&text, Severity::Look), expected, "{name}");
     }
@@ -42,17 +44,17 @@ fn captured_configurations_have_the_expected_findings() {
             "11-abort-fast-join.yaml" => &["ABORT-FAST-JOIN"],
             _ => &[],
         };
-        assert_eq!(sorted_rules(&text), expected, "{name}");
+        assert_eq!(sorted_triggered_rules(&text), expected, "{name}");
     }
 }
 
-fn sorted_rules(text: &str) -> Vec<&'static str> {
+fn sorted_triggered_rules(text: &str) -> Vec<&'static str> {
     let mut rules = triggered_rules(text, Severity::Look);
     rules.sort_unstable();
     rules
 }
 
-/// Imitates the output of `/config`: every key with its effective value.
+/// Imitates the response of Loki's `/config` endpoint: every key with its effective value.
 fn dump_effective_config(text: &str) -> String {
     let mut dump = String::new();
     let mut open_sections: Vec<&str> = Vec::new();
@@ -84,13 +86,13 @@ fn an_explicit_default_is_never_a_finding() {
         if examine(&text).unwrap().flavour == ConfigFlavour::Helm {
             continue;
         }
-        let original_rules = sorted_rules(&text);
+        let original_rules = sorted_triggered_rules(&text);
         let dump = dump_effective_config(&text);
         let dump_report = examine(&dump).unwrap();
         assert!(
             dump_report.effective.iter().all(crate::doctor::config::EffectiveValue::is_explicit),
             "{name}"
         );
-        assert_eq!(sorted_rules(&dump), original_rules, "{name}\n{dump}");
+        assert_eq!(sorted_triggered_rules(&dump), original_rules, "{name}\n{dump}");
     }
 }

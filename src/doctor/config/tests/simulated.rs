@@ -13,7 +13,7 @@ fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
     let mut simulation = Simulation::from_scenario(&config_scenario.scenario).unwrap();
     simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
     let pod_count = config_scenario.scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
-    let ready_count = (0..pod_count).filter(|pod| simulation.peek_ready(*pod as u32).0 == 200).count();
+    let ready_count = (0..pod_count).filter(|pod_index| simulation.peek_ready(*pod_index as u32).0 == 200).count();
     (ready_count, pod_count)
 }
 
@@ -31,9 +31,9 @@ fn every_example_runs_or_is_rejected_with_a_reason() {
 
 #[test]
 fn rule_to_scenario_links_are_valid() {
-    for (rule, name) in scenarios::RULE_SCENARIOS {
+    for (rule, scenario_name) in scenarios::RULE_SCENARIOS {
         assert!(rules::rule_names().any(|rule_name| rule_name == *rule), "{rule}");
-        assert!(catalog::find(name).is_some(), "{name}");
+        assert!(catalog::find(scenario_name).is_some(), "{scenario_name}");
     }
 }
 

@@ -6,7 +6,7 @@ use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::snapshots::assert_snapshots;
 use crate::doctor::config::{build_scenario, compare, examine};
 
-/// Each of these is rejected for a different reason.
+/// Inputs that `examine` rejects, each for a different reason.
 const REJECTED_INPUTS: &[&str] = &[
     "",
     "<!DOCTYPE html>",

@@ -3,7 +3,7 @@
 use super::effective_text;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, Product, Severity, examine};
 
-const FACTOR_KEY: &str = "common.replication_factor";
+const REPLICATION_FACTOR_KEY: &str = "common.replication_factor";
 
 fn examine_ok(text: &str) -> ConfigReport {
     examine(text).unwrap_or_else(|error| panic!("{error}\n{text}"))
@@ -16,21 +16,21 @@ fn indent_under(parent_yaml: &str, text: &str, spaces: usize) -> String {
     format!("{parent_yaml}\n{lines}")
 }
 
-const CONFIG: &str =
+const LOKI_CONFIG: &str =
     "auth_enabled: false\ncommon:\n  replication_factor: 2\nmemberlist:\n  join_members: [\"dns+a:7946\"]\n";
-const VALUES: &str = "deploymentMode: SimpleScalable\nwrite:\n  replicas: 3\nloki:\n  commonConfig:\n    replication_factor: 2\n";
+const HELM_VALUES: &str = "deploymentMode: SimpleScalable\nwrite:\n  replicas: 3\nloki:\n  commonConfig:\n    replication_factor: 2\n";
 
 #[test]
 fn embedded_yaml_is_examined_and_fixed_in_place() {
     for (text, location) in [
         (
-            indent_under("apiVersion: v1\nkind: ConfigMap\ndata:\n  loki.yaml: |", CONFIG, 4),
+            indent_under("apiVersion: v1\nkind: ConfigMap\ndata:\n  loki.yaml: |", LOKI_CONFIG, 4),
             "data.\"loki.yaml\"",
         ),
         (
             indent_under(
                 "kind: Application\nspec:\n  source:\n    chart: loki\n    helm:\n      values: |-",
-                VALUES,
+                HELM_VALUES,
                 8,
             ),
             "spec.source.helm.values",
@@ -38,16 +38,16 @@ fn embedded_yaml_is_examined_and_fixed_in_place() {
         (
             indent_under(
                 "kind: Application\nspec:\n  sources:\n    - chart: loki\n      helm:\n        valuesObject:",
-                VALUES,
+                HELM_VALUES,
                 10,
             ),
             "spec.sources.helm.valuesObject",
         ),
-        (indent_under("kind: HelmRelease\nspec:\n  values:", VALUES, 4), "spec.values"),
+        (indent_under("kind: HelmRelease\nspec:\n  values:", HELM_VALUES, 4), "spec.values"),
         (
             indent_under(
                 "kind: Kustomization\nhelmCharts:\n  - name: loki\n    version: 6.6.2\n    valuesInline:",
-                VALUES,
+                HELM_VALUES,
                 6,
             ),
             "helmCharts.valuesInline",
@@ -55,21 +55,21 @@ fn embedded_yaml_is_examined_and_fixed_in_place() {
         (
             indent_under(
                 "services:\n  loki: {image: grafana/loki}\nconfigs:\n  loki:\n    content: |",
-                CONFIG,
+                LOKI_CONFIG,
                 6,
             ),
             "configs.loki.content",
         ),
         (
-            indent_under("resource \"helm_release\" \"loki\" {\n  values = [<<-EOT", VALUES, 4)
+            indent_under("resource \"helm_release\" \"loki\" {\n  values = [<<-EOT", HELM_VALUES, 4)
                 + "  EOT\n  ]\n}\n",
             "",
         ),
-        (format!("My configuration:\n\n```yaml\n{CONFIG}```\n\nWhat is wrong?\n"), ""),
+        (format!("My configuration:\n\n```yaml\n{LOKI_CONFIG}```\n\nWhat is wrong?\n"), ""),
         (
             indent_under(
                 "deploymentMode: SimpleScalable\nwrite:\n  replicas: 3\nloki:\n  config: |",
-                CONFIG,
+                LOKI_CONFIG,
                 4,
             ),
             "",
@@ -77,7 +77,7 @@ fn embedded_yaml_is_examined_and_fixed_in_place() {
     ] {
         let report = examine_ok(&text);
         assert_eq!(
-            (effective_text(&report, FACTOR_KEY).as_str(), report.place.as_str()),
+            (effective_text(&report, REPLICATION_FACTOR_KEY).as_str(), report.place.as_str()),
             ("2", location),
             "{text}"
         );
@@ -92,13 +92,13 @@ fn embedded_yaml_is_examined_and_fixed_in_place() {
 #[test]
 fn encoded_configurations_are_read_without_fixes() {
     use base64::Engine as _;
-    let encoded = base64::prelude::BASE64_STANDARD.encode(CONFIG);
+    let encoded = base64::prelude::BASE64_STANDARD.encode(LOKI_CONFIG);
     let secret = format!("apiVersion: v1\nkind: Secret\ndata:\n  config.yaml: {encoded}\n");
-    let json = format!("{{\"kind\": \"ConfigMap\", \"data\": {{\"config.yaml\": {CONFIG:?}}}}}");
+    let json = format!("{{\"kind\": \"ConfigMap\", \"data\": {{\"config.yaml\": {LOKI_CONFIG:?}}}}}");
     for text in [secret, json] {
         let report = examine_ok(&text);
         assert_eq!(
-            (effective_text(&report, FACTOR_KEY).as_str(), report.place.as_str()),
+            (effective_text(&report, REPLICATION_FACTOR_KEY).as_str(), report.place.as_str()),
             ("2", "config.yaml")
         );
         assert!(report.findings.iter().all(|finding| finding.fix.is_none()));
@@ -107,12 +107,12 @@ fn encoded_configurations_are_read_without_fixes() {
 
 #[test]
 fn email_quoting_and_ellipses_are_ignored() {
-    let quoted = CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
-    let elided = format!("...\n{}...\n", CONFIG.replace("memberlist", "...\nmemberlist"));
-    let curly_quoted = CONFIG.replace("[\"", "[“").replace("\"]", "”]");
+    let quoted = LOKI_CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
+    let elided = format!("...\n{}...\n", LOKI_CONFIG.replace("memberlist", "...\nmemberlist"));
+    let curly_quoted = LOKI_CONFIG.replace("[\"", "[“").replace("\"]", "”]");
     for text in [quoted, elided, curly_quoted] {
         let report = examine_ok(&text);
-        assert_eq!(effective_text(&report, FACTOR_KEY), "2", "{text}");
+        assert_eq!(effective_text(&report, REPLICATION_FACTOR_KEY), "2", "{text}");
         assert_eq!(effective_text(&report, "memberlist.join_members"), "[dns+a:7946]", "{text}");
     }
 }
@@ -121,46 +121,46 @@ fn email_quoting_and_ellipses_are_ignored() {
 fn redacted_parts_are_skipped_and_the_rest_is_checked() {
     let text =
         "gateway:\n  enabled: true\n  <redacted>\ndeploymentMode: SimpleScalable\nwrite:\n  replicas: 1\n";
-    let first = examine_ok(text).findings.remove(0);
-    assert_eq!(first.rule, "RF-REPLICAS");
-    assert!(first.why.contains("Line 3 "), "{}", first.why);
+    let first_finding = examine_ok(text).findings.remove(0);
+    assert_eq!(first_finding.rule, "RF-REPLICAS");
+    assert!(first_finding.why.contains("Line 3 "), "{}", first_finding.why);
     for value in ["****", "<redacted>", "REDACTED", "**** # ours"] {
-        let report = examine_ok(&CONFIG.replace("factor: 2", &format!("factor: {value}")));
-        assert_eq!(effective_text(&report, FACTOR_KEY), "?", "{value}");
+        let report = examine_ok(&LOKI_CONFIG.replace("factor: 2", &format!("factor: {value}")));
+        assert_eq!(effective_text(&report, REPLICATION_FACTOR_KEY), "?", "{value}");
         assert!(report.findings.iter().all(|finding| finding.severity < Severity::Act), "{value}");
     }
 }
 
 #[test]
 fn prose_around_a_configuration_is_ignored() {
-    let inner = CONFIG.lines().map(|line| format!("    {line}\n")).collect::<String>();
-    let quoted = CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
+    let indented = LOKI_CONFIG.lines().map(|line| format!("    {line}\n")).collect::<String>();
+    let quoted = LOKI_CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
     for text in [
-        format!("Hi, this is our configuration:\n\n{inner}\nWhy does it fail?\n"),
+        format!("Hi, this is our configuration:\n\n{indented}\nWhy does it fail?\n"),
         format!("On Monday Bob wrote:\n{quoted}\nThat is not enough.\n"),
     ] {
-        assert_eq!(effective_text(&examine_ok(&text), FACTOR_KEY), "2", "{text}");
+        assert_eq!(effective_text(&examine_ok(&text), REPLICATION_FACTOR_KEY), "2", "{text}");
     }
 }
 
 #[test]
 fn keys_are_checked_against_the_loki_version_in_the_text() {
-    let rules =
+    let rule_ids =
         |text: &str| examine_ok(text).findings.into_iter().map(|finding| finding.rule).collect::<Vec<_>>();
     let removed_key_config = "ingester: {max_transfer_retries: 0}\ncommon: {replication_factor: 1}\n";
     let new_key_config = "common: {replication_factor: 1, scratch_path: /tmp}\n";
     let zero_timeout = "common: {replication_factor: 1}\ndistributor: {ring: {heartbeat_timeout: 0}}\n";
-    for (image, text, rule, is_found) in [
+    for (version, text, rule, should_trigger) in [
         ("3.4.2", removed_key_config, "KEY-REMOVED", true),
         ("2.9.8", removed_key_config, "KEY-REMOVED", false),
         ("3.5.0", new_key_config, "KEY-TOO-NEW", true),
         ("3.6.0", new_key_config, "KEY-TOO-NEW", false),
     ] {
-        let text = format!("# image: grafana/loki:{image}\n{text}");
-        assert_eq!(rules(&text).contains(&rule), is_found, "{text}");
+        let text = format!("# image: grafana/loki:{version}\n{text}");
+        assert_eq!(rule_ids(&text).contains(&rule), should_trigger, "{text}");
     }
-    for (image, severity) in [("3.6.12", Severity::Look), ("3.7.0", Severity::Act)] {
-        let text = format!("# app.kubernetes.io/version: \"{image}\"\n{zero_timeout}");
+    for (version, severity) in [("3.6.12", Severity::Look), ("3.7.0", Severity::Act)] {
+        let text = format!("# app.kubernetes.io/version: \"{version}\"\n{zero_timeout}");
         assert_eq!(examine_ok(&text).findings[0].severity, severity, "{text}");
     }
 }
@@ -172,7 +172,7 @@ fn flags_are_read_with_their_lines_and_the_rest_stays_unknown() {
     let report = examine_ok(compose);
     let findings: Vec<_> = report.findings.iter().map(|finding| (finding.rule, finding.line)).collect();
     assert_eq!(findings, [("JOIN-FORM", Some(6)), ("FLAGS-ONLY", Some(5))]);
-    assert_eq!(effective_text(&report, FACTOR_KEY), "?");
+    assert_eq!(effective_text(&report, REPLICATION_FACTOR_KEY), "?");
     let message = examine("services:\n  loki:\n    command: -config.file=/etc/loki/loki.yaml\n")
         .unwrap_err()
         .to_string();
@@ -205,40 +205,40 @@ fn sibling_products_are_detected_by_their_keys() {
         let rules: Vec<_> = report.findings.iter().map(|finding| finding.rule).collect();
         assert_eq!(rules, ["JOIN-PORT-MISSING", "OTHER-PRODUCT", "LABEL-NONE"]);
     }
-    let chart = "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";
-    assert_eq!(examine_ok(chart).flavour, ConfigFlavour::Sibling(Product::Mimir));
+    let mimir_values = "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";
+    assert_eq!(examine_ok(mimir_values).flavour, ConfigFlavour::Sibling(Product::Mimir));
     let old_cortex_values = "config:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n  limits: {reject_old_samples: true}\n  schema: {configs: []}\n";
     assert_eq!(examine_ok(old_cortex_values).flavour, ConfigFlavour::Sibling(Product::Cortex));
     assert_eq!(
         examine_ok(&old_cortex_values.replace("schema:", "schema_config:")).flavour,
         ConfigFlavour::Loki
     );
-    let loki = "schema_config: {}\nstorage: {trace: {}}\ningester: {ring: {}}\n";
-    assert_eq!(examine_ok(loki).flavour, ConfigFlavour::Loki);
+    let loki_config = "schema_config: {}\nstorage: {trace: {}}\ningester: {ring: {}}\n";
+    assert_eq!(examine_ok(loki_config).flavour, ConfigFlavour::Loki);
 }
 
 #[test]
 fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
-    let stack = "loki:\n  enabled: true\n  config:\n    auth_enabled: false\n    common: {replication_factor: 2}\npromtail: {enabled: true}\n";
-    let report = examine_ok(stack);
-    assert_eq!((effective_text(&report, FACTOR_KEY).as_str(), report.topology), ("2", None));
-    let before_v3 =
+    let loki_stack_values = "loki:\n  enabled: true\n  config:\n    auth_enabled: false\n    common: {replication_factor: 2}\npromtail: {enabled: true}\n";
+    let report = examine_ok(loki_stack_values);
+    assert_eq!((effective_text(&report, REPLICATION_FACTOR_KEY).as_str(), report.topology), ("2", None));
+    let pre_v3_values =
         "image: {tag: 2.4.1}\nconfig:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n";
     assert!(
-        examine_ok(before_v3).findings.iter().any(|finding| finding.what.contains("loki before release 3"))
+        examine_ok(pre_v3_values).findings.iter().any(|finding| finding.what.contains("loki before release 3"))
     );
     let application = "kind: Application\nspec:\n  source:\n    chart: loki-distributed\n    helm:\n      valuesObject: {loki: {image: {tag: 2.9.2}}, ingester: {replicas: 2}}\n";
     assert!(examine(application).unwrap_err().to_string().contains("chart loki-distributed"));
     let terraform = "chart = \"loki-distributed\"\nvalues = [<<EOF\ningester: {replicas: 1}\nEOF\n]\n";
     assert!(examine(terraform).unwrap_err().to_string().contains("chart loki-distributed"));
-    let current = "loki:\n  loki: {commonConfig: {replication_factor: 1}}\n  singleBinary: {replicas: 1}\npromtail: {enabled: true}\n";
-    assert_eq!(examine_ok(current).flavour, ConfigFlavour::Helm);
+    let current_chart_values = "loki:\n  loki: {commonConfig: {replication_factor: 1}}\n  singleBinary: {replicas: 1}\npromtail: {enabled: true}\n";
+    assert_eq!(examine_ok(current_chart_values).flavour, ConfigFlavour::Helm);
 }
 
 #[test]
 fn markdown_bold_markers_are_ignored() {
     let values = "loki:\n  auth_enabled: false\n  **commonConfig:**\n    replication_factor: 2\nwrite: {replicas: 3}\n";
-    assert_eq!(effective_text(&examine_ok(values), FACTOR_KEY), "2");
+    assert_eq!(effective_text(&examine_ok(values), REPLICATION_FACTOR_KEY), "2");
     assert!(examine(&values.replace("**common", "** common")).is_err(), "that is no key");
 }
 
@@ -251,11 +251,11 @@ fn an_indent_error_names_both_valid_levels() {
             .to_string()
             .starts_with("line 5 is indented by 3 spaces, but the keys above it by 2 or 4: ")
     );
-    let inner =
+    let config_map =
         indent_under("kind: ConfigMap\ndata:\n  a.yaml: |", "common:\n  ring: {}\n   path_prefix: a", 4);
     assert!(
-        examine(&inner).unwrap_err().to_string().starts_with("line 6 is indented"),
+        examine(&config_map).unwrap_err().to_string().starts_with("line 6 is indented"),
         "{}",
-        examine(&inner).unwrap_err()
+        examine(&config_map).unwrap_err()
     );
 }

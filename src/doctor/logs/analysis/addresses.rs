@@ -11,7 +11,8 @@ use crate::doctor::logs::model::Incident;
 /// count.
 const MAX_LISTED_ADDRESSES: usize = 3;
 
-/// Substrings of an error, and the phrase that describes them for one address and for several.
+/// For each kind of connection failure: the substrings that identify it in an error, and its description in
+/// the singular and the plural.
 const CONNECTION_FAILURES: [(&[&str], [&str; 2]); 4] = [
     (&["refused"], ["refuses connections", "refuse connections"]),
     (&["timeout", "timed out", "deadline"], ["isn’t responding", "aren’t responding"]),
@@ -20,17 +21,17 @@ const CONNECTION_FAILURES: [(&[&str], [&str; 2]); 4] = [
 ];
 const FALLBACK_PHRASES: [&str; 2] = ["fails", "fail"];
 
-/// Describes how each address of an incident responded: `10.0.0.7:7946 refuses connections, 10.0.0.8:7946
-/// isn't responding`.
+/// Describes how the connection to each address of an incident failed: `10.0.0.7:7946 refuses connections,
+/// 10.0.0.8:7946 isn't responding`.
 pub(crate) fn describe_connection_failures(
     analysis: &LogAnalysis<'_>,
     incident: &Incident,
 ) -> Option<String> {
     let mut peers_by_failure = BTreeMap::<usize, BTreeSet<String>>::new();
     for group in &analysis.groups.all {
-        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
+        let entry_index = analysis.catalogue.canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
-        let belongs_to_incident = analysis.catalogue.entries[entry].id == incident.id
+        let belongs_to_incident = analysis.catalogue.entries[entry_index].id == incident.id
             && !group.key.is_inner
             && group.key.peer != NO_PEER
             && incident.pods.iter().any(|incident_pod| incident_pod == pod);

@@ -9,7 +9,7 @@ const MAX_REMEMBERED_LINES: usize = 1 << 16;
 pub(crate) struct DuplicateDetector {
     /// Each occupied slot holds a line's hash and the index of the process that logged it first.
     slots: Vec<Option<(u64, u32)>>,
-    count: usize,
+    occupied_count: usize,
     /// A line is only remembered if its hash has none of these bits set.
     sample_mask: u64,
 }
@@ -18,19 +18,19 @@ pub(crate) struct DuplicateDetector {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Occurrence {
     New,
-    /// The line appeared before, under this process.
+    /// The line appeared before. Holds the index of the process that logged it first.
     SeenIn(u32),
     /// The line isn't in the sample of remembered lines.
     NotSampled,
 }
 
 impl DuplicateDetector {
-    /// Looks up a line. A new line is remembered under `process`.
+    /// Looks up a line by its hash. A new line is recorded as logged by `process`.
     pub(crate) fn check_and_insert(&mut self, hash: u64, process: u32) -> Occurrence {
         if hash & self.sample_mask != 0 {
             return Occurrence::NotSampled;
         }
-        if self.count * 2 >= self.slots.len() {
+        if self.occupied_count * 2 >= self.slots.len() {
             self.grow_or_downsample();
         }
         let slot = self.find_slot(hash);
@@ -38,7 +38,7 @@ impl DuplicateDetector {
             return Occurrence::SeenIn(first_process);
         }
         self.slots[slot] = Some((hash, process));
-        self.count += 1;
+        self.occupied_count += 1;
         Occurrence::New
     }
 
@@ -47,7 +47,7 @@ impl DuplicateDetector {
         let index_mask = self.slots.len() - 1;
         // Uses the high bits, because the low bits are zero in all sampled lines.
         let mut slot = (hash >> 32) as usize & index_mask;
-        while self.slots[slot].is_some_and(|(stored, _)| stored != hash) {
+        while self.slots[slot].is_some_and(|(stored_hash, _)| stored_hash != hash) {
             slot = (slot + 1) & index_mask;
         }
         slot
@@ -55,16 +55,16 @@ impl DuplicateDetector {
 
     /// Doubles the table or, at its maximum size, halves the sample.
     fn grow_or_downsample(&mut self) {
-        let length = (self.slots.len() * 2).clamp(64, 2 * MAX_REMEMBERED_LINES);
-        if length == self.slots.len() {
+        let new_slot_count = (self.slots.len() * 2).clamp(64, 2 * MAX_REMEMBERED_LINES);
+        if new_slot_count == self.slots.len() {
             self.sample_mask = self.sample_mask << 1 | 1;
         }
-        let old_slots = std::mem::replace(&mut self.slots, vec![None; length]);
-        self.count = 0;
+        let old_slots = std::mem::replace(&mut self.slots, vec![None; new_slot_count]);
+        self.occupied_count = 0;
         for slot_entry in old_slots.into_iter().flatten().filter(|(hash, _)| hash & self.sample_mask == 0) {
             let slot = self.find_slot(slot_entry.0);
             self.slots[slot] = Some(slot_entry);
-            self.count += 1;
+            self.occupied_count += 1;
         }
     }
 }
@@ -80,12 +80,12 @@ mod tests {
         for n in 0..1_000_000 {
             assert_ne!(detector.check_and_insert(hash(n), 3), Occurrence::SeenIn(3));
             assert!(
-                detector.count <= MAX_REMEMBERED_LINES && detector.slots.len() <= 2 * MAX_REMEMBERED_LINES
+                detector.occupied_count <= MAX_REMEMBERED_LINES && detector.slots.len() <= 2 * MAX_REMEMBERED_LINES
             );
         }
-        let remembered = (0..1_000_000)
+        let remembered_count = (0..1_000_000)
             .filter(|n| detector.check_and_insert(hash(*n), 4) == Occurrence::SeenIn(3))
             .count();
-        assert!(remembered > MAX_REMEMBERED_LINES / 4, "{remembered}");
+        assert!(remembered_count > MAX_REMEMBERED_LINES / 4, "{remembered_count}");
     }
 }

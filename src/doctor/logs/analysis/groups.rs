@@ -25,7 +25,8 @@ const MAX_NAME_BYTES: usize = 120;
 /// The peer ID for lines that aren't about a peer, or whose peer was evicted.
 pub(crate) const NO_PEER: u32 = 0;
 
-/// Returns how many items may stay: up to the limit, or three quarters of it once the limit is reached.
+/// Returns how many items to keep during eviction: `limit` if it hasn't been reached, and otherwise three
+/// quarters of it.
 const fn retention_budget(used: usize, limit: usize) -> usize {
     if used < limit { limit } else { limit / 4 * 3 }
 }
@@ -37,7 +38,7 @@ pub(crate) struct GroupKey {
     pub(crate) run: u32,
     /// The index of the catalogue entry that the lines match.
     pub(crate) entry: u32,
-    /// A bit for each rule whose per-line conditions match.
+    /// One bit for each rule of the catalogue entry, set if the lines meet the rule's per-line conditions.
     pub(crate) rule_bits: u32,
     /// The ID of the peer that the lines are about.
     pub(crate) peer: u32,
@@ -70,12 +71,13 @@ pub(crate) struct LineGroups {
     pub(crate) all: Vec<LineGroup>,
     /// Indexes into `all`.
     by_key: BTreeMap<GroupKey, Vec<u32>>,
-    peers: Vec<String>,
+    /// Peer names, indexed by peer ID.
+    peer_names: Vec<String>,
     peer_ids: BTreeMap<String, u32>,
     evidence_count: usize,
     next_id: u32,
-    /// The number of lines in evicted groups, and the time of the last one.
-    pub(crate) evicted: (u64, Option<LogTime>),
+    /// The number of lines in evicted groups, and the time of the latest such line.
+    pub(crate) evicted_lines: (u64, Option<LogTime>),
 }
 
 impl Default for LineGroups {
@@ -83,11 +85,11 @@ impl Default for LineGroups {
         Self {
             all: Vec::new(),
             by_key: BTreeMap::new(),
-            peers: vec![String::new()],
+            peer_names: vec![String::new()],
             peer_ids: BTreeMap::new(),
             evidence_count: 0,
             next_id: 0,
-            evicted: (0, None),
+            evicted_lines: (0, None),
         }
     }
 }
@@ -96,7 +98,7 @@ impl LineGroups {
     /// Whether old groups have to be evicted before the next line is counted.
     pub(crate) const fn is_full(&self) -> bool {
         self.all.len() >= MAX_GROUPS
-            || self.peers.len() >= MAX_PEERS
+            || self.peer_names.len() >= MAX_PEERS
             || self.evidence_count >= MAX_EVIDENCE_LINES
     }
 
@@ -109,15 +111,15 @@ impl LineGroups {
         if let Some(id) = self.peer_ids.get(name) {
             return *id;
         }
-        let id = self.peers.len() as u32;
-        self.peers.push(name.to_owned());
+        let id = self.peer_names.len() as u32;
+        self.peer_names.push(name.to_owned());
         self.peer_ids.insert(name.to_owned(), id);
         id
     }
 
     /// Returns the name of a peer; empty for `NO_PEER`.
     pub(crate) fn peer_name(&self, id: u32) -> &str {
-        self.peers.get(id as usize).map_or("", String::as_str)
+        self.peer_names.get(id as usize).map_or("", String::as_str)
     }
 
     /// Adds a line to its group, and returns the group's ID. `write_evidence` stores the line's text.
@@ -136,10 +138,11 @@ impl LineGroups {
             }
             _ => true,
         };
-        // The latest group nearly always fits. A few older ones are checked for logs that are not in order.
-        let existing =
+        // The line nearly always belongs to the latest group. A few older groups are also checked, in case
+        // the log is out of order.
+        let existing_index =
             indexes.iter().rev().take(8).copied().find(|index| is_within_gap(&self.all[*index as usize]));
-        let group_index = existing.unwrap_or_else(|| {
+        let group_index = existing_index.unwrap_or_else(|| {
             indexes.push(self.all.len() as u32);
             self.all.push(LineGroup {
                 id: self.next_id,
@@ -165,7 +168,7 @@ impl LineGroups {
         }
         group.evidence.last_mut().map(write_evidence);
         for entry in inner_entries {
-            match group.inner_entries.iter().position(|(existing, _)| *existing == entry) {
+            match group.inner_entries.iter().position(|(existing_entry, _)| *existing_entry == entry) {
                 Some(index) => group.inner_entries[index].1 += 1,
                 None if group.inner_entries.len() < 8 => group.inner_entries.push((entry, 1)),
                 None => {}
@@ -177,26 +180,26 @@ impl LineGroups {
     /// Evicts groups to get below the limits. Groups in the older half go first: those that a later group of
     /// the same process repeats, then those whose catalogue entry is routine.
     pub(crate) fn evict(&mut self, is_routine: impl Fn(u32) -> bool) {
-        let mut order: Vec<_> = (0..self.all.len()).collect();
+        let mut sorted_indexes: Vec<_> = (0..self.all.len()).collect();
         let groups = &self.all;
-        order.sort_by_key(|index| Reverse((groups[*index].last_time, groups[*index].last_position)));
+        sorted_indexes.sort_by_key(|index| Reverse((groups[*index].last_time, groups[*index].last_position)));
         let mut seen = BTreeSet::new();
         let mut priority = vec![(false, false, false); groups.len()];
-        for (rank, index) in order.iter().enumerate() {
+        for (rank, index) in sorted_indexes.iter().enumerate() {
             let GroupKey { process, entry, peer, is_inner, .. } = groups[*index].key;
-            let is_latest = seen.insert((process, entry, peer, is_inner));
-            priority[*index] = (rank < groups.len() / 2, is_latest, !is_routine(entry));
+            let is_latest_of_kind = seen.insert((process, entry, peer, is_inner));
+            priority[*index] = (rank < groups.len() / 2, is_latest_of_kind, !is_routine(entry));
         }
-        order.sort_by_key(|index| Reverse(priority[*index]));
-        let max_peers = retention_budget(self.peers.len(), MAX_PEERS);
+        sorted_indexes.sort_by_key(|index| Reverse(priority[*index]));
+        let max_peers = retention_budget(self.peer_names.len(), MAX_PEERS);
         let max_evidence = retention_budget(self.evidence_count, MAX_EVIDENCE_LINES);
         let (mut kept_peers, mut kept_evidence_count) = (BTreeSet::from([NO_PEER]), 0);
-        let mut keep = vec![false; groups.len()];
-        for index in order.into_iter().take(retention_budget(groups.len(), MAX_GROUPS)) {
+        let mut should_keep = vec![false; groups.len()];
+        for index in sorted_indexes.into_iter().take(retention_budget(groups.len(), MAX_GROUPS)) {
             let group = &mut self.all[index];
             if kept_peers.contains(&group.key.peer) || kept_peers.len() < max_peers {
                 kept_peers.insert(group.key.peer);
-                keep[index] = true;
+                should_keep[index] = true;
                 kept_evidence_count += group.evidence.len();
                 if kept_evidence_count > max_evidence {
                     kept_evidence_count -= group.evidence.len();
@@ -204,16 +207,16 @@ impl LineGroups {
                 }
             }
         }
-        let new_ids = self.retain_peers(&kept_peers);
+        let new_peer_ids = self.retain_peers(&kept_peers);
         self.retain(|index, group| {
-            group.key.peer = new_ids.get(&group.key.peer).copied().unwrap_or(NO_PEER);
-            keep[index]
+            group.key.peer = new_peer_ids.get(&group.key.peer).copied().unwrap_or(NO_PEER);
+            should_keep[index]
         });
     }
 
     /// Keeps the groups for which `keep` returns true. `keep` may change their keys.
     pub(crate) fn retain(&mut self, mut keep: impl FnMut(usize, &mut LineGroup) -> bool) {
-        let (mut index, evicted) = (0, &mut self.evicted);
+        let (mut index, evicted) = (0, &mut self.evicted_lines);
         self.all.retain_mut(|group| {
             index += 1;
             let is_kept = keep(index - 1, group);
@@ -230,13 +233,14 @@ impl LineGroups {
     }
 
     /// Keeps only the names of the `used` peers. Returns a map from their old IDs to their new ones.
-    fn retain_peers(&mut self, used: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
-        self.peers = used.iter().map(|id| std::mem::take(&mut self.peers[*id as usize])).collect();
-        self.peer_ids = self.peers.iter().cloned().zip(0..).skip(1).collect();
-        used.iter().copied().zip(0..).collect()
+    fn retain_peers(&mut self, used_ids: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
+        self.peer_names = used_ids.iter().map(|id| std::mem::take(&mut self.peer_names[*id as usize])).collect();
+        self.peer_ids = self.peer_names.iter().cloned().zip(0..).skip(1).collect();
+        used_ids.iter().copied().zip(0..).collect()
     }
 
-    /// Gives groups with the same key and no gap between them a common time span.
+    /// Extends groups that have the same key and are at most `GROUP_GAP_SECS` apart, so that each covers
+    /// their combined time span.
     pub(crate) fn merge_adjacent_spans(&mut self) {
         for indexes in self.by_key.values().filter(|indexes| indexes.len() > 1) {
             let mut indexes = indexes.clone();
@@ -248,13 +252,13 @@ impl LineGroups {
             let chains: Vec<_> = indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec).collect();
             for chain in chains {
                 let groups = || chain.iter().map(|index| &self.all[*index as usize]);
-                let first = groups().filter_map(|group| group.first_time).min();
-                let last = groups().filter_map(|group| group.last_time).max();
+                let first_time = groups().filter_map(|group| group.first_time).min();
+                let last_time = groups().filter_map(|group| group.last_time).max();
                 let first_position = groups().map(|group| group.first_position).min().unwrap_or_default();
                 let last_position = groups().map(|group| group.last_position).max().unwrap_or_default();
                 for index in &chain {
                     let group = &mut self.all[*index as usize];
-                    (group.first_time, group.last_time) = (first, last);
+                    (group.first_time, group.last_time) = (first_time, last_time);
                     (group.first_position, group.last_position) = (first_position, last_position);
                 }
             }
@@ -268,7 +272,7 @@ impl LineGroups {
         run: Option<u32>,
         entry: u32,
     ) -> impl Iterator<Item = &LineGroup> {
-        let key = |run, entry, is_lower_bound: bool| GroupKey {
+        let bound_key = |run, entry, is_lower_bound: bool| GroupKey {
             process,
             run,
             entry,
@@ -277,14 +281,14 @@ impl LineGroups {
             is_inner: !is_lower_bound,
         };
         let range = match run {
-            Some(run) => key(run, entry, true)..=key(run, entry, false),
-            None => key(0, 0, true)..=key(u32::MAX, u32::MAX, false),
+            Some(run) => bound_key(run, entry, true)..=bound_key(run, entry, false),
+            None => bound_key(0, 0, true)..=bound_key(u32::MAX, u32::MAX, false),
         };
         let indexes = self
             .by_key
             .range(range)
             .filter(move |(key, _)| key.entry == entry)
-            .flat_map(|(_, groups)| groups);
+            .flat_map(|(_, group_indexes)| group_indexes);
         indexes.map(|index| &self.all[*index as usize])
     }
 }

@@ -25,8 +25,8 @@ pub(crate) fn record_identity(
         let hosts = seeds.split(',').map(host_of).filter(is_usable);
         hosts.for_each(|host| RunFacts::push_unique(&mut facts.seeds, host.to_owned()));
     }
-    if let Some(reached) = fields.get("reached_nodes").and_then(|nodes| nodes.parse().ok()) {
-        facts.reached_seed_count = reached;
+    if let Some(reached_count) = fields.get("reached_nodes").and_then(|nodes| nodes.parse().ok()) {
+        facts.reached_seed_count = reached_count;
     }
     facts.is_unregistered |= fields.msg == "instance removed from the KV store"
         && fields.get("ring").is_none_or(|ring| ring == "ingester");
@@ -42,21 +42,22 @@ pub(crate) fn record_identity(
         if let Some(node) = fields.get("node").filter(is_usable) {
             facts.node_name = Some(node.to_owned());
             let node = strip_random_suffix(node);
-            // An export without pod labels mixes the lines of several pods, so several names appear.
-            process.is_mixed |= process.logged_name.as_deref().is_some_and(|existing| existing != node);
-            process.logged_name = (!process.is_mixed).then(|| node.to_owned());
+            // An export without pod labels mixes the lines of several pods, which shows as more than one node
+            // name.
+            process.mixes_pods |= process.logged_name.as_deref().is_some_and(|existing| existing != node);
+            process.logged_name = (!process.mixes_pods).then(|| node.to_owned());
         }
     } else if let Some(instance) = fields.get("instance").filter(is_usable)
         && process.logged_name.is_none()
-        && !process.is_mixed
+        && !process.mixes_pods
     {
         process.logged_name = Some(instance.to_owned());
     }
-    for name in ["grpc", "http", "advertiseAddr"] {
-        let address = fields.get(name).map_or("", host_of);
-        let is_unspecific = matches!(address, "" | "0.0.0.0" | "::" | "localhost");
+    for field_name in ["grpc", "http", "advertiseAddr"] {
+        let address = fields.get(field_name).map_or("", host_of);
+        let is_unspecified = matches!(address, "" | "0.0.0.0" | "::" | "localhost");
         let is_known = process.addresses.iter().any(|existing| existing == address);
-        if !is_unspecific && !is_known && process.addresses.len() < MAX_ADDRESSES {
+        if !is_unspecified && !is_known && process.addresses.len() < MAX_ADDRESSES {
             process.addresses.push(truncate(address, MAX_NAME_BYTES));
         }
     }

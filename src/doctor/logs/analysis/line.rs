@@ -29,7 +29,7 @@ const MAX_ALIASES: usize = 4_096;
 /// An evidence line keeps this many characters of its log line, plus the important parts of the rest.
 const MAX_EVIDENCE_CHARS: usize = 400;
 
-/// Shortens the values of a JSON line instead of its text, so that it can still be parsed.
+/// Shortens a JSON line by shortening its string values, so that the result is usually still valid JSON.
 fn shorten_json(object: &Map<String, Value>) -> String {
     let text = serde_json::to_string(object).unwrap_or_default();
     if text.len() <= MAX_EVIDENCE_CHARS {
@@ -52,24 +52,24 @@ impl LogAnalysis<'_> {
     ) {
         let catalogue = self.catalogue;
         let time = fields.time.or(unwrapped.time);
-        let (classified, hash, is_new) = self.message_cache.classify(catalogue, fields);
+        let (classified, hash, is_new_message) = self.message_cache.classify(catalogue, fields);
         if matches!(classified.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
             self.flush_routine_lines();
         }
         self.record_time(time);
-        self.detect_platform(unwrapped, is_new.then_some(fields));
+        self.detect_platform(unwrapped, is_new_message.then_some(fields));
         let process = self.process_index(unwrapped.pod.as_deref());
         let is_duplicate = self.check_duplicate(process, time, hash);
         let source_process = &mut self.processes[process as usize];
         let is_boot = classified.mark == Some(LifecycleMark::Boot) && fields.get("cluster_label").is_some();
-        let is_start = fields.get("node").is_some_and(|node| is_boot && source_process.is_new_start(node));
+        let is_start = fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
         let entry = classified.matches.first().map(|entry_match| entry_match.entry);
         if entry.is_some() {
             let version = record_identity(source_process, run, mark, fields);
             let versions = &mut self.totals.versions;
-            let new_version = version.filter(|new| versions.len() < MAX_VERSIONS && !versions.contains(new));
+            let new_version = version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
             versions.extend(new_version);
         }
         self.record_exit((process, run), classified.may_explain_exit, fields);
@@ -108,9 +108,9 @@ impl LogAnalysis<'_> {
                     peer,
                     is_inner: *is_inner,
                 };
-                let inner = classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
+                let inner_entries = classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
                 let group =
-                    self.groups.add_line(key, time, self.totals.lines + line_number, inner, write_evidence);
+                    self.groups.add_line(key, time, self.totals.lines + line_number, inner_entries, write_evidence);
                 observed.group.get_or_insert(group);
             }
             if is_warn_or_above && entry.is_none() {
@@ -126,14 +126,15 @@ impl LogAnalysis<'_> {
         }
     }
 
-    /// Whether a line with this hash appeared before, in another file or in another part of this one. A line
+    /// Whether a line with this hash appeared before, in another file or in another part of this file. A line
     /// without a timestamp gets the same result as the line before it.
     fn check_duplicate(&mut self, process_index: u32, time: Option<LogTime>, hash: u64) -> bool {
         let process = &self.processes[process_index as usize];
         let Some(time) = time else { return process.last_was_duplicate };
         let hash = xxh64(&time.0.to_le_bytes(), hash);
-        let mut occurrence = self.duplicates.check_and_insert(hash, process_index);
-        // Two pods may log the same line at the same time.
+        let mut occurrence = self.duplicate_detector.check_and_insert(hash, process_index);
+        // Two pods may log the same line at the same time. That isn't a duplicate, so check again with the
+        // pod's name in the hash.
         if let Occurrence::SeenIn(other) = occurrence
             && let other = &self.processes[other as usize]
             && process.is_pod
@@ -141,12 +142,13 @@ impl LogAnalysis<'_> {
             && process.name != other.name
         {
             occurrence =
-                self.duplicates.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
+                self.duplicate_detector.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
         }
         let original_process = match occurrence {
             Occurrence::New => None,
             Occurrence::NotSampled => return process.last_was_duplicate,
-            // One process may log the same line twice at the same instant, but it does not go back in time.
+            // A process may log the same line twice at the same instant, so an immediate repeat isn't a
+            // duplicate. It is one if the process has logged another timestamp since.
             Occurrence::SeenIn(other) => {
                 Some(other).filter(|other| *other != process_index || process.last_read_time != Some(time))
             }
@@ -169,17 +171,17 @@ impl LogAnalysis<'_> {
     }
 
     /// Records what a line says about requests and members, whether or not its message is known.
-    fn record_members(&mut self, run: (u32, u32), time: Option<LogTime>, classified: &ClassifiedLine) {
-        self.observations.record(run, time, &classified.facts);
+    fn record_members(&mut self, process_run: (u32, u32), time: Option<LogTime>, classified: &ClassifiedLine) {
+        self.observations.record(process_run, time, &classified.facts);
         if let Some(name) = &classified.declared_dead {
             self.observations.record_declared_dead(name);
         }
         if let Some((host, name)) = &classified.alias {
-            if self.aliases.len() >= MAX_ALIASES {
+            if self.member_name_by_host.len() >= MAX_ALIASES {
                 // Addresses change with each restart, so the latest ones matter most.
-                self.aliases.clear();
+                self.member_name_by_host.clear();
             }
-            self.aliases.insert(truncate(host, MAX_NAME_BYTES), name.clone());
+            self.member_name_by_host.insert(truncate(host, MAX_NAME_BYTES), name.clone());
         }
     }
 

@@ -1,5 +1,5 @@
-//! Collects what lines reveal beyond their message: which requests failed and since when, and which instances
-//! a ring reports as unhealthy.
+//! Collects facts from log lines that don't depend on a catalogue match: which requests failed and since
+//! when, and which instances a ring reports as unhealthy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,10 @@ use crate::doctor::logs::timestamp::{LogTime, earliest};
 /// After this long without a failure, the next one begins a new window.
 pub(crate) const WINDOW_GAP_SECS: i64 = 120;
 
-/// The maximum number of failure windows per process and effect. It also limits the store outages, and the
-/// suffixes per dead member.
+/// The maximum number of failure windows per process and effect. The same limit applies to the number of
+/// store outages, and to the name suffixes that are kept per dead member.
 const MAX_WINDOWS: usize = 32;
+/// The maximum number of unhealthy instances, and of dead members, that are tracked.
 const MAX_ADDRESSES: usize = 1_024;
 
 const MAX_ERROR_CHARS: usize = 200;
@@ -34,8 +35,8 @@ pub(crate) struct FailureWindow {
 /// How many live replicas a push needed and found, according to an error message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct MissedQuorum {
-    pub(crate) required: u32,
-    pub(crate) found: u32,
+    pub(crate) required_replicas: u32,
+    pub(crate) found_replicas: u32,
     /// Whether the replicas have to be in different zones.
     pub(crate) is_zone_aware: bool,
     pub(crate) missing: MissingReplicas,
@@ -45,10 +46,10 @@ pub(crate) struct MissedQuorum {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum MissingReplicas {
     EmptyRing,
-    /// The replicas are unhealthy, but their addresses were cut off.
+    /// The replicas are unhealthy, but the message was truncated before their addresses.
     Unhealthy,
-    /// The message doesn't list unhealthy instances. Only in later Loki versions does this mean that there
-    /// are none.
+    /// The message doesn't list unhealthy instances. Older Loki versions never list them, so only in newer
+    /// versions does this mean that there are none.
     Unspecified,
 }
 
@@ -88,7 +89,7 @@ pub(crate) struct LogObservations {
     /// Keyed by the address of Consul or etcd.
     pub(crate) store_outages: BTreeMap<String, StoreOutage>,
     /// Keyed by the reporting process and the unhealthy host.
-    pub(crate) unhealthy: BTreeMap<(u32, String), UnhealthyInstance>,
+    pub(crate) unhealthy_instances: BTreeMap<(u32, String), UnhealthyInstance>,
     /// For each member, the random suffixes of the names under which it was declared dead. Each restart gives
     /// it a new suffix.
     dead_suffixes: BTreeMap<String, BTreeSet<String>>,
@@ -100,7 +101,7 @@ pub(crate) struct LogObservations {
 #[derive(Debug, Default)]
 pub(crate) struct LineFacts {
     is_failed_query: bool,
-    /// Any other failure that the line reports.
+    /// The failure that the line reports, other than a failed query in the query log.
     effect: Option<FailureEffect>,
     /// The user request that failed, if the line is about one.
     failed_request: Option<FailureEffect>,
@@ -108,15 +109,16 @@ pub(crate) struct LineFacts {
     store_error: Option<(String, String)>,
     /// The hosts that a ring reports as unhealthy.
     unhealthy_hosts: Vec<String>,
-    /// Whether those hosts are in the ingesters' ring.
+    /// Whether `unhealthy_hosts` are in the ingesters' ring.
     in_ingester_ring: bool,
-    quorum: Option<MissedQuorum>,
+    missed_quorum: Option<MissedQuorum>,
 }
 
 impl LineFacts {
-    /// Extracts the facts from a line. `effect` is that of the catalogue entry that matched the line, if any.
+    /// Extracts the facts from a line. `effect` is the failure effect of the catalogue entry that matched the
+    /// line, if any.
     pub(crate) fn from_line(effect: Option<FailureEffect>, fields: &LogFields<'_>) -> Self {
-        let request = parse_failed_request(&fields.msg);
+        let request_effect = parse_failed_request(&fields.msg);
         let texts = || std::iter::once(fields.msg.as_ref()).chain(fields.errors());
         let store = texts().find_map(store_address).or_else(|| store_name(fields));
         let error = fields.errors().next().unwrap_or(&fields.msg);
@@ -125,17 +127,18 @@ impl LineFacts {
         let address_list = after_unhealthy.and_then(|rest| rest.strip_prefix(':')).map(str::trim_start);
         let address_list =
             address_list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
-        let is_push = request.or(effect) == Some(FailureEffect::PushesFail);
+        let is_push = request_effect.or(effect) == Some(FailureEffect::PushesFail);
         let quorum = texts().find_map(parse_quorum).filter(|_| is_push && address_list.is_none());
         Self {
-            effect: request.or(effect),
-            // A query may also fail because of its own content, so for queries only ring errors count.
-            failed_request: request
-                .filter(|request| *request == FailureEffect::PushesFail || Some(*request) == effect),
+            effect: request_effect.or(effect),
+            // A query may also fail because the query itself is bad, so a failed query only counts if the
+            // line matches a ring error.
+            failed_request: request_effect
+                .filter(|request_effect| *request_effect == FailureEffect::PushesFail || Some(*request_effect) == effect),
             store_error: store.map(|store| (store.to_owned(), truncate(error, MAX_ERROR_CHARS))),
             unhealthy_hosts: address_list.map_or_else(Vec::new, parse_hosts),
             in_ingester_ring: is_push || effect == Some(FailureEffect::QueriesFail),
-            quorum: quorum.map(|quorum| match after_unhealthy {
+            missed_quorum: quorum.map(|quorum| match after_unhealthy {
                 Some(_) => MissedQuorum { missing: MissingReplicas::Unhealthy, ..quorum },
                 None => quorum,
             }),
@@ -171,22 +174,22 @@ impl LogObservations {
         if !facts.unhealthy_hosts.is_empty() {
             self.record_unhealthy(process, run, time, facts);
         }
-        if let Some(quorum) = facts.quorum {
+        if let Some(quorum) = facts.missed_quorum {
             self.record_missed_quorum(process, quorum, time);
         }
     }
 
-    /// Keeps the latest quorum that a process missed. A quorum of one replica is replaced by any other,
-    /// because every process sees an empty ring at first.
+    /// Keeps the latest quorum that a process missed. A quorum of more than one replica takes precedence,
+    /// because every process sees an empty ring when it starts.
     fn record_missed_quorum(&mut self, process: u32, quorum: MissedQuorum, time: Option<LogTime>) {
-        let rank = |quorum: &MissedQuorum, time: Option<LogTime>| (quorum.required > 1, time);
+        let rank = |quorum: &MissedQuorum, time: Option<LogTime>| (quorum.required_replicas > 1, time);
         let existing = self.missed_quorums.entry(process).or_insert((quorum, time));
         if rank(&quorum, time) >= rank(&existing.0, existing.1) {
             *existing = (quorum, time);
         }
     }
 
-    /// Replaces process and run numbers with their values after merging.
+    /// Updates process indexes and run numbers after `merge_processes` has changed them.
     pub(crate) fn renumber(
         &mut self,
         map_process: impl Fn(u32) -> u32,
@@ -198,10 +201,10 @@ impl LogObservations {
             existing.sort_by_key(|window| window.first_time);
             existing.dedup_by(|next, window| window.try_merge(next, WINDOW_GAP_SECS));
         }
-        for ((old_process, host), instance) in std::mem::take(&mut self.unhealthy) {
+        for ((old_process, host), instance) in std::mem::take(&mut self.unhealthy_instances) {
             let Some(run) = map_run((old_process, instance.run)) else { continue };
             let existing = self
-                .unhealthy
+                .unhealthy_instances
                 .entry((map_process(old_process), host))
                 .or_insert(UnhealthyInstance { run, ..instance });
             existing.run = existing.run.min(run);
@@ -212,27 +215,27 @@ impl LogObservations {
         for (old_process, (quorum, time)) in std::mem::take(&mut self.missed_quorums) {
             self.record_missed_quorum(map_process(old_process), quorum, time);
         }
-        self.store_outages.values_mut().for_each(|store| store.process = map_process(store.process));
+        self.store_outages.values_mut().for_each(|outage| outage.process = map_process(outage.process));
     }
 
     fn record_store_error(&mut self, process: u32, time: Option<LogTime>, address: &str, error: &str) {
         if !self.store_outages.contains_key(address) {
-            evict_if_full(&mut self.store_outages, MAX_WINDOWS, |store| store.last_time);
+            evict_if_full(&mut self.store_outages, MAX_WINDOWS, |outage| outage.last_time);
         }
-        let store = self.store_outages.entry(address.to_owned()).or_default();
-        if store.count == 0 {
-            error.clone_into(&mut store.error);
+        let outage = self.store_outages.entry(address.to_owned()).or_default();
+        if outage.count == 0 {
+            error.clone_into(&mut outage.error);
         }
-        store.first_time = earliest(store.first_time, time);
-        store.last_time = store.last_time.max(time);
-        store.count += 1;
-        store.process = process;
+        outage.first_time = earliest(outage.first_time, time);
+        outage.last_time = outage.last_time.max(time);
+        outage.count += 1;
+        outage.process = process;
     }
 
     /// Records that a member was declared dead under this name.
     pub(crate) fn record_declared_dead(&mut self, name: &str) {
-        let base = strip_random_suffix(name);
-        if base.len() < name.len() {
+        let base_name = strip_random_suffix(name);
+        if base_name.len() < name.len() {
             if self.dead_suffixes.len() >= MAX_ADDRESSES {
                 // Members that were declared dead several times are the ones that matter.
                 self.dead_suffixes.retain(|_, suffixes| suffixes.len() > 1);
@@ -240,9 +243,9 @@ impl LogObservations {
                     self.dead_suffixes.clear();
                 }
             }
-            let suffixes = self.dead_suffixes.entry(base.to_owned()).or_default();
+            let suffixes = self.dead_suffixes.entry(base_name.to_owned()).or_default();
             if suffixes.len() < MAX_WINDOWS {
-                suffixes.insert(name[base.len()..].to_owned());
+                suffixes.insert(name[base_name.len()..].to_owned());
             }
         }
     }
@@ -265,19 +268,19 @@ impl LogObservations {
         if windows.len() > MAX_WINDOWS {
             // Merges the two oldest windows.
             windows.sort_by_key(|window| window.first_time);
-            let second = windows.remove(1);
-            windows[0].try_merge(&second, i64::MAX);
+            let second_oldest = windows.remove(1);
+            windows[0].try_merge(&second_oldest, i64::MAX);
         }
     }
 
     fn record_unhealthy(&mut self, process: u32, run: u32, time: Option<LogTime>, facts: &LineFacts) {
         for host in &facts.unhealthy_hosts {
             let key = (process, host.clone());
-            if !self.unhealthy.contains_key(&key) {
-                evict_if_full(&mut self.unhealthy, MAX_ADDRESSES, |instance| instance.last_time);
+            if !self.unhealthy_instances.contains_key(&key) {
+                evict_if_full(&mut self.unhealthy_instances, MAX_ADDRESSES, |instance| instance.last_time);
             }
             let instance = self
-                .unhealthy
+                .unhealthy_instances
                 .entry(key)
                 .or_insert(UnhealthyInstance { run, ..UnhealthyInstance::default() });
             instance.first_time = earliest(instance.first_time, time);
@@ -298,14 +301,14 @@ impl FailureWindow {
     /// Merges another window into this one, unless the gap between them exceeds `max_gap_secs`. Returns
     /// whether it did.
     fn try_merge(&mut self, other: &Self, max_gap_secs: i64) -> bool {
-        let is_near = other.first_time <= self.last_time.plus_secs(max_gap_secs)
+        let is_within_gap = other.first_time <= self.last_time.plus_secs(max_gap_secs)
             && self.first_time <= other.last_time.plus_secs(max_gap_secs);
-        if is_near {
+        if is_within_gap {
             self.first_time = self.first_time.min(other.first_time);
             self.last_time = self.last_time.max(other.last_time);
             self.count += other.count;
         }
-        is_near
+        is_within_gap
     }
 }
 
@@ -316,32 +319,32 @@ fn store_address(text: &str) -> Option<&str> {
         return before.rsplit("://").next().filter(is_address).filter(|address| !address.contains(' '));
     }
     let port_start = text.find(":2379")?;
-    let before = text[..port_start].rsplit([' ', '"', '/', '[', '{']).next()?;
-    text.get(port_start - before.len()..port_start + 5).filter(is_address)
+    let host = text[..port_start].rsplit([' ', '"', '/', '[', '{']).next()?;
+    text.get(port_start - host.len()..port_start + 5).filter(is_address)
 }
 
 /// Names the store that failed to read or write a ring, for errors that don't include its address.
 fn store_name(fields: &LogFields<'_>) -> Option<&'static str> {
-    let is_ring = fields.get("key").is_some_and(|key| key.starts_with("collectors/"));
+    let is_ring_key = fields.get("key").is_some_and(|key| key.starts_with("collectors/"));
     // A value that can't be decoded, or a request that wasn't sent, says nothing about the store.
     let is_client_side = ["error decoding", "error serialising", "error while rate-limiting"]
         .iter()
-        .any(|start| fields.msg.starts_with(start));
+        .any(|prefix| fields.msg.starts_with(prefix));
     let is_error = fields.level == Level::Error && fields.msg.starts_with("error ") && !is_client_side;
     let caller = fields.get("caller").unwrap_or_default();
-    let store = ["etcd", "dynamodb"].iter().position(|name| caller.starts_with(name));
-    let store = store.map_or("Consul", |store| ["etcd", "DynamoDB"][store]);
+    let store_index = ["etcd", "dynamodb"].iter().position(|name| caller.starts_with(name));
+    let store = store_index.map_or("Consul", |store| ["etcd", "DynamoDB"][store]);
     // Consul watches routinely end with an empty error.
     let has_error = fields.errors().next().is_some_and(|error| !error.is_empty() && error != "null");
-    (is_ring && is_error && has_error).then_some(store)
+    (is_ring_key && is_error && has_error).then_some(store)
 }
 
-/// If a line reports an HTTP request with a server error, returns whether it was a push or a query.
+/// If a line reports an HTTP request that got a 5xx status, returns whether a push or a query failed.
 fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
     let msg_start = &msg[..msg.floor_char_boundary(2_000)];
     let status_start =
         [" (500) ", " (502) ", " (503) ", " (504) "].iter().find_map(|status| msg_start.find(status))?;
-    // The client or the process itself gave up.
+    // The request was cancelled by the client or by the process itself, so it doesn't count as a failure.
     if msg_start[status_start..].contains("context canceled") {
         return None;
     }
@@ -360,18 +363,18 @@ fn parse_quorum(text: &str) -> Option<MissedQuorum> {
     let leading_number = |text: &str| text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
     if text.contains("empty ring") {
         return Some(MissedQuorum {
-            required: 1,
-            found: 0,
+            required_replicas: 1,
+            found_replicas: 0,
             is_zone_aware: false,
             missing: MissingReplicas::EmptyRing,
         });
     }
     let (_, rest) = text.split_once("at least ")?;
-    let (_, found) = rest.split_once("could only find ")?;
+    let (_, found_text) = rest.split_once("could only find ")?;
     let is_zone_aware = rest.contains("availability zones");
     Some(MissedQuorum {
-        required: leading_number(rest)?,
-        found: leading_number(found)?,
+        required_replicas: leading_number(rest)?,
+        found_replicas: leading_number(found_text)?,
         is_zone_aware,
         missing: MissingReplicas::Unspecified,
     })
@@ -428,7 +431,7 @@ mod tests {
              1 - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095\\n\"",
             Some(FailureEffect::PushesFail),
         );
-        let hosts: Vec<_> = observations.unhealthy.keys().map(|(_, host)| host.as_str()).collect();
+        let hosts: Vec<_> = observations.unhealthy_instances.keys().map(|(_, host)| host.as_str()).collect();
         assert_eq!(hosts, ["10.0.0.2", "10.0.0.3"]);
         assert!(observations.missed_quorums.is_empty());
         let without_list = observations_from(
@@ -436,8 +439,8 @@ mod tests {
             Some(FailureEffect::PushesFail),
         );
         let quorum = MissedQuorum {
-            required: 2,
-            found: 1,
+            required_replicas: 2,
+            found_replicas: 1,
             is_zone_aware: false,
             missing: MissingReplicas::Unspecified,
         };

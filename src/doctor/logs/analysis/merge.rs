@@ -1,6 +1,6 @@
 //! Merges the `LogProcess` records that belong to the same real process. A pod's lines may come in several
-//! files, some of them twice, and often newest first. Afterwards, the runs of each process are in
-//! chronological order, and run numbers are indexes.
+//! files, partly duplicated, and often newest first. After the merge, the runs of each process are in
+//! chronological order, and runs are identified by their index.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use super::LogAnalysis;
 use super::process::{LogProcess, ProcessRun, RunFacts};
 use crate::doctor::logs::timestamp::earliest;
 
-/// If a run's first line is missing, two estimates of its start may differ by this much.
+/// If a run's start line is missing, two estimates of its start time may differ by this much.
 const START_TOLERANCE_SECS: i64 = 10;
 
 /// Maps (process, run number) before the merge to (process, run index) after it.
@@ -17,7 +17,7 @@ type RunMapping = BTreeMap<(u32, u32), (u32, u32)>;
 /// Merges the records that belong to the same process, and sorts their runs.
 pub(crate) fn merge_processes(analysis: &mut LogAnalysis<'_>) {
     let roots = find_roots(&analysis.processes);
-    let is_newest_first: Vec<_> = analysis.processes.iter().map(LogProcess::is_newest_first).collect();
+    let newest_first_flags: Vec<_> = analysis.processes.iter().map(LogProcess::is_newest_first).collect();
     let mut parts_by_root = BTreeMap::<usize, Vec<(u32, LogProcess)>>::new();
     for (process, old_index) in std::mem::take(&mut analysis.processes).into_iter().zip(0_u32..) {
         parts_by_root.entry(roots[old_index as usize]).or_default().push((old_index, process));
@@ -27,9 +27,9 @@ pub(crate) fn merge_processes(analysis: &mut LogAnalysis<'_>) {
     for (parts, new_index) in parts_by_root.into_values().zip(0_u32..) {
         parts.iter().for_each(|(old_index, _)| new_indexes[*old_index as usize] = new_index);
         let process = merge_parts(parts, new_index, &mut run_mapping);
-        analysis.pods.entry(process.display_name.clone()).or_default().push(new_index);
+        analysis.processes_by_pod.entry(process.display_name.clone()).or_default().push(new_index);
         for address in &process.addresses {
-            analysis.hosts.entry(address.clone()).or_insert(new_index);
+            analysis.process_by_host.entry(address.clone()).or_insert(new_index);
         }
         analysis.processes.push(process);
     }
@@ -39,7 +39,7 @@ pub(crate) fn merge_processes(analysis: &mut LogAnalysis<'_>) {
     );
     analysis.groups.retain(|_, group| {
         let key = &mut group.key;
-        if is_newest_first[key.process as usize] {
+        if newest_first_flags[key.process as usize] {
             let (first, last) = (group.first_position, group.last_position);
             (group.first_position, group.last_position) = (u64::MAX - last, u64::MAX - first);
             group.evidence.reverse();
@@ -75,28 +75,28 @@ fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
     roots
 }
 
-/// Whether two processes log different facts about themselves.
+/// Whether two records must be different processes, judging by their logged names, addresses and run times.
 fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
     let have_names = a.logged_name.is_some() && b.logged_name.is_some();
     let share_address = a.addresses.iter().any(|address| b.addresses.contains(address));
     let have_addresses = !a.addresses.is_empty() && !b.addresses.is_empty();
     let run_concurrently = || {
-        let overlap =
+        let runs_overlap =
             |a: &ProcessRun, b: &ProcessRun| a.first_time < b.last_time && b.first_time < a.last_time;
-        a.runs.iter().any(|a| b.runs.iter().any(|b| overlap(a, b)))
+        a.runs.iter().any(|a| b.runs.iter().any(|b| runs_overlap(a, b)))
     };
-    a.is_mixed != b.is_mixed
+    a.mixes_pods != b.mixes_pods
         || have_names && a.logged_name != b.logged_name
         || have_addresses && !share_address && run_concurrently()
 }
 
-/// Merges several parts into one process.
+/// Merges the records of one process into a single record, and adds its runs to `run_mapping`.
 fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut RunMapping) -> LogProcess {
     let overlaps_itself = |(old_index, process): &(u32, LogProcess)| {
         process.overlaps.iter().any(|overlap| overlap.other_process == *old_index)
     };
-    let has_parts = parts.len() > 1 || parts.iter().any(overlaps_itself);
-    let is_ordered = !has_parts && !parts.iter().any(|(_, process)| process.is_newest_first());
+    let is_fragmented = parts.len() > 1 || parts.iter().any(overlaps_itself);
+    let is_ordered = !is_fragmented && !parts.iter().any(|(_, process)| process.is_newest_first());
     let (mut merged, mut runs, mut latest_line) = (None::<LogProcess>, Vec::new(), None);
     for (old_index, mut process) in parts {
         let is_newest_first = process.is_newest_first();
@@ -116,34 +116,34 @@ fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut 
         runs.sort_by_key(|(_, run)| (run.first_time.is_none(), run.first_time));
     }
     let mut merged = merged.unwrap_or_default();
-    merged.file_index = latest_line.map_or(merged.file_index, |(_, file)| file);
-    for (key, run) in runs {
-        match merged.runs.last_mut().filter(|last| has_parts && is_same_run(last, &run)) {
+    merged.file_index = latest_line.map_or(merged.file_index, |(_, file_index)| file_index);
+    for (old_run_key, run) in runs {
+        match merged.runs.last_mut().filter(|last| is_fragmented && is_same_run(last, &run)) {
             Some(last) => last.absorb(run),
             None => merged.runs.push(run),
         }
-        run_mapping.insert(key, (new_index, merged.runs.len() as u32 - 1));
+        run_mapping.insert(old_run_key, (new_index, merged.runs.len() as u32 - 1));
     }
     let file_name = || merged.name.rsplit(['/', '\\']).next().unwrap_or_default();
     merged.display_name = merged.logged_name.clone().unwrap_or_else(|| file_name().to_owned());
     merged
 }
 
-/// Whether two parts belong to the same run. `a` must begin before `b`.
+/// Whether two `ProcessRun` records are parts of the same run. `a` must begin before `b`.
 fn is_same_run(a: &ProcessRun, b: &ProcessRun) -> bool {
-    let do_overlap = a.last_time.zip(b.first_time).is_none_or(|(end, begin)| begin <= end);
+    let times_overlap = a.last_time.zip(b.first_time).is_none_or(|(end, begin)| begin <= end);
     match (a.started_at, b.started_at) {
-        (Some(start), Some(other)) if a.has_start_line && b.has_start_line => start == other,
-        (Some(start), Some(other)) => do_overlap && other.seconds_since(start).abs() <= START_TOLERANCE_SECS,
+        (Some(start), Some(other_start)) if a.has_start_line && b.has_start_line => start == other_start,
+        (Some(start), Some(other_start)) => times_overlap && other_start.seconds_since(start).abs() <= START_TOLERANCE_SECS,
         (None, Some(start)) => {
-            do_overlap && a.first_time.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
+            times_overlap && a.first_time.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
         }
-        (_, None) => !b.has_start_line && (do_overlap || !a.has_logged_exit()),
+        (_, None) => !b.has_start_line && (times_overlap || !a.has_logged_exit()),
     }
 }
 
 impl LogProcess {
-    /// Adds the facts of another part of the same process, but not its runs.
+    /// Merges in another record of the same process, except for its runs.
     fn absorb(&mut self, part: Self) {
         if part.is_pod && !self.is_pod {
             (self.name, self.is_pod) = (part.name, true);
@@ -181,6 +181,6 @@ impl ProcessRun {
         other_facts
             .exit_errors
             .into_iter()
-            .for_each(|reason| RunFacts::push_unique(&mut facts.exit_errors, reason));
+            .for_each(|error| RunFacts::push_unique(&mut facts.exit_errors, error));
     }
 }

@@ -37,7 +37,7 @@ use super::parse::lines::{LineSink, ParseReason};
 use super::report::quote::truncate;
 use super::timestamp::{LogTime, earliest};
 use crate::base::redact::redact;
-use crate::cluster::platform::unmark_commands;
+use crate::cluster::platform::neutralize_commands;
 
 /// The maximum number of processes in all files together. Any further processes are merged into one.
 const MAX_PROCESSES: usize = 4_096;
@@ -57,7 +57,7 @@ const MAX_PREVIOUS_LINE_BYTES: usize = 400;
 /// Lines shorter than this are ignored, because they can't hold a timestamp.
 const MIN_LINE_BYTES: usize = 10;
 
-/// After this many complete lines, a file is treated as not wrapped by a terminal.
+/// After this many consecutive complete lines, the file is treated as unwrapped again.
 const WRAP_RESET_LINES: u32 = 64;
 
 /// A line that matches the catalogue, or an unknown line at level warn or above.
@@ -69,7 +69,7 @@ pub struct ObservedLine {
     pub line: u64,
     /// Index of the entry in the catalogue.
     pub entry: Option<u32>,
-    /// The group that decides the line's verdict, for [`super::Verdicts`].
+    /// The ID of the line's group, with which [`super::Verdicts`] looks up the line's verdict.
     pub group: Option<u32>,
 }
 
@@ -84,8 +84,8 @@ struct PendingLine {
 }
 
 impl PendingLine {
-    /// Joins a line that a terminal wrapped at a fixed column. After a piece that is shorter than the widest,
-    /// a lost space is restored. The lines of a stack trace stay separate.
+    /// Joins a line that a terminal wrapped at a fixed column. A piece that is shorter than the widest has
+    /// lost a trailing space, which is restored. The lines of a stack trace stay separate.
     fn join_hard_wrapped(&self) -> String {
         let width = |piece: &String| piece.chars().count();
         let wrapped_pieces = &self.pieces[..self.pieces.len() - 1];
@@ -109,13 +109,13 @@ pub(super) struct LogAnalysis<'o> {
     /// The processes that wrote the logs.
     pub(super) processes: Vec<LogProcess>,
     /// Process indexes by pod name and by host address. Both maps are filled after all lines are read.
-    pub(super) pods: BTreeMap<String, Vec<u32>>,
-    pub(super) hosts: BTreeMap<String, u32>,
+    pub(super) processes_by_pod: BTreeMap<String, Vec<u32>>,
+    pub(super) process_by_host: BTreeMap<String, u32>,
     pub(super) groups: LineGroups,
     /// Failed requests, and instances that rings report as unhealthy.
     pub(super) observations: LogObservations,
     /// Member names by host, from lines that have both.
-    pub(super) aliases: BTreeMap<String, String>,
+    pub(super) member_name_by_host: BTreeMap<String, String>,
     /// The latest time in each file.
     file_end_times: Vec<Option<LogTime>>,
     /// The stack trace that is being read.
@@ -124,19 +124,19 @@ pub(super) struct LogAnalysis<'o> {
     pub(super) unknown_lines: UnknownLineCounter,
     pub(super) totals: LogTotals,
     /// The columns of the current file, if it is a CSV export.
-    columns: Option<CsvColumns>,
+    csv_columns: Option<CsvColumns>,
     /// Process indexes by name, for the current file.
     process_by_name: BTreeMap<String, u32>,
     /// The process that wrote the previous line, and therefore probably the next one.
     last_process: Option<u32>,
-    pending: Option<PendingLine>,
-    /// The previous line, if it has no fields. An error may be logged on its own line before the line about
-    /// the module that it stopped.
+    pending_line: Option<PendingLine>,
+    /// The previous line, if it has no fields. Loki may print an error on a line of its own, just before the
+    /// line that names the module that failed.
     pub(super) previous_line: String,
     /// Unrecognised lines below level warn, of which only the timestamp matters.
     pub(super) routine_lines: RoutineLines,
     /// Detects lines that appear in the input again, so that they count once.
-    pub(super) duplicates: DuplicateDetector,
+    pub(super) duplicate_detector: DuplicateDetector,
     /// Caches the classification of recent lines.
     pub(super) message_cache: MessageCache,
     /// If a terminal wrapped this file, the number of lines since the last wrapped one.
@@ -151,22 +151,22 @@ impl<'o> LogAnalysis<'o> {
         Self {
             catalogue,
             processes: Vec::new(),
-            pods: BTreeMap::new(),
-            hosts: BTreeMap::new(),
+            processes_by_pod: BTreeMap::new(),
+            process_by_host: BTreeMap::new(),
             groups: LineGroups::default(),
             observations: LogObservations::default(),
-            aliases: BTreeMap::new(),
+            member_name_by_host: BTreeMap::new(),
             file_end_times: Vec::new(),
             stack_trace: None,
             unknown_lines: UnknownLineCounter::default(),
             totals: LogTotals::default(),
-            columns: None,
+            csv_columns: None,
             process_by_name: BTreeMap::new(),
             last_process: None,
-            pending: None,
+            pending_line: None,
             previous_line: String::new(),
             routine_lines: RoutineLines::default(),
-            duplicates: DuplicateDetector::default(),
+            duplicate_detector: DuplicateDetector::default(),
             message_cache: MessageCache::default(),
             lines_since_wrap: None,
             file_index: 0,
@@ -177,7 +177,7 @@ impl<'o> LogAnalysis<'o> {
     pub(super) fn begin_file(&mut self, name: &str) {
         self.end_file();
         if self.totals.files.len() < MAX_FILE_NAMES {
-            self.totals.files.push(truncate(&unmark_commands(name), 200));
+            self.totals.files.push(truncate(&neutralize_commands(name), 200));
         }
         self.file_index = self.totals.files.len() as u32 - 1;
         self.last_process = None;
@@ -187,22 +187,23 @@ impl<'o> LogAnalysis<'o> {
     pub(super) fn end_file(&mut self) {
         self.flush_pending();
         self.flush_routine_lines();
-        self.columns = None;
+        self.csv_columns = None;
         self.lines_since_wrap = None;
         self.stack_trace = None;
     }
 
-    /// Returns the name of the pod with this address or memberlist name, or else the peer's own name.
+    /// Returns the name of the pod with this address or memberlist name. If the pod is unknown, returns
+    /// `peer` without its random suffix.
     pub(super) fn pod_of_peer(&self, peer: &str) -> String {
         let host = host_of(peer);
-        match self.hosts.get(host) {
+        match self.process_by_host.get(host) {
             Some(process) => self.processes[*process as usize].display_name().to_owned(),
-            None => self.aliases.get(host).cloned().unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
+            None => self.member_name_by_host.get(host).cloned().unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
         }
     }
 
-    /// Returns the time up to which a process's failures would be in the logs. A running process that logs
-    /// nothing has no failures, so this may be the end of its file.
+    /// Returns the time up to which the logs would show any failure of a process. For a process that hasn't
+    /// exited, this is the end of its file, because silence means that nothing failed.
     pub(super) fn observed_until(&self, process: u32) -> Option<LogTime> {
         let process = self.processes.get(process as usize)?;
         let run = process.runs.iter().max_by_key(|run| run.last_time)?;
@@ -222,8 +223,8 @@ impl<'o> LogAnalysis<'o> {
 
     /// Returns the groups of all catalogue entries with `role`, in all processes.
     pub(super) fn groups_with_role(&self, role: EntryRole) -> impl Iterator<Item = &LineGroup> {
-        let entries = self.catalogue.ids_with_role(role).filter_map(|id| self.catalogue.index_of(id));
-        entries
+        let entry_indexes = self.catalogue.ids_with_role(role).filter_map(|id| self.catalogue.index_of(id));
+        entry_indexes
             .flat_map(|entry| self.groups.all.iter().filter(move |group| group.key.entry as usize == entry))
     }
 
@@ -242,22 +243,22 @@ impl<'o> LogAnalysis<'o> {
         &'s self,
         process: u32,
         run: Option<u32>,
-        id: &str,
+        entry_id: &str,
     ) -> impl Iterator<Item = &'s LineGroup> + use<'s, 'o> {
-        let entry = self.catalogue.index_of(id);
+        let entry = self.catalogue.index_of(entry_id);
         entry.into_iter().flat_map(move |entry| self.groups.for_entry(process, run, entry as u32))
     }
 
     /// Returns the latest timestamp in the files that contain this pod's lines. It may be later than the
     /// pod's own last line, because other pods can share the file.
-    pub(super) fn stream_end(&self, pod: &str) -> Option<LogTime> {
+    pub(super) fn pod_log_end(&self, pod: &str) -> Option<LogTime> {
         self.processes_of_pod(pod)
             .filter_map(|process| *self.file_end_times.get(process.file_index as usize)?)
             .max()
     }
 
     pub(super) fn processes_of_pod(&self, pod: &str) -> impl Iterator<Item = &LogProcess> {
-        let indexes = self.pods.get(pod).into_iter().flatten();
+        let indexes = self.processes_by_pod.get(pod).into_iter().flatten();
         indexes.map(|index| &self.processes[*index as usize])
     }
 
@@ -270,19 +271,19 @@ impl<'o> LogAnalysis<'o> {
         if let Some(index) = self.last_process.filter(|index| self.processes[*index as usize].name == name) {
             return index;
         }
-        let is_overflow = self.processes.len() >= MAX_PROCESSES - 1;
-        let existing = self.process_by_name.get(name).copied();
-        let existing =
-            existing.or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
-        let index = existing.unwrap_or_else(|| {
+        let is_over_limit = self.processes.len() >= MAX_PROCESSES - 1;
+        let existing_index = self.process_by_name.get(name).copied();
+        let existing_index =
+            existing_index.or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
+        let index = existing_index.unwrap_or_else(|| {
             let index = self.processes.len() as u32;
-            let name = if is_overflow { OVERFLOW_PROCESS_NAME } else { name };
+            let name = if is_over_limit { OVERFLOW_PROCESS_NAME } else { name };
             self.process_by_name.insert(name.to_owned(), index);
-            let is_pod = pod.is_some() && !is_overflow;
+            let is_pod = pod.is_some() && !is_over_limit;
             let mut process = LogProcess::new(name.to_owned(), is_pod, self.file_index);
-            process.is_mixed = is_overflow;
+            process.mixes_pods = is_over_limit;
             self.processes.push(process);
-            self.totals.left_out.pods |= is_overflow;
+            self.totals.left_out.pods |= is_over_limit;
             index
         });
         self.last_process = Some(index);
@@ -291,9 +292,9 @@ impl<'o> LogAnalysis<'o> {
 
     /// Appends `text` to the pending line if it continues that line. Returns whether it did.
     fn try_append_piece(&mut self, text: &str) -> bool {
-        let Some(pending) = &mut self.pending else { return false };
-        let length = pending.pieces.iter().map(String::len).sum::<usize>();
-        let has_room = pending.pieces.len() < MAX_WRAPPED_PIECES && length + text.len() < MAX_JOINED_BYTES;
+        let Some(pending) = &mut self.pending_line else { return false };
+        let pending_bytes = pending.pieces.iter().map(String::len).sum::<usize>();
+        let has_room = pending.pieces.len() < MAX_WRAPPED_PIECES && pending_bytes + text.len() < MAX_JOINED_BYTES;
         if !has_room || text.trim().is_empty() || envelope::is_line_start(text) {
             return false;
         }
@@ -303,14 +304,15 @@ impl<'o> LogAnalysis<'o> {
     }
 
     fn flush_pending(&mut self) {
-        let Some(pending) = self.pending.take() else { return };
+        let Some(pending) = self.pending_line.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
         if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).primary.is_none() {
             // The joined line isn't recognised, so try again as if it had been wrapped at word boundaries.
             let word_wrapped = pending.pieces.join(" ");
-            // A space inside a URL would hide its password from `redact`.
-            let redacted_len = |text: &str| text.len().abs_diff(redact(text).len());
-            if redacted_len(&word_wrapped) == redacted_len(&pending.join_hard_wrapped()) {
+            // Joining with spaces could split a URL, so that `redact` would miss its password. Only use this
+            // version if the same amount of text is redacted.
+            let redacted_byte_count = |text: &str| text.len().abs_diff(redact(text).len());
+            if redacted_byte_count(&word_wrapped) == redacted_byte_count(&pending.join_hard_wrapped()) {
                 unwrapped = envelope::unwrap_line(&word_wrapped);
             }
         }
@@ -338,7 +340,7 @@ impl<'o> LogAnalysis<'o> {
     }
 
     fn strip_wrappers(&self, text: &str) -> UnwrappedLine {
-        self.columns.map_or_else(|| envelope::unwrap_line(text), |columns| columns.unwrap_row(text))
+        self.csv_columns.map_or_else(|| envelope::unwrap_line(text), |columns| columns.unwrap_row(text))
     }
 
     pub(super) fn record_time(&mut self, time: Option<LogTime>) {
@@ -352,7 +354,7 @@ impl<'o> LogAnalysis<'o> {
     }
 
     /// Consumes a line of the stack trace after a panic. Returns whether the line was part of the trace.
-    fn try_read_frame(&mut self, text: &str) -> bool {
+    fn try_read_stack_frame(&mut self, text: &str) -> bool {
         let Some(trace) = &mut self.stack_trace else { return false };
         let (process, run) = trace.process_and_run;
         if !trace.advance() || text.contains("level=") || text.contains("\"level\"") {
@@ -376,10 +378,10 @@ impl LineSink for LogAnalysis<'_> {
             let previous = String::from_utf8_lossy(previous).into_owned();
             self.set_previous_line(&previous);
         }
-        let wants_next = self.handle_line(&text, line_number, reason);
+        let wants_next_line = self.handle_line(&text, line_number, reason);
         self.detect_program(&text, reason);
         self.set_previous_line(&text);
-        wants_next
+        wants_next_line
     }
 
     fn fragment(&mut self, text: &str) -> bool {
@@ -400,7 +402,7 @@ impl LineSink for LogAnalysis<'_> {
         {
             return;
         }
-        let sender = match self.columns {
+        let sender = match self.csv_columns {
             Some(columns) => columns.sender_hash(&String::from_utf8_lossy(bytes)),
             None => routine::sender_hash(bytes),
         };
@@ -415,13 +417,13 @@ impl LineSink for LogAnalysis<'_> {
 }
 
 impl LogAnalysis<'_> {
-    /// Tries to detect which application wrote a line, unless an earlier line of the process has revealed it.
+    /// Tries to detect which program wrote a line, unless an earlier line of the process has revealed it.
     fn detect_program(&mut self, text: &str, reason: ParseReason) {
         let process =
             self.last_process.filter(|_| reason == ParseReason::Candidate).map(|index| index as usize);
         let Some(process) = process.map(|index| &mut self.processes[index]) else { return };
-        if process.program.is_none() && process.program_checks < program::MAX_LINES_CHECKED {
-            process.program_checks += 1;
+        if process.program.is_none() && process.program_check_count < program::MAX_LINES_CHECKED {
+            process.program_check_count += 1;
             process.program = program::detect(text);
         }
     }
@@ -435,20 +437,22 @@ impl LogAnalysis<'_> {
 
     /// Parses the first line of a file as a table header. Returns whether it is one.
     fn try_read_table_header(&mut self, text: &str) -> bool {
-        self.columns = CsvColumns::from_header(text);
-        self.columns.is_some()
+        self.csv_columns = CsvColumns::from_header(text);
+        self.csv_columns.is_some()
     }
 
+    /// Records a line, or buffers it if it may be continued. Returns whether the next line must also be
+    /// parsed, because it may continue this line or its stack trace.
     fn handle_line(&mut self, text: &str, line_number: u64, reason: ParseReason) -> bool {
         if line_number == 1 && self.try_read_table_header(text) {
             return false;
         }
-        if self.columns.is_some() {
+        if self.csv_columns.is_some() {
             let unwrapped = self.strip_wrappers(text);
             self.record_line(&unwrapped, &unwrapped.body.fields(), line_number);
             return false;
         }
-        if self.stack_trace.is_some() && self.try_read_frame(text) {
+        if self.stack_trace.is_some() && self.try_read_stack_frame(text) {
             return self.stack_trace.is_some();
         }
         if self.try_append_piece(text) {
@@ -456,7 +460,7 @@ impl LogAnalysis<'_> {
         }
         self.flush_pending();
         self.lines_since_wrap =
-            self.lines_since_wrap.filter(|lines| *lines < WRAP_RESET_LINES).map(|lines| lines + 1);
+            self.lines_since_wrap.filter(|count| *count < WRAP_RESET_LINES).map(|count| count + 1);
         let unwrapped = match reason {
             ParseReason::Candidate => envelope::unwrap_line(text),
             _ if self.lines_since_wrap.is_some() => UnwrappedLine::default(),
@@ -471,7 +475,7 @@ impl LogAnalysis<'_> {
             self.record_line(&unwrapped, &fields, line_number);
             return self.lines_since_wrap.is_some() || self.stack_trace.is_some();
         }
-        self.pending = Some(PendingLine { pieces: vec![text.to_owned()], line_number });
+        self.pending_line = Some(PendingLine { pieces: vec![text.to_owned()], line_number });
         true
     }
 }

@@ -19,7 +19,7 @@ const STARTUP_SECS: i64 = 60;
 /// the start.
 const PRE_START_SECS: i64 = 5;
 
-/// Limits the errors, rings and seeds that are kept per run.
+/// The maximum length of each list in `RunFacts`.
 const MAX_FACTS: usize = 16;
 
 /// A source of log lines: a pod that is named in line prefixes, or a file.
@@ -29,46 +29,49 @@ pub(crate) struct LogProcess {
     pub(crate) name: String,
     /// The name that the process logs when it starts.
     pub(crate) logged_name: Option<String>,
-    /// The name used in sentences: `logged_name` if there is one, otherwise `name` without directories. It is
+    /// The name shown to the user: `logged_name` if there is one, otherwise `name` without directories. It is
     /// set after all lines are read.
     pub(crate) display_name: String,
-    /// The application that the process runs, such as Alloy or Promtail, if its lines reveal it.
+    /// The program that the process runs, such as Alloy or Promtail, if its lines reveal it.
     pub(crate) program: Option<&'static str>,
-    /// How many lines were searched for the application's name.
-    pub(crate) program_checks: u8,
+    /// How many lines were searched for the signature of a program.
+    pub(crate) program_check_count: u8,
     /// Whether `name` comes from line prefixes, not from a file.
     pub(crate) is_pod: bool,
     /// The hosts that the process logs as its own addresses.
     pub(crate) addresses: Vec<String>,
     /// Whether several pods wrote these lines, and they can't be told apart.
-    pub(crate) is_mixed: bool,
+    pub(crate) mixes_pods: bool,
     /// The index of the file with the process's last line.
     pub(crate) file_index: u32,
     /// Never empty after the first line. In chronological order once all lines are read.
     pub(crate) runs: Vec<ProcessRun>,
     /// The number of runs so far, including dropped ones.
     total_run_count: u32,
-    /// Whether the next line belongs to another run, because a log in reverse order has reached a start.
+    /// Whether the next line belongs to another run. This happens when a newest-first log reaches a start
+    /// line.
     is_run_finished: bool,
     /// The time of the line that was read last.
     pub(crate) last_read_time: Option<LogTime>,
     /// How often the time went backwards from one line to the next, minus how often it went forwards.
+    /// Positive for a newest-first log.
     reverse_score: i64,
-    /// The records that have some of the same lines earlier in the input, which suggests that they are the
-    /// same process.
+    /// The records in which some of this record's lines appeared earlier in the input. Such a record is
+    /// probably the same process.
     pub(crate) overlaps: Vec<LineOverlap>,
     /// Whether the last line with a timestamp was a duplicate.
     pub(crate) last_was_duplicate: bool,
 }
 
-/// Counts the lines that already appeared, under another process or in another part of the same log.
+/// Counts a process's lines that already appeared under another process, or in another part of the same log.
 #[derive(Debug, Clone)]
 pub(crate) struct LineOverlap {
     pub(crate) other_process: u32,
     pub(crate) shared_lines: u64,
     /// The lines that the other process lacks, although it was logging at that time.
     pub(crate) unshared_lines: u64,
-    /// Whether a shared line has a timestamp so precise that two processes can't both have logged it.
+    /// Whether a shared line has a timestamp so precise that two different processes can't both have logged
+    /// it.
     pub(crate) is_conclusive: bool,
 }
 
@@ -187,7 +190,7 @@ impl LogProcess {
         }
         self.is_run_finished = false;
         if time.is_some() {
-            let order = self.last_read_time.map_or(Ordering::Equal, |latest| Some(latest).cmp(&time));
+            let order = self.last_read_time.map_or(Ordering::Equal, |previous| Some(previous).cmp(&time));
             self.reverse_score += order as i64;
             self.last_read_time = time;
         }
@@ -200,16 +203,16 @@ impl LogProcess {
         let run = &mut self.runs[last_index];
         // No line of a run can precede its start, so an older line was saved twice, or the log was assembled
         // from pieces.
-        let is_older = run.has_start_line
+        let predates_run = run.has_start_line
             && run.started_at.zip(time).is_some_and(|(start, time)| time < start.plus_secs(-PRE_START_SECS));
         let covers_time = |run: &ProcessRun| run.first_time <= time && time <= run.last_time;
-        let index = self.runs.iter().rposition(covers_time).filter(|_| is_older).unwrap_or(last_index);
+        let index = self.runs.iter().rposition(covers_time).filter(|_| predates_run).unwrap_or(last_index);
         let run = &mut self.runs[index];
         run.has_crashed |= mark == Some(LifecycleMark::Crashed);
         if let Some(time) = time {
-            run.first_time = run.first_time.filter(|first| is_older || *first < time).or(Some(time));
+            run.first_time = run.first_time.filter(|first| predates_run || *first < time).or(Some(time));
             run.last_time = run.last_time.max(Some(time));
-            let slot = match mark {
+            let mark_time = match mark {
                 Some(LifecycleMark::Up) => Some(&mut run.up_at),
                 Some(LifecycleMark::Joined) => Some(&mut run.joined_at),
                 Some(LifecycleMark::Stopping) => Some(&mut run.stopping_at),
@@ -217,8 +220,8 @@ impl LogProcess {
                 Some(LifecycleMark::Crashed) => Some(&mut run.crashed_at),
                 _ => None,
             };
-            if let Some(slot) = slot {
-                *slot = earliest(*slot, Some(time));
+            if let Some(mark_time) = mark_time {
+                *mark_time = earliest(*mark_time, Some(time));
             }
         }
         run.number
@@ -233,12 +236,12 @@ impl LogProcess {
             && !run.has_logged_exit()
             && run.up_at.or(run.joined_at).is_none()
             && time.zip(run.first_time).is_some_and(|(time, first)| time <= first.plus_secs(PRE_START_SECS));
-        let is_new = (run.first_time.is_some() || run.has_start_line) && !is_reversed && !is_pre_start;
+        let is_new_run = (run.first_time.is_some() || run.has_start_line) && !is_reversed && !is_pre_start;
         // Other startup lines may come before the start line.
-        let just_began = run.started_at.zip(time).is_some_and(|(start, time)| {
+        let started_recently = run.started_at.zip(time).is_some_and(|(start, time)| {
             (time.0 - start.0).abs() < STARTUP_SECS * crate::doctor::logs::timestamp::NANOS_PER_SEC / 6
         });
-        if is_new && !(just_began && !run.has_logged_exit() && !run.has_start_line) {
+        if is_new_run && !(started_recently && !run.has_logged_exit() && !run.has_start_line) {
             self.begin_run(None);
         }
         self.is_run_finished = is_reversed;
@@ -264,7 +267,7 @@ impl LogProcess {
 
     /// Whether the memberlist name `node` shows that the pod has restarted: only its random suffix has
     /// changed.
-    pub(crate) fn is_new_start(&self, node: &str) -> bool {
+    pub(crate) fn indicates_restart(&self, node: &str) -> bool {
         let previous = self.runs.last().and_then(|run| run.facts.node_name.as_deref());
         previous.is_some_and(|previous| {
             previous != node && strip_random_suffix(previous) == strip_random_suffix(node)
@@ -276,14 +279,14 @@ impl LogProcess {
     }
 }
 
-/// Strips the random suffix of eight hex digits from a memberlist name: `loki-3-6b7a65c4` becomes `loki-3`.
-/// Also strips four, because people shorten the suffix when they quote a name.
+/// Strips the random suffix of eight hex digits from a memberlist name: `loki-3-6b7a65c4` becomes `loki-3`. A
+/// suffix of four hex digits is also stripped, because people shorten it when they quote a name.
 pub(crate) fn strip_random_suffix(name: &str) -> &str {
     let is_random = |suffix: &str| {
-        let has = |class: fn(&u8) -> bool| suffix.as_bytes().iter().any(class);
+        let has_any = |predicate: fn(&u8) -> bool| suffix.as_bytes().iter().any(predicate);
         suffix.bytes().all(|b| b.is_ascii_hexdigit())
             && (suffix.len() == 8
-                || suffix.len() == 4 && has(u8::is_ascii_digit) && has(u8::is_ascii_alphabetic))
+                || suffix.len() == 4 && has_any(u8::is_ascii_digit) && has_any(u8::is_ascii_alphabetic))
     };
     match name.rsplit_once('-') {
         Some((base, suffix)) if is_random(suffix) && !base.is_empty() => base,

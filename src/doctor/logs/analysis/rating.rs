@@ -16,25 +16,25 @@ pub(crate) struct GroupRating {
     /// The verdict from the catalogue.
     pub(crate) rating: Rating,
     /// Index of the matching rule.
-    pub(crate) rule: Option<usize>,
+    pub(crate) rule_index: Option<usize>,
 }
 
 impl GroupRating {
-    /// The verdict that is shown to the user.
-    pub(crate) fn verdict(self) -> Urgency {
+    /// The rating as the `Urgency` that is shown to the user.
+    pub(crate) fn urgency(self) -> Urgency {
         self.rating.into()
     }
 }
 
-/// Rates a group by the first rule that holds for it.
+/// Rates a group by the first rule that holds for it, or else by its catalogue entry's default.
 pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> GroupRating {
-    let entry = group.key.entry as usize;
-    let mut rules = analysis.catalogue.rules(entry).enumerate();
+    let entry_index = group.key.entry as usize;
+    let mut rules = analysis.catalogue.rules(entry_index).enumerate();
     match rules.find(|(rule_index, rule)| rule_holds(analysis, group, *rule_index, rule)) {
-        Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule: Some(rule_index) },
+        Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule_index: Some(rule_index) },
         None => GroupRating {
-            rating: analysis.catalogue.entries[analysis.catalogue.canonical_index(entry)].verdict,
-            rule: None,
+            rating: analysis.catalogue.entries[analysis.catalogue.canonical_index(entry_index)].verdict,
+            rule_index: None,
         },
     }
 }
@@ -46,22 +46,22 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
     let condition = &rule.when;
     let process = &analysis.processes[group.key.process as usize];
     let run = process.runs.get(group.key.run as usize);
-    let (first, last) = (group.first_time, group.last_time);
-    let duration_nanos = first.zip(last).map_or(0, |(first, last)| last.0 - first.0);
+    let (first_time, last_time) = (group.first_time, group.last_time);
+    let duration_nanos = first_time.zip(last_time).map_or(0, |(first, last)| last.0 - first.0);
 
-    let comes_before = |other: &LineGroup| match (first, other.first_time, other.last_time) {
+    let comes_before = |other: &LineGroup| match (first_time, other.first_time, other.last_time) {
         (Some(first), Some(other_first), Some(other_last)) => {
             other_first <= first && other_last >= first.plus_secs(-condition.within)
         }
         _ => other.first_position < group.first_position,
     };
     let is_still_seen = |other: &LineGroup| {
-        first
+        first_time
             .zip(other.last_time)
             .is_some_and(|(first, other_last)| other_last >= first.plus_secs(condition.within))
     };
 
-    is_followed_as_required(analysis, group, condition)
+    satisfies_followed_by(analysis, group, condition)
         && (condition.preceded_by.is_empty()
             || any_related_group(analysis, group, &condition.preceded_by, &comes_before))
         && (condition.still_seen.is_empty()
@@ -69,10 +69,10 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
         && condition
             .at_start
             .is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
-        && condition.after_start.is_none_or(|seconds| is_long_after_start(run, first, seconds))
-        && (!condition.timeless || first.is_none())
+        && condition.after_start.is_none_or(|seconds| is_long_after_start(run, first_time, seconds))
+        && (!condition.timeless || first_time.is_none())
         && (!condition.joined || run.is_some_and(|run| run.facts.reached_seed_count > 1))
-        && (!condition.ended || has_ended(process, run, last))
+        && (!condition.ended || has_run_ended(process, run, last_time))
         && (!condition.queries_fail
             || analysis
                 .observations
@@ -81,29 +81,29 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
         && condition.at_stop.is_none_or(|seconds| {
             is_just_after(run.and_then(|run| run.stopping_at.or(run.stopped_at)), group, seconds)
         })
-        && condition.quiet_after.is_none_or(|seconds| is_quiet(analysis, group, run, seconds))
+        && condition.quiet_after.is_none_or(|seconds| is_quiet_after(analysis, group, run, seconds))
         && (!condition.not_again || !is_logged_again(analysis, group))
         && condition.lasts.is_none_or(|seconds| duration_nanos >= seconds * NANOS_PER_SEC)
         && condition.lasts_at_most.is_none_or(|seconds| duration_nanos <= seconds * NANOS_PER_SEC)
-        && condition.repeats.is_none_or(|times| is_frequent(analysis, group, times, condition.within))
-        && condition.peers.is_none_or(|peers| peer_count(analysis, group) >= peers)
+        && condition.repeats.is_none_or(|min_count| is_frequent(analysis, group, min_count, condition.within))
+        && condition.peers.is_none_or(|min_peers| peer_count(analysis, group) >= min_peers)
         && condition
             .pods
-            .is_none_or(|pods| matching_pod_count(analysis, group, rule_index, condition) >= pods)
+            .is_none_or(|min_pods| matching_pod_count(analysis, group, rule_index, condition) >= min_pods)
         && condition.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
 }
 
-/// Whether the same run has a group of one of the entries `ids` for which `predicate` is true.
+/// Whether the run of `group` has a group that belongs to one of `entry_ids` and satisfies `predicate`.
 fn any_related_group(
     analysis: &LogAnalysis<'_>,
     group: &LineGroup,
-    ids: &[String],
+    entry_ids: &[String],
     predicate: &dyn Fn(&LineGroup) -> bool,
 ) -> bool {
-    ids.iter().any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
+    entry_ids.iter().any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
 }
 
-fn is_followed_as_required(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
+fn satisfies_followed_by(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
     let comes_after = |other: &LineGroup| match (group.last_time, other.first_time, other.last_time) {
         (Some(last), Some(other_first), Some(other_last)) => {
             other_last >= last
@@ -116,15 +116,16 @@ fn is_followed_as_required(analysis: &LogAnalysis<'_>, group: &LineGroup, condit
         || any_related_group(analysis, group, &condition.followed_by, &comes_after)
 }
 
-/// Whether all of the group's lines are within `seconds` after `begin`.
-fn is_just_after(begin: Option<LogTime>, group: &LineGroup, seconds: i64) -> bool {
-    let times = begin.zip(group.first_time.zip(group.last_time));
-    times.is_some_and(|(begin, (first, last))| {
-        first >= begin.plus_secs(-2) && last <= begin.plus_secs(seconds)
+/// Whether all of the group's lines are within `seconds` after `event_time`.
+fn is_just_after(event_time: Option<LogTime>, group: &LineGroup, seconds: i64) -> bool {
+    let times = event_time.zip(group.first_time.zip(group.last_time));
+    times.is_some_and(|(event_time, (first, last))| {
+        first >= event_time.plus_secs(-2) && last <= event_time.plus_secs(seconds)
     })
 }
 
-fn has_ended(process: &LogProcess, run: Option<&ProcessRun>, since: Option<LogTime>) -> bool {
+/// Whether the run has begun to shut down, or the process has started again after `since`.
+fn has_run_ended(process: &LogProcess, run: Option<&ProcessRun>, since: Option<LogTime>) -> bool {
     let is_later = |other: &ProcessRun| other.has_start_line && since.is_some() && other.started_at > since;
     run.is_some_and(|run| run.stopping_at.or(run.stopped_at).is_some()) || process.runs.iter().any(is_later)
 }
@@ -144,7 +145,7 @@ fn same_entry_groups<'a>(
 
 /// Whether the run continues for `seconds` after the group without another group of the same catalogue entry
 /// about the same peer.
-fn is_quiet(analysis: &LogAnalysis<'_>, group: &LineGroup, run: Option<&ProcessRun>, seconds: i64) -> bool {
+fn is_quiet_after(analysis: &LogAnalysis<'_>, group: &LineGroup, run: Option<&ProcessRun>, seconds: i64) -> bool {
     let Some(last) = group.last_time else { return false };
     let keeps_running = run.and_then(|run| run.last_time).is_some_and(|end| end >= last.plus_secs(seconds));
     let is_repeat = |other: &LineGroup| {
@@ -184,7 +185,7 @@ fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
     peers.into_iter().collect::<BTreeSet<_>>().len()
 }
 
-/// Counts the pods that log the group's catalogue entry, followed by the lines that `condition` expects.
+/// Counts the pods in which the group's catalogue entry is logged and `condition.followed_by` is satisfied.
 /// Returns 0 unless every line of that entry matches the rule.
 fn matching_pod_count(
     analysis: &LogAnalysis<'_>,
@@ -196,7 +197,7 @@ fn matching_pod_count(
     let pod_name = |other: &LineGroup| analysis.processes[other.key.process as usize].display_name();
     if groups.clone().all(|other| other.key.rule_bits & (1 << rule_index) != 0) {
         groups
-            .filter(|other| is_followed_as_required(analysis, other, condition))
+            .filter(|other| satisfies_followed_by(analysis, other, condition))
             .map(pod_name)
             .collect::<BTreeSet<_>>()
             .len()

@@ -6,7 +6,7 @@ use crate::doctor::logs::report::quote::{shorten, truncate};
 const MAX_ERROR_CHARS: usize = 240;
 
 /// Prefixes that modules and services add to an error. The innermost error comes after the last of them.
-const WRAPPERS: [&str; 11] = [
+const WRAPPER_PREFIXES: [&str; 11] = [
     "failure: ",
     "has failed: ",
     "failed: [",
@@ -55,12 +55,12 @@ impl RootError {
             !line.is_empty() && !is_stack_frame(line) && !line.starts_with("MULTIPLE CONFIG ERRORS")
         };
         let mut lines = error.lines().map(str::trim).filter(is_content);
-        let first = lines.next()?;
-        let named_module = std::iter::once(first).chain(lines).find_map(|line| {
+        let first_line = lines.next()?;
+        let named_module = std::iter::once(first_line).chain(lines).find_map(|line| {
             let (_, module) = line.split_once("initialising module: ")?;
             module.split([':', ' ']).next()
         });
-        let text = strip_wrappers(first);
+        let text = strip_wrappers(first_line);
         let is_secondary = text.is_empty() || SECONDARY_ERRORS.iter().any(|marker| text.contains(marker));
         (!is_secondary).then(|| Self {
             module: module.or(named_module).filter(|name| !name.is_empty()).map(|name| truncate(name, 60)),
@@ -77,12 +77,12 @@ pub(crate) fn is_trace_line(line: &str) -> bool {
 fn is_stack_frame(line: &str) -> bool {
     ["github.com/", "main.main", "runtime.", "/usr/local/go", "/src/", "/go/"]
         .iter()
-        .any(|start| line.starts_with(start))
+        .any(|prefix| line.starts_with(prefix))
 }
 
 fn strip_wrappers(error: &str) -> &str {
     let end_of_wrapper = |wrapper: &&str| error.rfind(*wrapper).map(|offset| offset + wrapper.len());
-    let mut text = &error[WRAPPERS.iter().filter_map(end_of_wrapper).max().unwrap_or(0)..];
+    let mut text = &error[WRAPPER_PREFIXES.iter().filter_map(end_of_wrapper).max().unwrap_or(0)..];
     let find_start = |prefix: &&str| {
         text.match_indices(*prefix)
             .map(|(offset, _)| offset)
@@ -92,8 +92,8 @@ fn strip_wrappers(error: &str) -> &str {
         text = &text[offset..];
     }
     text = text.split(". Use `-config.expand-env").next().unwrap_or_default().trim();
-    let count = |text: &str, bracket: char| text.matches(bracket).count();
-    while text.ends_with(']') && count(text, ']') > count(text, '[') {
+    let count_char = |text: &str, bracket: char| text.matches(bracket).count();
+    while text.ends_with(']') && count_char(text, ']') > count_char(text, '[') {
         text = text[..text.len() - 1].trim_end();
     }
     text

@@ -1,6 +1,6 @@
 //! Handles routine lines, which match no known message. Only their timestamps matter, because they show how
-//! long a process lives. The first and the last line of each sender (the pod in a line's prefix or labels)
-//! are enough for that, so nearly all others are skipped.
+//! long a process was running. The first and the last line of each sender (the pod named in a line's prefix
+//! or labels) are enough for that, so nearly all others are skipped.
 
 use std::mem::take;
 
@@ -15,7 +15,7 @@ const SLOT_COUNT: usize = 1_024;
 /// Lines longer than this are parsed immediately instead of being deferred.
 const MAX_DEFERRED_BYTES: usize = 4 << 10;
 
-/// Every n-th line of a sender is parsed immediately, for logs that are in no order at all.
+/// Every n-th line of a sender is parsed immediately, so that unsorted logs are still sampled.
 const SAMPLE_INTERVAL: u32 = 32;
 
 /// At most this many leading words identify the sender of a line.
@@ -38,23 +38,24 @@ struct SenderSlot {
     sender: u64,
     generation: u32,
     line: Vec<u8>,
-    date: Option<[u8; 19]>,
+    /// The timestamp of the sender's latest line, as ASCII: `2026-11-22T10:15:37`.
+    datetime: Option<[u8; 19]>,
     /// Whether `line` still has to be parsed.
     is_deferred: bool,
     /// Whether this slot is in `pending_slots`.
-    is_listed: bool,
-    lines_seen: u32,
+    is_in_pending_slots: bool,
+    line_count: u32,
 }
 
 impl RoutineLines {
-    /// Accepts a line. Returns a deferred line if that has to be parsed first, and whether this line has to
-    /// be parsed immediately.
+    /// Accepts a line. Returns an earlier, deferred line that must be parsed first, if any, and whether
+    /// `line` must be parsed immediately.
     pub(crate) fn push(&mut self, sender: u64, line: &[u8], line_number: u64) -> (Option<Vec<u8>>, bool) {
         if self.slots.is_empty() {
             self.slots.resize(SLOT_COUNT, SenderSlot { generation: u32::MAX, ..SenderSlot::default() });
         }
-        let date = find_datetime(line);
-        if date.is_none() {
+        let datetime = find_datetime(line);
+        if datetime.is_none() {
             self.last_undated.0 = line_number;
             self.last_undated.1.clear();
             self.last_undated.1.extend_from_slice(&line[..line.len().min(MAX_DEFERRED_BYTES)]);
@@ -62,34 +63,35 @@ impl RoutineLines {
         let index = (sender % SLOT_COUNT as u64) as usize;
         let slot = &mut self.slots[index];
         let is_first = slot.sender != sender || slot.generation != self.generation;
-        if !is_first && slot.date.is_some() && date.is_none() {
+        if !is_first && slot.datetime.is_some() && datetime.is_none() {
             return (None, false);
         }
-        // When the time goes backwards, the previous line ended a section of the log.
-        let deferred = (slot.is_deferred && (is_first || date < slot.date)).then(|| take(&mut slot.line));
-        slot.lines_seen = if is_first { 0 } else { slot.lines_seen.wrapping_add(1) };
+        // If the time goes backwards, the deferred line was the last of a section of the log, so it must be
+        // parsed.
+        let deferred = (slot.is_deferred && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
+        slot.line_count = if is_first { 0 } else { slot.line_count.wrapping_add(1) };
         let must_parse_now =
-            slot.lines_seen.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
-        (slot.sender, slot.generation, slot.date, slot.is_deferred) =
-            (sender, self.generation, date, !must_parse_now);
+            slot.line_count.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
+        (slot.sender, slot.generation, slot.datetime, slot.is_deferred) =
+            (sender, self.generation, datetime, !must_parse_now);
         if !must_parse_now {
             slot.line.clear();
             slot.line.extend_from_slice(line);
-            if !std::mem::replace(&mut slot.is_listed, true) {
+            if !std::mem::replace(&mut slot.is_in_pending_slots, true) {
                 self.pending_slots.push(index);
             }
         }
         (deferred, must_parse_now)
     }
 
-    /// Returns all deferred lines.
+    /// Removes and returns all deferred lines.
     pub(crate) fn flush(&mut self) -> Vec<Vec<u8>> {
         self.generation = (self.generation + 1) % u32::MAX;
         self.last_undated.0 = 0;
         let mut lines = Vec::new();
         for index in self.pending_slots.drain(..) {
             let slot = &mut self.slots[index];
-            slot.is_listed = false;
+            slot.is_in_pending_slots = false;
             lines.extend(take(&mut slot.is_deferred).then(|| take(&mut slot.line)));
         }
         lines
@@ -136,8 +138,8 @@ fn hash_pod_labels(line: &[u8], mut hash: u64) -> u64 {
 }
 
 /// Returns the next quoted string, and the offset after it.
-fn next_quoted(line: &[u8], from: usize) -> Option<(&[u8], usize)> {
-    let start = from + memchr::memchr(b'"', &line[from..])? + 1;
+fn next_quoted(line: &[u8], offset: usize) -> Option<(&[u8], usize)> {
+    let start = offset + memchr::memchr(b'"', &line[offset..])? + 1;
     let mut end = start;
     loop {
         end += memchr2(b'"', b'\\', line.get(end..)?)?;
@@ -151,8 +153,8 @@ fn next_quoted(line: &[u8], from: usize) -> Option<(&[u8], usize)> {
 /// Finds a date and time such as `2026-11-22T10:15:37` near the start of a line, where most lines have it.
 fn find_datetime(line: &[u8]) -> Option<[u8; 19]> {
     let prefix = &line[..line.len().min(MAX_PREFIX_BYTES)];
-    memchr_iter(b'-', prefix).find_map(|dash| {
-        let text = prefix.get(dash.checked_sub(4)?..dash + 15)?;
+    memchr_iter(b'-', prefix).find_map(|dash_offset| {
+        let text = prefix.get(dash_offset.checked_sub(4)?..dash_offset + 15)?;
         let is_date = text[0].is_ascii_digit() && text[7] == b'-' && text[13] == b':' && text[16] == b':';
         is_date.then(|| text.try_into().ok())?
     })
@@ -188,36 +190,36 @@ mod tests {
 
     #[test]
     fn the_first_and_last_line_of_each_sender_are_parsed_and_few_others() {
-        let (mut routine, mut parsed) = (RoutineLines::default(), Vec::new());
+        let (mut routine_lines, mut parsed) = (RoutineLines::default(), Vec::new());
         for number in 0..1_000_u64 {
             let line = format!("2026-11-22T10:{:02}:{:02} {}", number / 60, number % 60, number % 2);
-            let (deferred, must_parse_now) = routine.push(number % 2, line.as_bytes(), number);
+            let (deferred, must_parse_now) = routine_lines.push(number % 2, line.as_bytes(), number);
             parsed.extend(deferred);
             parsed.extend(must_parse_now.then(|| line.into_bytes()));
         }
-        parsed.extend(routine.flush());
-        let has = |line: &str| parsed.iter().any(|parsed_line| parsed_line == line.as_bytes());
-        assert!(has("2026-11-22T10:00:00 0") && has("2026-11-22T10:00:01 1"));
-        assert!(has("2026-11-22T10:16:38 0") && has("2026-11-22T10:16:39 1"));
+        parsed.extend(routine_lines.flush());
+        let was_parsed = |line: &str| parsed.iter().any(|parsed_line| parsed_line == line.as_bytes());
+        assert!(was_parsed("2026-11-22T10:00:00 0") && was_parsed("2026-11-22T10:00:01 1"));
+        assert!(was_parsed("2026-11-22T10:16:38 0") && was_parsed("2026-11-22T10:16:39 1"));
         assert!(parsed.len() < 50, "{}", parsed.len());
-        assert!(routine.flush().is_empty());
+        assert!(routine_lines.flush().is_empty());
     }
 
     #[test]
     fn the_previous_line_is_parsed_when_time_goes_backwards() {
-        let mut routine = RoutineLines::default();
+        let mut routine_lines = RoutineLines::default();
         for (second, expected) in [(10, None), (11, None), (12, None), (3, Some(12)), (4, None)] {
             let line = |second: u32| format!("ts=2026-11-22T10:00:{second:02}Z").into_bytes();
-            let (deferred, _) = routine.push(7, &line(second), u64::from(second));
+            let (deferred, _) = routine_lines.push(7, &line(second), u64::from(second));
             assert_eq!(deferred, expected.map(line), "{second}");
         }
         // An undated line doesn't replace the sender's last dated one, and is kept because it may belong to
         // the next line.
-        assert_eq!(routine.push(7, b"invalid path", 5), (None, false));
+        assert_eq!(routine_lines.push(7, b"invalid path", 5), (None, false));
         assert_eq!(
-            (routine.undated_line(5), routine.undated_line(4)),
+            (routine_lines.undated_line(5), routine_lines.undated_line(4)),
             (Some(b"invalid path".as_slice()), None)
         );
-        assert_eq!(routine.flush(), [b"ts=2026-11-22T10:00:04Z"]);
+        assert_eq!(routine_lines.flush(), [b"ts=2026-11-22T10:00:04Z"]);
     }
 }

@@ -27,7 +27,8 @@ impl StackTrace {
     }
 }
 
-/// Returns the function in a line of a stack trace if it is one of Loki's: `compactor.(*Compactor).loop`.
+/// Returns the function name in a stack trace line, if the function is one of Loki's:
+/// `compactor.(*Compactor).loop`.
 pub(crate) fn loki_function(line: &str) -> Option<&str> {
     let path_start = LOKI_IMPORT_PREFIXES.iter().find_map(|prefix| line.find(prefix))?;
     let path = line[path_start..].split_whitespace().next()?;

@@ -16,14 +16,15 @@ const MAX_TEXT_CHARS: usize = 200;
 
 #[derive(Debug, Default)]
 pub(crate) struct UnknownLineCounter {
+    /// For each kind, keyed by its normalised text: the number of lines, and the first line as an example.
     by_kind: BTreeMap<String, (u64, UnknownLine)>,
-    /// All lines, including those whose kind was dropped.
-    pub(crate) total: u64,
+    /// The number of all unknown lines, including those whose kind was dropped.
+    pub(crate) total_count: u64,
 }
 
 impl UnknownLineCounter {
-    pub(crate) fn record(&mut self, fields: &LogFields<'_>, evidence: impl FnOnce() -> EvidenceLine) {
-        self.total += 1;
+    pub(crate) fn record(&mut self, fields: &LogFields<'_>, make_evidence: impl FnOnce() -> EvidenceLine) {
+        self.total_count += 1;
         let error = fields.errors().next().unwrap_or_default();
         let key = format!("{:?} {} {}", fields.level, normalize(&fields.msg), normalize(error));
         if let Some((count, _)) = self.by_kind.get_mut(&key) {
@@ -35,11 +36,11 @@ impl UnknownLineCounter {
         let text =
             if has_distinct_error { format!("{}: {error}", fields.msg) } else { fields.msg.to_string() };
         let text = shorten(&text, MAX_TEXT_CHARS);
-        let line = UnknownLine { level: fields.level.name().to_owned(), text, count: 0, example: evidence() };
+        let line = UnknownLine { level: fields.level.name().to_owned(), text, count: 0, example: make_evidence() };
         self.by_kind.insert(key, (1, line));
     }
 
-    /// Returns the most frequent kinds, and the number of lines that aren't among them.
+    /// Returns the most frequent kinds, and the number of lines of all other kinds.
     pub(crate) fn finish(self) -> (Vec<UnknownLine>, u64) {
         let mut lines: Vec<_> =
             self.by_kind.into_values().map(|(count, line)| UnknownLine { count, ..line }).collect();
@@ -47,7 +48,7 @@ impl UnknownLineCounter {
             b.count.cmp(&a.count).then_with(|| a.level.cmp(&b.level)).then_with(|| a.text.cmp(&b.text))
         });
         lines.truncate(MAX_REPORTED_KINDS);
-        let unreported_count = self.total - lines.iter().map(|line| line.count).sum::<u64>();
+        let unreported_count = self.total_count - lines.iter().map(|line| line.count).sum::<u64>();
         (lines, unreported_count)
     }
 }
@@ -63,10 +64,10 @@ pub(crate) fn evict_if_full<K: Ord, V, W: Ord + Copy>(
     }
     let mut priorities: Vec<_> = map.values().map(&priority).collect();
     priorities.sort_unstable();
-    let (median, mut to_drop) = (priorities[priorities.len() / 2], limit / 2);
+    let (median, mut remaining_to_drop) = (priorities[priorities.len() / 2], limit / 2);
     map.retain(|_, value| {
-        let keep = priority(value) > median || to_drop == 0;
-        to_drop -= usize::from(!keep);
+        let keep = priority(value) > median || remaining_to_drop == 0;
+        remaining_to_drop -= usize::from(!keep);
         keep
     });
 }
@@ -95,15 +96,15 @@ mod tests {
 
     #[test]
     fn lines_that_differ_in_numbers_are_one_kind() {
-        let mut unknown = UnknownLineCounter::default();
+        let mut counter = UnknownLineCounter::default();
         for line in [
             "level=warn msg=\"took 3s at 10.0.0.1:80\"",
             "level=warn msg=\"took 41s at 10.9.0.1:81\"",
             "level=error msg=other",
         ] {
-            unknown.record(&LogFields::parse(line), evidence);
+            counter.record(&LogFields::parse(line), evidence);
         }
-        let (lines, unreported_count) = unknown.finish();
+        let (lines, unreported_count) = counter.finish();
         assert_eq!(unreported_count, 0);
         assert_eq!(
             lines.iter().map(|line| (line.count, line.level.as_str())).collect::<Vec<_>>(),
@@ -113,7 +114,7 @@ mod tests {
 
     #[test]
     fn many_kinds_stay_bounded_and_the_frequent_one_is_kept() {
-        let mut unknown = UnknownLineCounter::default();
+        let mut counter = UnknownLineCounter::default();
         let word = |mut n: u32| {
             let mut word = String::new();
             for _ in 0..6 {
@@ -123,11 +124,11 @@ mod tests {
             word
         };
         for n in 0..50_000 {
-            unknown.record(&LogFields::parse(&format!("level=warn msg={}", word(n))), evidence);
-            unknown.record(&LogFields::parse("level=error msg=\"the frequent one\""), evidence);
-            assert!(unknown.by_kind.len() <= MAX_KINDS);
+            counter.record(&LogFields::parse(&format!("level=warn msg={}", word(n))), evidence);
+            counter.record(&LogFields::parse("level=error msg=\"the frequent one\""), evidence);
+            assert!(counter.by_kind.len() <= MAX_KINDS);
         }
-        let (lines, unreported_count) = unknown.finish();
+        let (lines, unreported_count) = counter.finish();
         assert_eq!((lines[0].text.as_str(), lines[0].count), ("the frequent one", 50_000));
         assert_eq!(lines.iter().map(|line| line.count).sum::<u64>() + unreported_count, 100_000);
     }

@@ -36,7 +36,8 @@ pub(crate) fn match_fragment(catalogue: &Catalogue, fields: &LogFields<'_>) -> O
     let mut candidates = Vec::new();
     for (index, entry) in catalogue.entries.iter().enumerate() {
         for pattern in &entry.patterns {
-            // The pieces alternate between literal text and placeholder names.
+            // Splitting at braces alternates between literal text and placeholder names, so every second
+            // piece is a literal.
             let literals: Vec<_> = pattern.split(['{', '}']).step_by(2).map(lowercase_words).collect();
             if literals
                 .iter()

@@ -1,5 +1,5 @@
-//! Searches for all messages in one pass, with an Aho–Corasick automaton over one literal of each pattern and
-//! the markers of warnings and errors. Only matching lines are parsed.
+//! Searches for all known messages in one pass. An Aho–Corasick automaton looks for one literal from each
+//! pattern, and for the markers of warnings and errors. Only lines with a match are parsed.
 
 use aho_corasick::automaton::{Automaton as _, OverlappingState};
 use aho_corasick::dfa::DFA;
@@ -53,8 +53,8 @@ impl Matcher {
     pub fn new<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Self {
         let mut literals: Vec<_> = patterns
             .map(|pattern| {
-                let anchor = pattern.required_literal();
-                &anchor[..anchor.len().min(MAX_LITERAL_BYTES)]
+                let literal = pattern.required_literal();
+                &literal[..literal.len().min(MAX_LITERAL_BYTES)]
             })
             .collect();
         let pattern_count = literals.len();
@@ -69,14 +69,14 @@ impl Matcher {
         Self { automaton, pattern_count }
     }
 
-    /// Returns the start and end of the first match in `bytes` at or after `from`.
-    pub fn find_from(&self, bytes: &[u8], from: usize) -> Option<(usize, usize)> {
-        let found = self.automaton.as_ref()?.try_find(&Input::new(bytes).range(from..)).ok()??;
+    /// Returns the start and end of the first match in `bytes` at or after `offset`.
+    pub fn find_from(&self, bytes: &[u8], offset: usize) -> Option<(usize, usize)> {
+        let found = self.automaton.as_ref()?.try_find(&Input::new(bytes).range(offset..)).ok()??;
         Some((found.start(), found.end()))
     }
 
-    /// Fills `indexes` with the patterns whose literal occurs in `text`, without duplicates.
-    pub fn patterns_in(&self, text: &str, indexes: &mut Vec<usize>) {
+    /// Fills `indexes` with the indexes of the patterns whose literal occurs in `text`, without duplicates.
+    pub fn find_candidate_patterns(&self, text: &str, indexes: &mut Vec<usize>) {
         indexes.clear();
         let Some(automaton) = &self.automaton else { return };
         let (input, mut state) = (Input::new(text), OverlappingState::start());

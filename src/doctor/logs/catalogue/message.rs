@@ -1,5 +1,5 @@
-//! Classifies a line regardless of its process and its time. A cluster in trouble repeats its lines, so
-//! recent results are cached.
+//! Classifies a log line independently of its process and its timestamp. A failing cluster logs the same
+//! lines repeatedly, so recent results are cached.
 
 use std::rc::Rc;
 
@@ -34,6 +34,7 @@ pub(crate) struct ClassifiedLine {
 /// A catalogue entry that a line is counted under.
 #[derive(Debug)]
 pub(crate) struct EntryMatch {
+    /// The index of the entry in the catalogue.
     pub(crate) entry: u32,
     /// A bit for each rule whose per-line conditions hold.
     pub(crate) rule_bits: u32,
@@ -73,15 +74,15 @@ impl MessageCache {
 
 impl ClassifiedLine {
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
-        let recognised = recognise(catalogue, fields);
-        let hits = || recognised.primary.iter().chain(&recognised.inner);
-        let entry = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry];
+        let line_hits = recognise(catalogue, fields);
+        let hits = || line_hits.primary.iter().chain(&line_hits.inner);
+        let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
         let is_known = hits().next().is_some();
         let mut classified = Self {
             matches: Vec::new(),
-            mark: hits().find_map(|hit| entry(hit).mark),
+            mark: hits().find_map(|hit| entry_of(hit).mark),
             may_explain_exit: hits().any(|hit| {
-                entry(hit).mark == Some(LifecycleMark::Crashed) || entry(hit).verdict == Rating::Secondary
+                entry_of(hit).mark == Some(LifecycleMark::Crashed) || entry_of(hit).verdict == Rating::Secondary
             }),
             facts: LineFacts::from_query_log(fields),
             declared_dead: None,
@@ -91,13 +92,13 @@ impl ClassifiedLine {
             return classified;
         }
         // The pattern ingester has its own ring, which neither pushes nor queries need.
-        let is_about_patterns = ["component", "method"]
+        let is_pattern_ingester = ["component", "method"]
             .iter()
             .any(|name| fields.get(name).is_some_and(|value| value.to_ascii_lowercase().contains("pattern")));
-        let effect_hit = recognised.primary.as_ref().filter(|_| !is_about_patterns);
+        let effect_hit = line_hits.primary.as_ref().filter(|_| !is_pattern_ingester);
         classified.facts =
-            LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry)), fields);
-        let mut peer_failed_hits = hits().filter(|hit| entry(hit).mark == Some(LifecycleMark::PeerFailed));
+            LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry_index)), fields);
+        let mut peer_failed_hits = hits().filter(|hit| entry_of(hit).mark == Some(LifecycleMark::PeerFailed));
         classified.declared_dead = peer_failed_hits.find_map(CatalogueHit::peer).map(str::to_owned);
         // Only lines about a memberlist push/pull have both the member's name and its address.
         if let Some(peer) = hits().find_map(CatalogueHit::peer).filter(|peer| !peer.contains(':'))
@@ -106,19 +107,19 @@ impl ClassifiedLine {
             let address = host_of(address.split(": ").next().unwrap_or_default());
             classified.alias = Some((address.to_owned(), strip_random_suffix(peer).to_owned()));
         }
-        let Some(hit) = &recognised.primary else { return classified };
-        let inner = &recognised.inner;
-        classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner, false));
+        let Some(hit) = &line_hits.primary else { return classified };
+        let inner_hits = &line_hits.inner;
+        classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner_hits, false));
         // If a line reports the consequence of another failure, its nested error is that failure, and counts
         // as a match of its own. Otherwise the nested error only explains the line.
-        let rating = |hit: &CatalogueHit<'_>| entry(hit).verdict;
+        let rating = |hit: &CatalogueHit<'_>| entry_of(hit).verdict;
         let is_secondary = rating(hit) == Rating::Secondary;
         let is_mild = matches!(rating(hit), Rating::Harmless | Rating::Look | Rating::Wait);
-        let root_cause_index = inner.iter().position(|inner| {
-            is_secondary && rating(inner) != Rating::Secondary
-                || is_mild && catalogue.is_decisive(inner.entry)
+        let root_cause_index = inner_hits.iter().position(|inner_hit| {
+            is_secondary && rating(inner_hit) != Rating::Secondary
+                || is_mild && catalogue.overrides_outer_verdict(inner_hit.entry_index)
         });
-        let inner_matches = inner.iter().enumerate();
+        let inner_matches = inner_hits.iter().enumerate();
         let inner_matches = inner_matches.map(|(index, hit)| {
             EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root_cause_index)
         });
@@ -132,20 +133,20 @@ impl EntryMatch {
         catalogue: &Catalogue,
         fields: &LogFields<'_>,
         hit: &CatalogueHit<'_>,
-        inner: &[CatalogueHit<'_>],
+        inner_hits: &[CatalogueHit<'_>],
         is_inner: bool,
     ) -> Self {
-        let value = |name: &str| {
+        let lookup_value = |name: &str| {
             let captured =
                 hit.captures.iter().find(|(capture_name, _)| *capture_name == name).map(|(_, value)| *value);
             captured.or_else(|| fields.get(name))
         };
-        let has_inner = |id: &str| inner.iter().any(|hit| catalogue.entries[hit.entry].id == id);
-        let rules = catalogue.rules(hit.entry).enumerate();
-        let rule_bits = rules.map(|(index, rule)| u32::from(rule.matches_line(value, has_inner)) << index);
-        let peer = catalogue.entries[hit.entry].peer.iter().find_map(|name| value(name));
+        let has_inner = |id: &str| inner_hits.iter().any(|hit| catalogue.entries[hit.entry_index].id == id);
+        let rules = catalogue.rules(hit.entry_index).enumerate();
+        let rule_bits = rules.map(|(index, rule)| u32::from(rule.matches_line(lookup_value, has_inner)) << index);
+        let peer = catalogue.entries[hit.entry_index].peer.iter().find_map(|name| lookup_value(name));
         Self {
-            entry: hit.entry as u32,
+            entry: hit.entry_index as u32,
             rule_bits: rule_bits.fold(0, |bits, bit| bits | bit),
             peer: strip_random_suffix(peer.unwrap_or_default()).to_owned(),
             is_inner,

@@ -37,7 +37,7 @@ pub struct Catalogue {
     /// The failure that an entry reports, by entry index.
     effects: BTreeMap<usize, FailureEffect>,
     /// The IDs of the entries that have each role.
-    roles: BTreeMap<EntryRole, Vec<String>>,
+    ids_by_role: BTreeMap<EntryRole, Vec<String>>,
     /// Maps a prefix of config rule IDs to the IDs of the incidents that those rules explain.
     explained_by_config_rule: BTreeMap<String, Vec<String>>,
     /// For each entry, the index of its canonical entry: its own index, unless it is another wording of a
@@ -61,7 +61,8 @@ struct CatalogueFile {
     entries: Vec<CatalogueEntry>,
 }
 
-/// A failure that is a consequence of a problem elsewhere. Entries with an effect are never the cause.
+/// A failure that is a consequence of a problem elsewhere. A catalogue entry that has an effect is never
+/// reported as the cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FailureEffect {
@@ -81,11 +82,11 @@ pub enum FailureEffect {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EntryRole {
-    /// Reports a problem that ends once all ingesters have joined one ring.
+    /// Reports a problem that ends once all ingesters have joined the same ring.
     UntilJoined,
-    /// Reports a name in the join list that has no address.
+    /// Reports a name in the join list that DNS can't resolve.
     Unresolved,
-    /// Reports the end of a connection, which is also logged when nothing is wrong.
+    /// Reports a closed connection, which is also logged when nothing is wrong.
     NormalEnd,
     /// Logged by a client when its push fails.
     Client,
@@ -93,7 +94,7 @@ pub enum EntryRole {
     RefusedConnection,
     /// Reports only that requests fail, not why.
     Request,
-    /// Reports something that is harmless until the next restart or change: token files, leftover ring
+    /// Reports a latent problem that is harmless until the next restart or change: token files, leftover ring
     /// entries, settings.
     Later,
     /// Logged by a member that was suspected or declared dead, which proves that it was alive.
@@ -106,9 +107,9 @@ pub enum EntryRole {
     SeesStale,
     /// Names a member that is removed from a ring for lack of heartbeats.
     Forgets,
-    /// Reports a write to the ring that changed nothing.
+    /// Reports a ring update that had no effect because the ring has a newer entry.
     Overruled,
-    /// Logged by the compactor that is elected.
+    /// Logged by a compactor when it is elected as the leader.
     TakesOver,
     /// Begins the report of a panic.
     Panic,
@@ -149,19 +150,19 @@ pub struct CatalogueEntry {
     pub level: String,
     /// What the message means, in a few words.
     pub title: String,
-    /// The title for a message that was logged several times; `{}` is the count.
+    /// The title to use if the message was logged several times; `{}` is the count.
     #[serde(default)]
     pub again: String,
-    /// The title for a message about several peers.
+    /// The title to use if the message was logged about several peers.
     #[serde(default)]
     pub many: String,
-    /// Describes when the message is logged.
+    /// A description of the circumstances in which Loki logs the message.
     pub when: String,
     /// The verdict if no rule matches.
     pub verdict: Rating,
     /// The reason for the verdict, in a sentence.
     pub why: String,
-    /// For `wait`: until when, or what to wait for.
+    /// For the verdict `wait`: until when to wait, or what to wait for.
     #[serde(default)]
     pub until: String,
     /// Whether the state of the rings shows when the wait is over.
@@ -195,16 +196,16 @@ pub struct CatalogueEntry {
     /// Captures or fields that hold the name of the other node. The first one found is used.
     #[serde(default)]
     pub peer: Vec<String>,
-    /// The fields to quote in a headline; the first one that exists is used. `~text` is whatever follows that
-    /// text in a plain line, `^` is the line's first word, and `@` describes how connections to each address
-    /// in the line failed.
+    /// The fields to quote in a headline; the first one that exists is used. There are three special names:
+    /// `~text` is whatever follows `text` in a plain line, `^` is the line's first word, and `@` is a
+    /// description of how connections to each address in the line failed.
     #[serde(default)]
     pub quote: Vec<String>,
     /// Whether the line's error field gives the cause. If so, the headline quotes the error, and the first
     /// step comes from the error's entry in `meanings.json`.
     #[serde(default)]
     pub by_error: bool,
-    /// The phrase for this message when a headline names it as the reason for something else.
+    /// The phrase that a headline uses for this message when it names it as the cause of another problem.
     #[serde(default)]
     pub as_reason: String,
     /// What the message says about the lifecycle of the process that logs it.
@@ -248,11 +249,11 @@ pub enum Rating {
     Harmless,
     /// Usually harmless, but something outside the log has to confirm it.
     Look,
-    /// Normal for a while, but it has to stop.
+    /// Normal if it is temporary, and a problem if it persists.
     Wait,
     /// Something has to be done.
     Act,
-    /// A consequence of another failure. If that failure isn't in the logs, this one needs attention itself.
+    /// A consequence of another failure. If the logs don't show that failure, this is treated like `Act`.
     Secondary,
 }
 
@@ -262,7 +263,7 @@ impl From<Rating> for Urgency {
             Rating::Harmless => Self::Harmless,
             Rating::Look => Self::Look,
             Rating::Wait => Self::Wait,
-            // A consequence without its cause needs attention itself.
+            // A consequence whose cause isn't in the logs needs action itself.
             Rating::Act | Rating::Secondary => Self::Act,
         }
     }
@@ -290,7 +291,7 @@ pub enum LifecycleMark {
     PeerFailed,
 }
 
-/// A verdict with a condition.
+/// A rule that overrides a catalogue entry's verdict if its conditions hold.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RatingRule {
@@ -322,17 +323,17 @@ impl RatingRule {
         has_inner: impl Fn(&str) -> bool,
     ) -> bool {
         let RuleCondition { with, inner: inner_ids, .. } = &self.when;
-        let values_match = with.iter().all(|(name, allowed)| {
+        let values_match = with.iter().all(|(name, alternatives)| {
             let is_match = |value: &str, alternative: &str| match (
                 alternative.strip_prefix('~'),
                 alternative.strip_prefix('>'),
             ) {
-                (Some(part), _) => value.contains(part),
+                (Some(substring), _) => value.contains(substring),
                 (_, Some(threshold)) => duration::parse(value).ok() > duration::parse(threshold).ok(),
                 _ => alternative.eq_ignore_ascii_case(value),
             };
             field_value(name)
-                .is_some_and(|value| allowed.split('|').any(|alternative| is_match(value, alternative)))
+                .is_some_and(|value| alternatives.split('|').any(|alternative| is_match(value, alternative)))
         });
         values_match && (inner_ids.is_empty() || inner_ids.iter().any(|id| has_inner(id)))
     }
@@ -376,13 +377,13 @@ pub struct RuleCondition {
     pub repeats: Option<u64>,
     /// The process logs the message about at least this many peers.
     pub peers: Option<usize>,
-    /// At least this many pods log the message with the same `followed_by`, and all of them match `with` and
-    /// `inner`.
+    /// At least this many pods log the message and satisfy `followed_by`, and all lines with the message
+    /// match `with` and `inner`.
     pub pods: Option<usize>,
     /// A process with the peer's name starts within this many seconds after the first line.
     pub peer_back: Option<i64>,
-    /// No line has a timestamp, so the message was pasted on its own. Such a message is assumed not to be
-    /// from the first minute after a start.
+    /// No line has a timestamp, which means that the message was pasted on its own. Such a message is assumed
+    /// not to be from the first minute after startup.
     pub timeless: bool,
     /// A capture or field has this value. `a|b` allows either value, `~a` any value that contains `a`, and
     /// `>5m` any longer duration.
@@ -400,7 +401,8 @@ pub enum CatalogueError {
     /// A pattern is invalid.
     #[error("entry {id}: {error}")]
     Pattern { id: String, error: PatternError },
-    /// A reference to something unknown, or a duplicate.
+    /// An entry is incomplete, has a duplicate ID, or refers to something unknown. `what` is the error
+    /// message.
     #[error("entry {id}: {what}")]
     Entry { id: String, what: String },
 }
@@ -418,19 +420,19 @@ impl Catalogue {
         let CatalogueFile {
             judges: shared_rules,
             effects: ids_by_effect,
-            roles,
+            roles: ids_by_role,
             configs: explained_by_config_rule,
             entries,
             ..
         } = serde_json::from_str(json)?;
         let (mut index_by_id, mut patterns) = (BTreeMap::new(), Vec::new());
         for (index, entry) in entries.iter().enumerate() {
-            let invalid = |message: String| CatalogueError::Entry { id: entry.id.clone(), what: message };
+            let entry_error = |message: String| CatalogueError::Entry { id: entry.id.clone(), what: message };
             if index_by_id.insert(entry.id.clone(), index).is_some() {
-                return Err(invalid("the id is taken".to_owned()));
+                return Err(entry_error("the id is taken".to_owned()));
             }
             if entry.patterns.is_empty() {
-                return Err(invalid("no pattern".to_owned()));
+                return Err(entry_error("no pattern".to_owned()));
             }
             for text in &entry.patterns {
                 let pattern = Pattern::parse(text)
@@ -443,10 +445,10 @@ impl Catalogue {
         for (effect, id) in ids_by_effect.iter().flat_map(|(effect, ids)| ids.iter().map(|id| (*effect, id)))
         {
             let entry = index_by_id.get(id).copied();
-            let unknown = || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
-            effects.insert(entry.ok_or_else(unknown)?, effect);
+            let unknown_id_error = || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
+            effects.insert(entry.ok_or_else(unknown_id_error)?, effect);
         }
-        if let Some(id) = roles.values().flatten().find(|id| !index_by_id.contains_key(*id)) {
+        if let Some(id) = ids_by_role.values().flatten().find(|id| !index_by_id.contains_key(*id)) {
             return Err(CatalogueError::Entry { id: id.clone(), what: "roles name it".to_owned() });
         }
         let canonical_indexes = entries.iter().enumerate().map(|(index, entry)| {
@@ -460,7 +462,7 @@ impl Catalogue {
             index_by_id,
             shared_rules,
             effects,
-            roles,
+            ids_by_role,
             explained_by_config_rule,
             canonical_indexes,
         };
@@ -475,7 +477,7 @@ impl Catalogue {
 
     /// Whether this entry overrides the verdict of a less severe line in which it appears as the nested
     /// error. That applies to errors that never clear on their own.
-    pub fn is_decisive(&self, entry: usize) -> bool {
+    pub fn overrides_outer_verdict(&self, entry: usize) -> bool {
         const MIN_DECISIVE_WEIGHT: u8 = 80;
         self.entries[entry].weight >= MIN_DECISIVE_WEIGHT && self.effect(entry).is_none()
     }
@@ -496,37 +498,38 @@ impl Catalogue {
             && self.rules(entry).next().is_none()
     }
 
-    /// Returns the failure that an entry reports, if its cause is always elsewhere.
+    /// Returns the failure that an entry reports, if the entry only describes the consequence of a problem
+    /// elsewhere.
     pub fn effect(&self, entry: usize) -> Option<FailureEffect> {
         self.effects.get(&self.canonical_index(entry)).copied()
     }
 
     /// Returns the IDs of the entries with a role.
     pub(super) fn ids_with_role(&self, role: EntryRole) -> impl Iterator<Item = &str> {
-        self.roles.get(&role).into_iter().flatten().map(String::as_str)
+        self.ids_by_role.get(&role).into_iter().flatten().map(String::as_str)
     }
 
     pub fn has_role(&self, id: &str, role: EntryRole) -> bool {
         self.ids_with_role(role).any(|candidate| candidate == id)
     }
 
-    /// Whether a finding of the configuration rule `rule` explains the incident `id`.
-    pub fn is_explained_by(&self, id: &str, rule: &str) -> bool {
-        let mut rules = self.explained_by_config_rule.iter().filter(|(prefix, _)| rule.starts_with(*prefix));
-        rules.any(|(_, ids)| ids.iter().any(|candidate| candidate == id))
+    /// Whether a finding of the configuration rule `rule_id` explains the incident `incident_id`.
+    pub fn is_explained_by(&self, incident_id: &str, rule_id: &str) -> bool {
+        let mut rules = self.explained_by_config_rule.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
+        rules.any(|(_, ids)| ids.iter().any(|candidate| candidate == incident_id))
     }
 
     /// Returns an entry's own rules, followed by its shared ones.
     pub fn rules(&self, entry: usize) -> impl Iterator<Item = &RatingRule> {
         let entry = &self.entries[self.canonical_index(entry)];
-        let shared = entry.judge.as_deref().and_then(|name| self.shared_rules.get(name));
-        entry.rules.iter().chain(shared.into_iter().flatten())
+        let shared_list = entry.judge.as_deref().and_then(|name| self.shared_rules.get(name));
+        entry.rules.iter().chain(shared_list.into_iter().flatten())
     }
 
     /// Checks that all required texts are present and that all references exist.
     fn validate(&self) -> Result<(), CatalogueError> {
         for (index, entry) in self.entries.iter().enumerate() {
-            let invalid =
+            let reject =
                 |message: String| Err(CatalogueError::Entry { id: entry.id.clone(), what: message });
             let texts = [
                 ("from", &entry.from),
@@ -536,34 +539,34 @@ impl Catalogue {
                 ("why", &entry.why),
             ];
             if let Some((name, _)) = texts.iter().find(|(_, text)| text.trim().is_empty()) {
-                return invalid(format!("{name} is empty"));
+                return reject(format!("{name} is empty"));
             }
             let canonical_entry = &self.entries[self.canonical_index(index)];
             let outcomes = self.rules(index).map(|rule| (rule.verdict, &rule.check, &rule.fix));
             for (verdict, check, fix) in outcomes.chain([(canonical_entry.verdict, &None, &None)]) {
                 let is_urgent = matches!(verdict, Rating::Act | Rating::Secondary);
-                let lacks = |overriding: &Option<String>, default: &String| {
+                let is_missing = |overriding: &Option<String>, default: &String| {
                     overriding.as_ref().unwrap_or(default).is_empty()
                 };
-                if verdict != Rating::Harmless && lacks(check, &canonical_entry.check)
-                    || is_urgent && lacks(fix, &canonical_entry.fix)
+                if verdict != Rating::Harmless && is_missing(check, &canonical_entry.check)
+                    || is_urgent && is_missing(fix, &canonical_entry.fix)
                 {
-                    return invalid(format!("check or fix is empty, although it may be {verdict:?}"));
+                    return reject(format!("check or fix is empty, although it may be {verdict:?}"));
                 }
             }
             if entry.verdict == Rating::Wait && entry.until.is_empty() {
-                return invalid("`wait` without `until`: say what to wait for".to_owned());
+                return reject("`wait` without `until`: say what to wait for".to_owned());
             }
             if let Some(link) = entry.links.iter().find(|link| !link.starts_with("https://")) {
-                return invalid(format!("the link {link} is not https"));
+                return reject(format!("the link {link} is not https"));
             }
-            if let Some(rule_list) =
+            if let Some(rule_list_name) =
                 entry.judge.as_ref().filter(|name| !self.shared_rules.contains_key(*name))
             {
-                return invalid(format!("there is no judge {rule_list}"));
+                return reject(format!("there is no judge {rule_list_name}"));
             }
             if self.rules(index).count() > 32 {
-                return invalid("more than 32 rules".to_owned());
+                return reject("more than 32 rules".to_owned());
             }
             let rule_references = self.rules(index).flat_map(|rule| {
                 let condition = &rule.when;
@@ -573,7 +576,7 @@ impl Catalogue {
             });
             let references = rule_references.chain(&entry.follows_from).chain(&entry.same_as);
             if let Some(id) = references.into_iter().find(|id| self.index_of(id).is_none()) {
-                return invalid(format!("refers to {id}, which does not exist"));
+                return reject(format!("refers to {id}, which does not exist"));
             }
         }
         Ok(())

@@ -1,10 +1,6 @@
-//! Patterns for log messages: literal text with placeholders ("gaps"), such as
-//! `Marking {peer} as failed, suspect timeout reached`.
-//!
 //! `{name}` captures one word, and `{}` skips anything. A pattern matches anywhere in a text, unless it
 //! starts with `^` or ends with `$`. Matching is case-insensitive. The parts between `{}` are searched from
-//! left to right, each at its first position after the previous one, so the time is proportional to the
-//! length of the text.
+//! left to right, and each takes its first match after the previous part, so matching takes linear time.
 
 use memchr::memmem::Finder;
 
@@ -22,8 +18,8 @@ pub struct Pattern {
 #[derive(Debug, Default)]
 struct Block {
     literals: Vec<Finder<'static>>,
-    /// The name of the capture after each literal. There is one fewer than literals, or as many if the
-    /// pattern ends with a capture.
+    /// The name of the capture after each literal. There is one fewer capture than there are literals, unless
+    /// the pattern ends with a capture.
     capture_names: Vec<String>,
 }
 
@@ -34,7 +30,7 @@ const MAX_CAPTURE_BYTES: usize = 300;
 pub struct PatternMatch<'t> {
     /// Start of the first literal.
     pub start: usize,
-    /// End of the last literal or word.
+    /// End of the last literal, or of the trailing capture.
     pub end: usize,
     /// The number of bytes from the start of the first literal to the end of the last. The longer of two
     /// matches is more specific.
@@ -63,11 +59,11 @@ impl Pattern {
         let body = text.strip_prefix('^').unwrap_or(text);
         let (anchored_start, anchored_end) = (body.len() < text.len(), body.ends_with('$'));
         let mut rest = body.strip_suffix('$').unwrap_or(body);
-        let (mut blocks, mut block, mut longest_literal) = (Vec::new(), Block::default(), 0);
+        let (mut blocks, mut block, mut max_literal_len) = (Vec::new(), Block::default(), 0);
         let starts_with_gap = rest.starts_with("{}");
         while !rest.is_empty() {
-            let open = rest.find('{').unwrap_or(rest.len());
-            let (literal, after) = rest.split_at(open);
+            let open_brace = rest.find('{').unwrap_or(rest.len());
+            let (literal, after) = rest.split_at(open_brace);
             if literal.contains('}') {
                 return Err(PatternError::Brace(text.to_owned()));
             }
@@ -75,35 +71,35 @@ impl Pattern {
                 return Err(PatternError::TouchingGaps(text.to_owned()));
             }
             if !literal.is_empty() {
-                longest_literal = longest_literal.max(literal.len());
+                max_literal_len = max_literal_len.max(literal.len());
                 block.literals.push(Finder::new(literal.to_ascii_lowercase().as_bytes()).into_owned());
             }
             rest = match after.strip_prefix('{') {
                 None => after,
                 Some(inside) => {
-                    let close = inside.find('}').ok_or_else(|| PatternError::Brace(text.to_owned()))?;
-                    match &inside[..close] {
+                    let close_brace = inside.find('}').ok_or_else(|| PatternError::Brace(text.to_owned()))?;
+                    match &inside[..close_brace] {
                         "" if block.literals.is_empty() => {}
                         "" => blocks.push(std::mem::take(&mut block)),
                         // A capture before the first literal has no defined start, so it is ignored.
                         _ if block.literals.is_empty() => {}
                         name => block.capture_names.push(name.to_owned()),
                     }
-                    &inside[close + 1..]
+                    &inside[close_brace + 1..]
                 }
             };
         }
         if !block.literals.is_empty() {
             blocks.push(block);
         }
-        if longest_literal < 4 {
+        if max_literal_len < 4 {
             return Err(PatternError::NoLiteral(text.to_owned()));
         }
         Ok(Self { anchored_start, anchored_end, blocks, starts_with_gap })
     }
 
-    /// Returns the longest literal in lower case, without which the pattern cannot match. Literals are split
-    /// at characters that encodings escape, such as quotes and backslashes.
+    /// Returns the longest literal, in lower case. The pattern can't match a text that lacks it. Literals are
+    /// first split at characters that log formats may escape, such as quotes and backslashes.
     pub fn required_literal(&self) -> &[u8] {
         let literals = self.blocks.iter().flat_map(|block| &block.literals);
         let pieces = literals.flat_map(|literal| literal.needle().split(|b| b"\"\\<>&".contains(b)));
@@ -136,17 +132,17 @@ impl Block {
         is_anchored: bool,
         found: &mut PatternMatch<'t>,
     ) -> Option<(usize, usize)> {
-        let (first, rest) = self.literals.split_first()?;
-        let (mut from, capture_count) = (found.end, found.captures.len());
-        'starts: while let Some(distance) = first.find(lowercase_text.get(from..)?) {
-            let start = from + distance;
+        let (first_literal, other_literals) = self.literals.split_first()?;
+        let (mut search_start, capture_count) = (found.end, found.captures.len());
+        'starts: while let Some(distance) = first_literal.find(lowercase_text.get(search_start..)?) {
+            let start = search_start + distance;
             if is_anchored && start > found.end {
                 return None;
             }
-            from = start + 1;
+            search_start = start + 1;
             found.captures.truncate(capture_count);
-            let mut cursor = start + first.needle().len();
-            for (literal, name) in rest.iter().zip(&self.capture_names) {
+            let mut cursor = start + first_literal.needle().len();
+            for (literal, name) in other_literals.iter().zip(&self.capture_names) {
                 let window = &lowercase_text
                     [cursor..lowercase_text.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
                 let Some(length) = literal.find(window) else { continue 'starts };
@@ -160,7 +156,7 @@ impl Block {
                 cursor += length + literal.needle().len();
             }
             found.end = cursor;
-            if let Some(name) = self.capture_names.get(rest.len()) {
+            if let Some(name) = self.capture_names.get(other_literals.len()) {
                 let after = text.get(cursor..)?;
                 let is_delimiter = |c: char| c.is_whitespace() || ",;\"')]}".contains(c);
                 let length = after.find(is_delimiter).unwrap_or(after.len());

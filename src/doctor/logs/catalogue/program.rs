@@ -1,6 +1,6 @@
-//! Detects which application wrote a log line, by text that only that application logs. Pasted logs often mix
-//! applications, and the fix belongs in the one that logged the line. The signatures are in `program.json`,
-//! which can be extended without writing Rust.
+//! Detects which program wrote a log line, by text that only that program logs. Pasted logs often mix
+//! programs, and a fix has to be applied to the program that logged the line. The signatures are in
+//! `program.json`, which can be extended without writing Rust.
 
 use std::sync::LazyLock;
 
@@ -16,25 +16,26 @@ struct Signature {
     program: String,
 }
 
-/// The first signature that matches wins, because Loki's clients and sibling projects also mention Loki.
+/// The order matters: the first signature that matches wins, and the lines of Loki's clients and sibling
+/// projects may also mention Loki.
 static SIGNATURES: LazyLock<Vec<Signature>> =
     LazyLock::new(|| serde_json::from_str(PROGRAM_JSON).unwrap_or_default());
 
 pub(crate) const DOCKER: &str = "Docker";
 pub(crate) const ALLOY: &str = "Alloy";
 
-/// The HTTP ports of programs that don't use Loki's.
+/// The HTTP ports of programs that don't use the same port as Loki.
 const HTTP_PORTS: [(&str, u16); 1] = [("Mimir", 8080)];
 
 /// Returns the HTTP port if all of `programs` use the same one and it isn't Loki's.
 pub(crate) fn shared_http_port(programs: impl Iterator<Item = &'static str>) -> Option<u16> {
     let mut ports =
         programs.map(|name| HTTP_PORTS.iter().find(|(program, _)| *program == name).map(|(_, port)| *port));
-    let first = ports.next()?;
-    first.filter(|_| ports.all(|port| port == first))
+    let first_port = ports.next()?;
+    first_port.filter(|_| ports.all(|port| port == first_port))
 }
 
-/// How many lines of a process are searched for the name of its program.
+/// How many lines of a process are searched for a signature.
 pub(crate) const MAX_LINES_CHECKED: u8 = 60;
 
 pub(crate) fn detect(line: &str) -> Option<&'static str> {

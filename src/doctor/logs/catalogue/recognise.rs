@@ -13,7 +13,7 @@ const MAX_FIELD_BYTES: usize = 16 << 10;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct CatalogueHit<'l> {
     /// The index of the entry in the catalogue.
-    pub(crate) entry: usize,
+    pub(crate) entry_index: usize,
     /// Captured names and their values.
     pub(crate) captures: Vec<(&'l str, &'l str)>,
 }
@@ -39,8 +39,9 @@ struct Candidate<'l> {
     field_index: usize,
     start: usize,
     end: usize,
+    /// The length of the match, without a trailing capture. A longer match is more specific.
     length: usize,
-    /// Whether a colon follows the match, so that the text after it is its reason.
+    /// Whether a colon follows the match, in which case the text after it is a nested error.
     precedes_colon: bool,
     hit: CatalogueHit<'l>,
 }
@@ -50,7 +51,7 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
     let parts = std::iter::once((true, fields.msg.as_ref())).chain(fields.errors().map(|text| (false, text)));
     for (field_index, (in_message, text)) in parts.enumerate() {
         let text = &text[..text.floor_char_boundary(MAX_FIELD_BYTES)];
-        catalogue.matcher.patterns_in(text, &mut pattern_indexes);
+        catalogue.matcher.find_candidate_patterns(text, &mut pattern_indexes);
         if pattern_indexes.is_empty() {
             continue;
         }
@@ -59,7 +60,7 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
             let (entry, pattern) = &catalogue.patterns[index];
             let definition = &catalogue.entries[*entry];
             let has_field = |requirement: &String| match requirement.split_once('~') {
-                Some((name, part)) => fields.get(name).is_some_and(|value| value.contains(part)),
+                Some((name, substring)) => fields.get(name).is_some_and(|value| value.contains(substring)),
                 None => fields.get(requirement).is_some(),
             };
             let has_required = definition.needs.is_empty() || definition.needs.iter().any(has_field);
@@ -78,26 +79,26 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
                 end: found.end,
                 length: found.length,
                 precedes_colon: text[found.end..].starts_with(':'),
-                hit: CatalogueHit { entry: *entry, captures: found.captures },
+                hit: CatalogueHit { entry_index: *entry, captures: found.captures },
             });
         }
     }
     // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
     candidates
-        .sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry));
-    // If another match ends with a colon before the best one, the best one is only its nested error, so the
-    // outer match wins.
+        .sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry_index));
+    // If another match ends with a colon before the best match, the best match is only its nested error, so
+    // the outer match wins.
     let (best_field, best_start) =
         candidates.first().map_or((0, 0), |candidate| (candidate.field_index, candidate.start));
-    let outer = candidates.iter().enumerate().filter(|(_, candidate)| {
+    let outer_matches = candidates.iter().enumerate().filter(|(_, candidate)| {
         candidate.precedes_colon && candidate.field_index == best_field && candidate.end <= best_start
     });
-    if let Some((index, _)) = outer.min_by_key(|(_, candidate)| candidate.start) {
+    if let Some((index, _)) = outer_matches.min_by_key(|(_, candidate)| candidate.start) {
         candidates[..=index].rotate_right(1);
     }
     let mut hits = LineHits::default();
     for Candidate { hit, .. } in candidates {
-        let is_duplicate = hits.primary.iter().chain(&hits.inner).any(|other| other.entry == hit.entry);
+        let is_duplicate = hits.primary.iter().chain(&hits.inner).any(|other| other.entry_index == hit.entry_index);
         match hits.primary {
             _ if is_duplicate => {}
             None => hits.primary = Some(hit),
@@ -105,6 +106,6 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
         }
     }
     hits.primary =
-        hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
+        hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry_index: entry, captures: Vec::new() }));
     hits
 }

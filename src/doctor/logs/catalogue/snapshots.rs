@@ -21,22 +21,22 @@ struct SampleLines {
 
 #[test]
 fn message_texts_match_their_snapshots() {
-    let lines = serde_json::from_str::<BTreeMap<String, SampleLines>>(SAMPLE_LINES_JSON).unwrap();
+    let samples_by_id = serde_json::from_str::<BTreeMap<String, SampleLines>>(SAMPLE_LINES_JSON).unwrap();
     let mut cases = Vec::new();
-    for (id, SampleLines { hits }) in lines {
+    for (id, SampleLines { hits }) in samples_by_id {
         let (mut text, mut seen) = (String::new(), BTreeSet::new());
         for line in hits {
             let mut analyzer = LogAnalyzer::new();
             analyzer.feed(line.as_bytes());
             let report = analyzer.finish();
-            let check = report.incidents.first().filter(|incident| !incident.check.is_empty());
-            let check = check.map(|incident| format!("First: {}", incident.check));
+            let incident_with_check = report.incidents.first().filter(|incident| !incident.check.is_empty());
+            let check = incident_with_check.map(|incident| format!("First: {}", incident.check));
             let headline = format!("{}: {}", report.verdict.key(), report.headline);
             let fix = Some(format_follow_up(report.fix())).filter(|text| !text.is_empty());
             let explanation =
                 join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
             let parts = [headline].into_iter().chain(check).chain(fix).chain([explanation]);
-            // Sample lines of the same message share most of their texts.
+            // Sample lines of the same message produce mostly the same texts, so each text is written once.
             for part in parts.filter(|part| seen.insert(part.clone())) {
                 let _ = writeln!(text, "{part}");
             }

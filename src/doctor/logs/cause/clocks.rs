@@ -16,11 +16,11 @@ use crate::doctor::logs::timestamp::LogTime;
 /// after its start, it saw the entry as UNHEALTHY from the beginning.
 const STARTUP_WINDOW_SECS: i64 = 75;
 
-/// The number of ring writes without effect that rules out a coincidence.
+/// The minimum number of ring writes without effect. Fewer could be a coincidence.
 const MIN_IGNORED_WRITES: u64 = 3;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.is_mixed);
+    let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.mixes_pods);
     let last_run = |process: &LogProcess| process.runs.len().saturating_sub(1);
     let fast_clock = processes().find_map(|(process, process_index)| {
         detect_clock_ahead(analysis, process, process_index, last_run(process))
@@ -44,36 +44,36 @@ fn detect_clock_ahead(
     let is_at_startup =
         |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
     let is_own = |address: &str| process.addresses.iter().any(|own_address| own_address == address);
-    let unhealthy = analysis.observations.unhealthy.iter().filter(|((reporter, address), listed)| {
+    let unhealthy = analysis.observations.unhealthy_instances.iter().filter(|((reporter, address), instance)| {
         *reporter == process_index
-            && listed.run as usize == run_index
-            && is_at_startup(listed.first_time)
+            && instance.run as usize == run_index
+            && is_at_startup(instance.first_time)
             && !is_own(address)
     });
-    let mut stale: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
+    let mut stale_hosts: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
-        let early = groups
+        let early_groups = groups
             .filter(move |group| group.first_time.is_some_and(|time| time <= start.plus_secs(window_secs)));
-        let peers = early.map(|group| host_of(analysis.groups.peer_name(group.key.peer)).to_owned());
+        let peers = early_groups.map(|group| host_of(analysis.groups.peer_name(group.key.peer)).to_owned());
         peers.filter(|peer| !peer.is_empty() && !is_own(peer)).collect::<BTreeSet<_>>()
     };
-    stale.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
-    let forgotten = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
-    let is_reached = |address: &String| run.facts.seeds.contains(address);
+    stale_hosts.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
+    let forgotten_hosts = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
+    let is_seed = |address: &String| run.facts.seeds.contains(address);
     let reached_all_seeds =
         run.facts.seeds.len() > 2 && run.facts.reached_seed_count >= run.facts.seeds.len();
-    let alive = if reached_all_seeds {
-        stale.into_iter().filter(is_reached).collect::<Vec<_>>()
-    } else if run.facts.reached_seed_count > 2 && stale.len() + 1 >= run.facts.reached_seed_count {
+    let stale_but_reached = if reached_all_seeds {
+        stale_hosts.into_iter().filter(is_seed).collect::<Vec<_>>()
+    } else if run.facts.reached_seed_count > 2 && stale_hosts.len() + 1 >= run.facts.reached_seed_count {
         // A seed that is a DNS name can stand for any number of members.
-        stale.into_iter().collect::<Vec<_>>()
+        stale_hosts.into_iter().collect::<Vec<_>>()
     } else {
         Vec::new()
     };
-    let (cause_name, members) = match (alive.len(), forgotten.len()) {
-        (2.., _) => ("clock", alive),
-        (_, 2..) => ("clock/removes", forgotten.into_iter().collect::<Vec<_>>()),
+    let (cause_name, members) = match (stale_but_reached.len(), forgotten_hosts.len()) {
+        (2.., _) => ("clock", stale_but_reached),
+        (_, 2..) => ("clock/removes", forgotten_hosts.into_iter().collect::<Vec<_>>()),
         _ => return None,
     };
     let members: Vec<_> = members.iter().map(|address| analysis.pod_of_peer(address)).collect();
@@ -107,7 +107,7 @@ fn detect_ignored_writes(
     }
     let first_time = groups.iter().filter_map(|group| group.first_time).min();
     let name = subject_name(analysis, process);
-    let cause_name = if is_starting(run, first_time) { "clock/behind" } else { "clock/future" };
+    let cause_name = if failed_during_startup(run, first_time) { "clock/behind" } else { "clock/future" };
     let args: &TemplateArgs<'_> = &[
         ("name", &name),
         ("at", &time_phrase("at", first_time)),
@@ -117,7 +117,7 @@ fn detect_ignored_writes(
     Some(cause.with_times(first_time, run.last_time).with_evidence(analysis, Some(process_index)))
 }
 
-fn is_starting(run: &ProcessRun, first_time: Option<LogTime>) -> bool {
+fn failed_during_startup(run: &ProcessRun, first_time: Option<LogTime>) -> bool {
     run.has_crashed
         || run
             .started_at

@@ -24,7 +24,7 @@ struct ErrorMeaning {
     /// A pattern that the error contains. `{}` matches any text up to the next literal part, or one word at
     /// the end of the pattern.
     error: String,
-    /// Whether `error` has to match the whole error.
+    /// Whether `error` has to equal the whole error text, rather than be contained in it.
     #[serde(default)]
     whole: bool,
     /// The explanation; empty if the error is clear enough. Here and in `check` and `fix`, `{1}` is the text
@@ -120,9 +120,9 @@ mod tests {
             }
             let capture_count = error.matches("{}").count();
             for (name, text) in [("what", explanation), ("check", check), ("fix", fix)] {
-                let numbers = (0..10).filter(|number| !(1..=capture_count).contains(number));
-                let names = numbers.map(|number| number.to_string()).chain([String::new()]);
-                for placeholder in names
+                let invalid_numbers = (0..10).filter(|number| !(1..=capture_count).contains(number));
+                let invalid_names = invalid_numbers.map(|number| number.to_string()).chain([String::new()]);
+                for placeholder in invalid_names
                     .map(|number| format!("{{{number}}}"))
                     .filter(|placeholder| text.contains(placeholder))
                 {
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn an_invalid_meaning_is_reported_with_its_problem() {
-        let good = r#"{"error": "disk {} is full", "check": "Look at {1}.", "fix": "Enlarge it."}"#;
+        let valid = r#"{"error": "disk {} is full", "check": "Look at {1}.", "fix": "Enlarge it."}"#;
         let problems_in = |entries: &[&str]| {
             table_problems(
                 &entries
@@ -158,21 +158,21 @@ mod tests {
                     .collect::<Vec<_>>(),
             )
         };
-        assert_eq!(problems_in(&[good]), [""; 0]);
-        for (from, to, expected) in [
+        assert_eq!(problems_in(&[valid]), [""; 0]);
+        for (old, new, expected) in [
             ("Enlarge it.", " ", "\"disk {} is full\": fix is empty"),
             ("{1}", "{2}", "\"disk {} is full\": check has {2}"),
             ("{1}", "{}", "\"disk {} is full\": check has {}"),
             ("disk {}", "disk {}{}", "\"disk {}{} is full\": two {}"),
             ("\"check\"", "\"whole\": true, \"check\"", "\"disk {} is full\": `whole`"),
         ] {
-            let problems = problems_in(&[&good.replacen(from, to, 1)]);
+            let problems = problems_in(&[&valid.replacen(old, new, 1)]);
             assert!(problems[0].starts_with(expected), "{problems:?}");
         }
-        let more_specific = good.replace("disk {} is", "the disk {} is");
+        let more_specific = valid.replace("disk {} is", "the disk {} is");
         let shadowed = "\"the disk {} is full\": never reached, as \"disk {} is full\" comes first";
-        assert_eq!(problems_in(&[good, &more_specific]), [shadowed]);
-        assert_eq!(problems_in(&[&more_specific, good]), [""; 0]);
+        assert_eq!(problems_in(&[valid, &more_specific]), [shadowed]);
+        assert_eq!(problems_in(&[&more_specific, valid]), [""; 0]);
     }
 
     #[test]

@@ -43,45 +43,45 @@ fn exit_cause(
     run_index: usize,
     run: &ProcessRun,
 ) -> Option<Cause> {
-    let groups_with =
+    let groups_with_role =
         |role: EntryRole| analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
-    let first_with = |role: EntryRole| groups_with(role).next();
+    let first_group_with_role = |role: EntryRole| groups_with_role(role).next();
     let has_recovered =
         process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
-    let failed_runs = process.runs.iter().filter(|run| run.has_crashed).count();
-    let name = subject_name(analysis, process);
-    let cause = if let Some(group) = first_with(EntryRole::Panic) {
-        panic_cause(&name, group, run)
-    } else if first_with(EntryRole::ConfigRefused).is_some() {
-        rejected_config_cause(&name, run)
+    let crash_count = process.runs.iter().filter(|run| run.has_crashed).count();
+    let process_name = subject_name(analysis, process);
+    let cause = if let Some(group) = first_group_with_role(EntryRole::Panic) {
+        panic_cause(&process_name, group, run)
+    } else if first_group_with_role(EntryRole::ConfigRefused).is_some() {
+        rejected_config_cause(&process_name, run)
     } else if let Some(cause) =
-        first_with(EntryRole::PortTaken).and_then(|group| duplicate_bind_cause(&name, group))
+        first_group_with_role(EntryRole::PortTaken).and_then(|group| duplicate_bind_cause(&process_name, group))
     {
         cause
     } else {
         match run.facts.exit_errors.first() {
             _ if has_specific_entry(analysis, process_index, run_index as u32) => return None,
             Some(root_error) => error_exit_cause(
-                &name,
+                &process_name,
                 run,
                 root_error,
                 has_recovered,
-                first_with(EntryRole::PortTaken).is_some(),
+                first_group_with_role(EntryRole::PortTaken).is_some(),
             ),
-            None if first_with(EntryRole::Sigterm).is_some() => {
-                let last_time = |role: EntryRole| groups_with(role).filter_map(|group| group.last_time).max();
+            None if first_group_with_role(EntryRole::Sigterm).is_some() => {
+                let last_time = |role: EntryRole| groups_with_role(role).filter_map(|group| group.last_time).max();
                 sigterm_cause(
-                    &name,
+                    &process_name,
                     run,
                     last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds),
                 )
             }
-            None => unexplained_exit_cause(&name, run),
+            None => unexplained_exit_cause(&process_name, run),
         }
     };
-    let mut cause = cause.with_pods([name]).with_times(run.crashed_at.or(run.last_time), None);
-    if failed_runs > 1 {
-        cause.incident.title.push_str(&format!(", {failed_runs} times in these logs"));
+    let mut cause = cause.with_pods([process_name]).with_times(run.crashed_at.or(run.last_time), None);
+    if crash_count > 1 {
+        cause.incident.title.push_str(&format!(", {crash_count} times in these logs"));
     } else if has_recovered {
         cause.incident.verdict = Urgency::Look;
         cause.incident.title = format!("{EARLIER_PREFIX}{}", cause.incident.title);
@@ -111,26 +111,26 @@ fn has_specific_entry(analysis: &LogAnalysis<'_>, process: u32, run: u32) -> boo
     })
 }
 
-fn panic_cause(name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
+fn panic_cause(process_name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
     let line = group.evidence.first().map_or("", |line| line.text.as_str());
     let message = line.strip_prefix("panic: ").or_else(|| line.strip_prefix("fatal error: ")).unwrap_or("");
     let message = if message.is_empty() { String::new() } else { format!(": {message}") };
     let location =
-        run.facts.panic_function.as_ref().map_or_else(String::new, |frame| format!(", in {frame}"));
-    let frame_advice = run
+        run.facts.panic_function.as_ref().map_or_else(String::new, |function| format!(", in {function}"));
+    let function_advice = run
         .facts
         .panic_function
         .as_deref()
         .and_then(advice_for_panic)
         .filter(|advice| advice.explanation.is_some());
-    let (cause_name, advice) = match (frame_advice, advice_for_error(&message)) {
+    let (cause_name, advice) = match (function_advice, advice_for_error(&message)) {
         (Some(advice), _) => ("crash/configuration", Some(advice)),
         (None, None) if line.contains("out of memory") => ("crash/memory", None),
         (None, advice) => ("crash", advice),
     };
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone()).unwrap_or_default();
     let args: &TemplateArgs<'_> = &[
-        ("name", &name),
+        ("name", &process_name),
         ("at", &time_phrase("at", run.crashed_at)),
         ("what", &message),
         ("place", &location),
@@ -141,30 +141,30 @@ fn panic_cause(name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
 
 /// Detects a duplicate bind address. If a flag and the configuration both set the same one, Loki tries to
 /// open its gossip port twice and fails.
-fn duplicate_bind_cause(name: &str, group: &LineGroup) -> Option<Cause> {
+fn duplicate_bind_cause(process_name: &str, group: &LineGroup) -> Option<Cause> {
     let line = group.evidence.first().map(|line| line.text.as_str())?;
     let (_, addresses) = line.split_once("{[")?;
     let addresses: Vec<_> = addresses.split_once(']')?.0.split(' ').collect();
     let duplicate =
         addresses.iter().enumerate().find(|(index, address)| addresses[..*index].contains(address));
     let (_, address) = duplicate.filter(|(_, address)| !address.is_empty())?;
-    Some(Cause::new("exit/port-twice", &[("name", &name), ("address", &address)]))
+    Some(Cause::new("exit/port-twice", &[("name", &process_name), ("address", &address)]))
 }
 
 /// Builds the cause for a process that received SIGTERM. During a WAL replay, the signal often comes from a
 /// liveness probe.
-fn sigterm_cause(name: &str, run: &ProcessRun, is_replaying: bool) -> Cause {
+fn sigterm_cause(process_name: &str, run: &ProcessRun, is_replaying: bool) -> Cause {
     let cause_name = if is_replaying { "stopped/replay" } else { "stopped" };
-    Cause::new(cause_name, &[("name", &name), ("at", &time_phrase("at", run.stopping_at))])
+    Cause::new(cause_name, &[("name", &process_name), ("at", &time_phrase("at", run.stopping_at))])
 }
 
-/// Builds the cause for a process that exited, but only logged that something else failed.
-fn unexplained_exit_cause(name: &str, run: &ProcessRun) -> Cause {
-    Cause::new("exit/no-reason", &[("name", &name), ("at", &time_phrase("at", run.crashed_at))])
+/// Builds the cause for a process that exited without logging the underlying error.
+fn unexplained_exit_cause(process_name: &str, run: &ProcessRun) -> Cause {
+    Cause::new("exit/no-reason", &[("name", &process_name), ("at", &time_phrase("at", run.crashed_at))])
 }
 
 fn error_exit_cause(
-    name: &str,
+    process_name: &str,
     run: &ProcessRun,
     root_error: &RootError,
     has_recovered: bool,
@@ -180,7 +180,7 @@ fn error_exit_cause(
     let error = &root_error.text;
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let args: &TemplateArgs<'_> = &[
-        ("name", &name),
+        ("name", &process_name),
         ("does", &verb),
         ("what", meaning.as_ref().unwrap_or(error)),
         ("module", &module),

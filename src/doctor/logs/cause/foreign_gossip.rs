@@ -12,8 +12,8 @@ use crate::doctor::logs::parse::fields::LogFields;
 /// The IDs of catalogue entries about gossip begin with these letters.
 const GOSSIP_ID_PREFIXES: [char; 3] = ['A', 'B', 'C'];
 
-/// Label rejections that last this long, or produce `MIN_PERSISTENT_LINES` lines, aren't explained by one
-/// broken connection.
+/// Rejections of a cluster label count as persistent if they last this long, or produce
+/// `MIN_PERSISTENT_LINES` lines. A single broken connection can't explain that.
 const MIN_PERSISTENT_SECS: i64 = 300;
 const MIN_PERSISTENT_LINES: u64 = 6;
 
@@ -32,13 +32,13 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
 
 /// Builds the cause for Docker's logs. The hosts of a Docker Swarm also gossip on port 7946.
 fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
-    let is_cut_off =
+    let has_unreachable_hosts =
         analysis.groups.all.iter().any(|group| {
             analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
         });
-    let consequence = if is_cut_off { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
+    let consequence = if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
     let mut cause = Cause::new("other", &[("follows", &consequence)]);
-    if is_cut_off {
+    if has_unreachable_hosts {
         cause.incident.verdict = Urgency::Act;
     }
     cause
@@ -47,21 +47,22 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
 /// Builds the cause for Alloy's logs. Alloy instances gossip among themselves to share work, with
 /// `--cluster.name` as the cluster label.
 fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let entry = |group: &LineGroup| &analysis.catalogue.entries[group.key.entry as usize];
+    let entry_of = |group: &LineGroup| &analysis.catalogue.entries[group.key.entry as usize];
     let groups: Vec<_> = analysis.groups.all.iter().filter(|group| !group.key.is_inner).collect();
-    let has_problem = groups.iter().any(|group| entry(group).verdict != Rating::Harmless);
-    // Alloy's other messages are about the logs that it sends, so they are diagnosed as usual.
-    if !has_problem || !groups.iter().all(|group| entry(group).id.starts_with(GOSSIP_ID_PREFIXES)) {
+    let has_problem = groups.iter().any(|group| entry_of(group).verdict != Rating::Harmless);
+    // If Alloy also logs other messages, those are about the logs that it sends, so the usual diagnosis
+    // applies.
+    if !has_problem || !groups.iter().all(|group| entry_of(group).id.starts_with(GOSSIP_ID_PREFIXES)) {
         return None;
     }
     let rejections: Vec<_> = groups
         .iter()
-        .filter(|group| analysis.catalogue.has_role(&entry(group).id, EntryRole::OtherLabel))
+        .filter(|group| analysis.catalogue.has_role(&entry_of(group).id, EntryRole::OtherLabel))
         .collect();
     let lines = rejections.iter().flat_map(|group| &group.evidence);
-    let mut nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
-    nodes.sort();
-    nodes.dedup();
+    let mut rejected_nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
+    rejected_nodes.sort();
+    rejected_nodes.dedup();
     let first_time = rejections.iter().filter_map(|group| group.first_time).min();
     let last_time = rejections.iter().filter_map(|group| group.last_time).max();
     let is_persistent = first_time
@@ -69,9 +70,9 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         .is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
         || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
     let runs = analysis.processes.iter().flat_map(|process| &process.runs);
-    let peers: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
+    let seeds: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
     let (known_peers, unknown_peers) =
-        nodes.into_iter().partition::<Vec<_>, _>(|(address, _)| peers.contains(&address));
+        rejected_nodes.into_iter().partition::<Vec<_>, _>(|(address, _)| seeds.contains(&address));
     let mut cause = match (&known_peers[..], &unknown_peers[..]) {
         ([(_, label), ..], _) => {
             let addresses: Vec<_> = known_peers.iter().map(|(address, _)| address).collect();

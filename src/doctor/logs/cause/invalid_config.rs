@@ -14,11 +14,12 @@ const MAX_TYPO_KEYS: usize = 3;
 /// These programs have keys with the same names, but their own version history.
 const SIBLING_PRODUCTS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];
 
-/// Promtail's configuration is often mounted instead of Loki's by mistake.
+/// Top-level keys of Promtail's configuration, which is often mounted instead of Loki's by mistake.
 const PROMTAIL_SECTIONS: [&str; 3] = ["scrape_configs", "positions", "clients"];
 
 /// A key that Go's YAML decoder didn't find in the target type.
 struct UnknownKey<'e> {
+    /// The line number as it appears in the error; empty if there is none.
     line: &'e str,
     name: &'e str,
     go_type: &'e str,
@@ -42,7 +43,7 @@ impl<'e> UnknownKey<'e> {
     }
 }
 
-pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
+pub(super) fn rejected_config_cause(process_name: &str, run: &ProcessRun) -> Cause {
     let errors: Vec<_> = run.facts.exit_errors.iter().map(|root_error| root_error.text.as_str()).collect();
     let specific_errors = errors.iter().filter(|error| {
         [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|marker| error.contains(marker))
@@ -54,19 +55,19 @@ pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
     let message = quoted_errors.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
     let advice = match keys.first() {
-        Some(first) if !is_promtail_config => {
-            let by_version = version_advice(&keys).filter(|_| !SIBLING_PRODUCTS.contains(&name));
-            Some(by_version.unwrap_or_else(|| typo_advice(first, &keys)))
+        Some(first_key) if !is_promtail_config => {
+            let version_based_advice = version_advice(&keys).filter(|_| !SIBLING_PRODUCTS.contains(&process_name));
+            Some(version_based_advice.unwrap_or_else(|| typo_advice(first_key, &keys)))
         }
         _ => advice_for_error(&message),
     };
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
-    let (error, quote) = match meaning {
+    let (error_sentence, quote) = match meaning {
         Some(_) => (format!("The error is “{message}”. "), ""),
         None => (String::new(), message.as_str()),
     };
     let summary = meaning.as_ref().unwrap_or(&message);
-    Cause::new("config", &[("name", &name), ("what", summary), ("error", &error)])
+    Cause::new("config", &[("name", &process_name), ("what", summary), ("error", &error_sentence)])
         .with_quote(quote)
         .with_advice(advice)
 }
@@ -85,7 +86,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
     let list_lines = |line_numbers: &[&str]| match line_numbers {
         [""] => "it".to_owned(),
         [line] => format!("line {line}"),
-        all => format!("lines {}", format_short_list(all, 12)),
+        numbers => format!("lines {}", format_short_list(numbers, 12)),
     };
     if let Some((_, change)) = removed_keys.first() {
         let count_prefix = if keys.len() > removed_keys.len() {
@@ -93,7 +94,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         } else {
             String::new()
         };
-        let release = change.release.as_str();
+        let loki_version = change.release.as_str();
         let replacements =
             removed_keys.iter().map(|(_, change)| change.instead.as_str()).filter(|text| !text.is_empty());
         let mut replacements: Vec<_> = replacements.into_iter().collect();
@@ -104,7 +105,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             format!(" {}.", capitalize(&replacements.join("; ")))
         };
         let affected_lines = list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>());
-        let previous_version = if release == "3.0" { "2.9" } else { "the version before" };
+        let previous_version = if loki_version == "3.0" { "2.9" } else { "the version before" };
         let (delete_step, downgrade_step) = (
             format!("delete {affected_lines}"),
             format!("go back to {previous_version} (a tag like `latest` always gets the newest version)"),
@@ -115,7 +116,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             format!("{}, or {downgrade_step}.{replacement_note}", capitalize(&delete_step))
         };
         return Some(ErrorAdvice {
-            explanation: Some(format!("{count_prefix}Loki {release} removed {}", list_keys(&removed_keys))),
+            explanation: Some(format!("{count_prefix}Loki {loki_version} removed {}", list_keys(&removed_keys))),
             check,
             fix: format!(
                 "Run `loki -verify-config` to see what else is wrong.{}",
@@ -139,9 +140,9 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
     })
 }
 
-/// Returns advice for keys that no Loki version has in that section.
-fn typo_advice(first: &UnknownKey<'_>, keys: &[UnknownKey<'_>]) -> ErrorAdvice {
-    let UnknownKey { line, name, .. } = first;
+/// Returns advice for keys that don't exist in that section in any Loki version.
+fn typo_advice(first_key: &UnknownKey<'_>, keys: &[UnknownKey<'_>]) -> ErrorAdvice {
+    let UnknownKey { line, name, .. } = first_key;
     let descriptions = || keys.iter().map(UnknownKey::describe).collect::<Vec<_>>();
     ErrorAdvice {
         explanation: (keys.len() > MAX_TYPO_KEYS).then(|| {

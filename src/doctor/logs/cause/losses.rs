@@ -14,19 +14,19 @@ use crate::doctor::finding::scenarios::SEVERAL_LOST;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::model::PeerCount;
-use crate::doctor::logs::report::wording::format_times;
+use crate::doctor::logs::report::wording::format_repeat_count;
 
-/// More names would make a sentence too long.
+/// The maximum number of names that are listed in one sentence.
 const MAX_LISTED_NAMES: usize = 4;
 
-/// Builds a cause for the lost members that no cause in `reported` names yet.
+/// Builds a cause for the lost members that aren't already named by a cause in `reported_causes`.
 pub(super) fn find_cause(
     analysis: &LogAnalysis<'_>,
     impact: &UserImpact,
-    reported: &[Cause],
+    reported_causes: &[Cause],
 ) -> Option<Cause> {
     let is_reported =
-        |loss: &MemberLoss| reported.iter().any(|cause| cause.incident.pods.contains(&loss.name));
+        |loss: &MemberLoss| reported_causes.iter().any(|cause| cause.incident.pods.contains(&loss.name));
     let mut losses = find_losses(analysis);
     losses.retain(|loss| !is_reported(loss));
     // Only the latest loss of each member counts.
@@ -34,7 +34,7 @@ pub(super) fn find_cause(
         !losses.iter().any(|other| other.name == loss.name && other.lost_at > loss.lost_at)
     };
     let gone = losses.iter().filter(is_latest).filter(|loss| loss.back_at.is_none());
-    // A member whose own log is missing is probably back if requests failed after its loss and have
+    // A member whose own log is missing is probably back if requests failed after its loss and then
     // recovered.
     let is_still_gone = |loss: &&MemberLoss| {
         !matches!(loss.kind, MemberLossKind::DeclaredDead | MemberLossKind::Stale)
@@ -53,7 +53,7 @@ pub(super) fn find_cause(
 }
 
 /// Whether these losses should be reported. Members that were stopped or crashed are only reported as lost if
-/// requests fail.
+/// requests are failing.
 fn needs_report(gone: &[&MemberLoss], impact: &UserImpact) -> bool {
     let first_lost_at = gone.iter().filter_map(|loss| loss.lost_at).min();
     if gone.iter().any(|loss| !matches!(loss.kind, MemberLossKind::Stopped | MemberLossKind::Crashed)) {
@@ -83,35 +83,35 @@ fn still_gone_cause(
             )
         }
         [only] => describe_single_loss(only, all_losses),
-        _ => format!("{}: {}", describe_count(analysis, &names), list_losses(gone)),
+        _ => format!("{}: {}", describe_lost_count(analysis, &names), list_losses(gone)),
     };
     let consequence = impact.describe_for_cause(since);
-    let mut reasons: Vec<_> = explain_losses(gone).collect();
+    let mut explanations: Vec<_> = explain_losses(gone).collect();
     let is_gone =
-        |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.lost_at == loss.lost_at);
-    let earlier: Vec<_> =
+        |loss: &&MemberLoss| gone.iter().any(|gone_loss| gone_loss.name == loss.name && gone_loss.lost_at == loss.lost_at);
+    let earlier_losses: Vec<_> =
         all_losses.iter().filter(|loss| loss.kind != MemberLossKind::Stopped && !is_gone(loss)).collect();
-    if !earlier.is_empty() {
-        reasons.push(format!("Lost before that: {}.", list_losses(&earlier)));
+    if !earlier_losses.is_empty() {
+        explanations.push(format!("Lost before that: {}.", list_losses(&earlier_losses)));
     }
-    let case = if consequence.is_empty() { "lost/unnoticed" } else { "lost" };
+    let template_name = if consequence.is_empty() { "lost/unnoticed" } else { "lost" };
     let first_lost_at = all_losses.iter().filter_map(|loss| loss.lost_at).min();
     let is_outage = gone.len() > 1 && !consequence.is_empty();
-    let mut cause = new_cause(case, gone, &[("who", &subject), ("reasons", &reasons.join(" "))]);
+    let mut cause = new_cause(template_name, gone, &[("who", &subject), ("reasons", &explanations.join(" "))]);
     if is_outage {
         cause.incident.scenario = scenarios::for_cause(SEVERAL_LOST);
     }
     cause.with_consequence(consequence).with_times(first_lost_at, None)
 }
 
-/// Builds the cause for lost members that have new processes, which aren't up yet.
+/// Builds the cause for lost members whose replacement processes have started but aren't up yet.
 fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
     let descriptions = gone.iter().map(|loss| format!("{} {}", loss.name, loss_phrase(loss)));
     let since = gone.iter().filter_map(|loss| loss.starting_since).max();
-    let have = if gone.len() == 1 { "has" } else { "have" };
+    let has_or_have = if gone.len() == 1 { "has" } else { "have" };
     let args: &TemplateArgs<'_> = &[
         ("who", &format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_LISTED_NAMES)),
-        ("have", &have),
+        ("have", &has_or_have),
         ("since", &time_phrase("since", since)),
         ("reasons", &explain_losses(gone).collect::<Vec<_>>().join(" ")),
     ];
@@ -121,10 +121,10 @@ fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
         .with_times(first_lost_at, since)
 }
 
-fn new_cause(case: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cause {
-    let (check, fix) = check_and_fix(losses);
+fn new_cause(template_name: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cause {
+    let (check, fix) = advice_for_losses(losses);
     let advice_args: [(&str, &dyn Display); 2] = [("check", &check), ("fix", &fix)];
-    let cause = Cause::new(case, &[args, &advice_args].concat());
+    let cause = Cause::new(template_name, &[args, &advice_args].concat());
     let mut cause = cause.with_pods(losses.iter().map(|loss| loss.name.clone()));
     cause.incident.peers = losses
         .iter()
@@ -137,14 +137,15 @@ fn new_cause(case: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cau
     cause
 }
 
-/// Builds the cause for members that were only reported as lost by others, after requests have recovered.
+/// Builds the cause for members whose loss is only known from the logs of others, and that are presumed to be
+/// back because requests have recovered.
 fn presumed_back_cause(lost: &[&MemberLoss], impact: &UserImpact) -> Cause {
     let first_lost_at = lost.iter().filter_map(|loss| loss.lost_at).min();
-    let (case, subject) = match lost {
+    let (template_name, subject) = match lost {
         [only] => ("lost/settled", format!("{} {}", only.name, loss_phrase(only))),
         _ => ("lost/all-settled", format!("{} were lost", list_losses(lost))),
     };
-    new_cause(case, lost, &[("who", &subject)])
+    new_cause(template_name, lost, &[("who", &subject)])
         .with_consequence(impact.describe_for_cause(first_lost_at))
         .with_times(first_lost_at, impact.ended_at())
 }
@@ -161,7 +162,7 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
     if impact.is_ongoing() {
         return None;
     }
-    let until = recovered.iter().filter_map(|loss| loss.back_at).max();
+    let last_back_at = recovered.iter().filter_map(|loss| loss.back_at).max();
     let consequence = impact.describe_for_cause(first_lost_at);
     let loss_count = recovered.iter().filter(|loss| loss.name == first_recovered.name).count();
     let subject = match (recovered.len(), loss_count) {
@@ -177,16 +178,16 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
         (total, loss_count) if total == loss_count => format!(
             "{} was lost {}{}{}, and is back",
             first_recovered.name,
-            format_times(loss_count as u64),
+            format_repeat_count(loss_count as u64),
             time_phrase("between", first_recovered.lost_at),
-            time_phrase("and", until)
+            time_phrase("and", last_back_at)
         ),
-        _ => format!("{} were lost and came back{}", list_losses(&recovered), time_phrase("by", until)),
+        _ => format!("{} were lost and came back{}", list_losses(&recovered), time_phrase("by", last_back_at)),
     };
-    let reasons = explain_losses(&recovered).collect::<Vec<_>>().join(" ");
-    let case = if loss_count > 1 { "lost/often" } else { "lost/before" };
-    let cause = new_cause(case, &recovered, &[("who", &subject), ("reasons", &reasons)]);
-    Some(cause.with_consequence(consequence).with_times(first_lost_at, until))
+    let explanations = explain_losses(&recovered).collect::<Vec<_>>().join(" ");
+    let template_name = if loss_count > 1 { "lost/often" } else { "lost/before" };
+    let cause = new_cause(template_name, &recovered, &[("who", &subject), ("reasons", &explanations)]);
+    Some(cause.with_consequence(consequence).with_times(first_lost_at, last_back_at))
 }
 
 /// Builds the cause for members that were stopped on request, while the others kept running.
@@ -200,18 +201,18 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
         let matching = stopped.iter().filter(|loss| predicate(loss)).map(|loss| loss.name.as_str());
         matching.into_iter().collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
     };
-    let (names, missing) = (names_where(|_| true), names_where(|loss| loss.back_at.is_none()));
+    let (names, not_back) = (names_where(|_| true), names_where(|loss| loss.back_at.is_none()));
     let was_or_were = if names.len() == 1 { "was" } else { "were" };
-    let pronoun = if missing.len() == 1 { "it" } else { "them" };
+    let pronoun = if not_back.len() == 1 { "it" } else { "them" };
     let time_text = match stopped.len() {
         1 => time_phrase("at", first.lost_at),
         _ => format!("{}{}", time_phrase("between", first.lost_at), time_phrase("and", last.lost_at)),
     };
-    let verb = if missing.is_empty() { "restarted" } else { "told to stop" };
-    let outcome = match missing.len() {
+    let verb = if not_back.is_empty() { "restarted" } else { "told to stop" };
+    let outcome = match not_back.len() {
         0 => format!("came back{}", time_phrase("at", first.back_at.filter(|_| stopped.len() == 1))),
         count if count == names.len() => format!("these logs don’t show {pronoun} coming back"),
-        _ => format!("these logs don’t show {} coming back", format_short_list(&missing, MAX_LISTED_NAMES)),
+        _ => format!("these logs don’t show {} coming back", format_short_list(&not_back, MAX_LISTED_NAMES)),
     };
     let subject = format!("{} {was_or_were} {verb}{time_text}", format_short_list(&names, MAX_LISTED_NAMES));
     let cause = new_cause("lost/stopped", &stopped, &[("who", &subject), ("then", &outcome)]);
@@ -224,19 +225,19 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
 
 /// Returns text such as `2 of 3 ingesters were lost`. The total is omitted if the logs don't show all
 /// ingesters.
-fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
+fn describe_lost_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
     let strip_ordinal = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
     let statefulset_prefix = lost.first().map(|name| strip_ordinal(name)).unwrap_or_default();
     let same_statefulset = !statefulset_prefix.is_empty()
         && statefulset_prefix.ends_with('-')
         && lost.iter().all(|name| strip_ordinal(name) == statefulset_prefix);
     let mut names: Vec<_> = analysis.processes.iter().map(|process| process.display_name()).collect();
-    let has_logs = names.iter().filter(|name| strip_ordinal(name) == statefulset_prefix).count() > 1;
+    let has_several_logs = names.iter().filter(|name| strip_ordinal(name) == statefulset_prefix).count() > 1;
     names.extend(lost);
     names.retain(|name| strip_ordinal(name) == statefulset_prefix);
     names.sort_unstable();
     names.dedup();
-    if same_statefulset && has_logs && names.len() > lost.len() {
+    if same_statefulset && has_several_logs && names.len() > lost.len() {
         format!("{} of {} ingesters were lost", lost.len(), names.len())
     } else {
         format!("{} instances were lost", lost.len())
@@ -248,16 +249,16 @@ fn describe_single_loss(loss: &MemberLoss, all_losses: &[MemberLoss]) -> String 
     if loss.restart_count > 1 {
         return format!(
             "{name} keeps crashing: it was declared dead {}, each time as a new process{}",
-            format_times(loss.restart_count as u64),
+            format_repeat_count(loss.restart_count as u64),
             loss.lost_at.map_or_else(String::new, |time| format!(", last at {}", time.time_of_day()))
         );
     }
-    let earlier = all_losses.iter().filter(|other| {
+    let earlier_kills = all_losses.iter().filter(|other| {
         other.name == *name && other.lost_at < loss.lost_at && other.kind == MemberLossKind::Killed
     });
-    let earlier_note = match earlier.count() {
+    let earlier_note = match earlier_kills.count() {
         0 => String::new(),
-        count => format!(", and {} before that", format_times(count as u64)),
+        count => format!(", and {} before that", format_repeat_count(count as u64)),
     };
     format!("{name} {}{earlier_note}", loss_phrase(loss))
 }
@@ -324,7 +325,7 @@ fn explain_losses(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
         )
     });
     let stopped = explain(MemberLossKind::Stopped, |names| format!("{names} received SIGTERM."));
-    let left_entry = losses.iter().any(|loss| loss.has_leftover_entry).then(|| {
+    let leftover_entry = losses.iter().any(|loss| loss.has_leftover_entry).then(|| {
         "The entry stays in the ring as LEAVING, probably because unregister_on_shutdown is false.".to_owned()
     });
     let unreachable = explain(MemberLossKind::Unreachable, |names| {
@@ -344,11 +345,11 @@ fn explain_losses(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
              don’t arrive."
         )
     });
-    [killed, stopped, left_entry, unreachable, declared_dead, stale].into_iter().flatten()
+    [killed, stopped, leftover_entry, unreachable, declared_dead, stale].into_iter().flatten()
 }
 
 /// Returns what to check for the first loss, and how to fix all of them.
-fn check_and_fix(losses: &[&MemberLoss]) -> (String, String) {
+fn advice_for_losses(losses: &[&MemberLoss]) -> (String, String) {
     let Some(loss) = losses.first() else { return Default::default() };
     let name = &loss.name;
     let (pod_argument, address) = (safe_name_or(name, "POD"), safe_address_or(name, "ADDRESS"));

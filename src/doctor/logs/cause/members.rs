@@ -9,14 +9,15 @@ use crate::doctor::logs::analysis::process::{ProcessRun, host_of};
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, LifecycleMark};
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// A process must be silent for this long to count as ended, because a running process may log nothing for a
-/// moment.
+/// A process must be silent for this long to count as ended, because a running process may also be silent
+/// briefly.
 const SILENCE_SECS: i64 = 15;
 
 /// The other members notice a death within this time.
 const DETECTION_SECS: i64 = 90;
 
-/// A name and an address that were lost within this time of each other are the same member.
+/// If a named member and a bare address were lost within this time of each other, they are assumed to be the
+/// same member.
 const SAME_LOSS_SECS: i64 = 180;
 
 /// This long after a member died, its heartbeat has expired in every ring.
@@ -75,11 +76,12 @@ impl MemberLoss {
 #[derive(Debug, Default)]
 struct PeerReports {
     declared_dead_at: Vec<LogTime>,
-    declared_without_time: bool,
+    /// Whether the member was declared dead in a line without a timestamp.
+    has_untimed_death: bool,
     /// The times of the first and last line of each series of failed connections to the member.
     failed_connections: Vec<(LogTime, LogTime)>,
     /// When the ingesters' ring first and last reported the member's heartbeat as stale.
-    stale: Option<(Option<LogTime>, Option<LogTime>)>,
+    stale_period: Option<(Option<LogTime>, Option<LogTime>)>,
 }
 
 impl PeerReports {
@@ -89,14 +91,14 @@ impl PeerReports {
             .iter()
             .filter(|(_, last)| *last >= since)
             .map(|(first, _)| (*first).max(since));
-        let stale = self.stale.and_then(|(first, _)| first);
-        let times = connection_failures.chain(self.declared_dead_at.iter().copied()).chain(stale);
+        let first_stale_at = self.stale_period.and_then(|(first, _)| first);
+        let times = connection_failures.chain(self.declared_dead_at.iter().copied()).chain(first_stale_at);
         times.filter(|time| *time >= since).min()
     }
 
-    /// Returns for how many seconds a run must be silent to count as ended. The time is longer if the others
-    /// already lost contact while the run still logged, because it may only be partitioned.
-    fn required_silence(&self, run: &ProcessRun, end: LogTime) -> i64 {
+    /// Returns for how many seconds a run must be silent to count as ended. The time is longer if the other
+    /// members lost contact while the run was still logging, because it may only be partitioned.
+    fn required_silence_secs(&self, run: &ProcessRun, end: LogTime) -> i64 {
         let since = run
             .first_time
             .map_or(end, |first| first.plus_secs(SILENCE_SECS))
@@ -108,7 +110,7 @@ impl PeerReports {
         }
     }
 
-    fn last_report(&self) -> Option<LogTime> {
+    fn last_report_at(&self) -> Option<LogTime> {
         let connection_failures = self.failed_connections.iter().map(|(_, last)| *last);
         connection_failures.chain(self.declared_dead_at.iter().copied()).max()
     }
@@ -121,9 +123,9 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
     let shutdown_at = final_shutdown_at(analysis);
     let mut losses = Vec::new();
     for name in reports.keys().filter(|name| !runs_by_name.contains_key(*name)) {
-        let lost = loss_from_reports(analysis, name, &reports[name]);
+        let reported_loss = loss_from_reports(analysis, name, &reports[name]);
         losses.extend(
-            lost.map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
+            reported_loss.map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
         );
     }
     for (name, runs) in &mut runs_by_name {
@@ -138,21 +140,21 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
 /// Removes losses that are reported twice. Rings identify members by address, and memberlist by name, so a
 /// stale address is dropped if a named member was lost at about the same time.
 fn deduplicate(losses: Vec<MemberLoss>) -> Vec<MemberLoss> {
-    let mut named_times: Vec<_> =
+    let mut named_loss_times: Vec<_> =
         losses.iter().filter(|loss| loss.kind != MemberLossKind::Stale).map(|loss| loss.lost_at).collect();
-    let is_duplicate = |loss: &MemberLoss, named_times: &mut Vec<Option<LogTime>>| {
+    let is_duplicate = |loss: &MemberLoss, named_loss_times: &mut Vec<Option<LogTime>>| {
         let is_near = |time: &Option<LogTime>| {
             time.zip(loss.lost_at).is_none_or(|(a, b)| a.seconds_since(b).abs() <= SAME_LOSS_SECS)
         };
-        let index = named_times.iter().position(is_near).filter(|_| loss.kind == MemberLossKind::Stale);
-        index.map(|index| named_times.remove(index)).is_some()
+        let index = named_loss_times.iter().position(is_near).filter(|_| loss.kind == MemberLossKind::Stale);
+        index.map(|index| named_loss_times.remove(index)).is_some()
     };
-    losses.into_iter().filter(|loss| !is_duplicate(loss, &mut named_times)).collect()
+    losses.into_iter().filter(|loss| !is_duplicate(loss, &mut named_loss_times)).collect()
 }
 
 fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a ProcessRun>> {
     let mut by_name = BTreeMap::<String, Vec<&ProcessRun>>::new();
-    for process in analysis.processes.iter().filter(|process| !process.is_mixed) {
+    for process in analysis.processes.iter().filter(|process| !process.mixes_pods) {
         let runs = process.runs.iter().filter(|run| run.first_time.is_some());
         by_name.entry(process.display_name().to_owned()).or_default().extend(runs);
     }
@@ -188,16 +190,16 @@ fn losses_from_own_log(
 ) -> Vec<MemberLoss> {
     let new_loss = |kind, lost_at, back_at| MemberLoss { back_at, ..MemberLoss::new(name, kind, lost_at) };
     let mut losses = Vec::new();
-    // A pod's log may just have been saved earlier than the others. In a shared stream, its silence is
-    // stronger evidence.
-    let last = runs.iter().filter_map(|run| run.last_time).max();
-    let stream_continues =
-        analysis.stream_end(name).zip(last).is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
+    // A pod's log may end early only because it was saved before the others. If other pods keep logging to
+    // the same file, its silence is stronger evidence of a loss.
+    let last_logged_at = runs.iter().filter_map(|run| run.last_time).max();
+    let file_continues =
+        analysis.pod_log_end(name).zip(last_logged_at).is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
     let refuting_groups = reports.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
     for (index, run) in runs.iter().enumerate() {
         let next = runs.get(index + 1);
         let back_at = next.filter(|next| !next.has_crashed).and_then(|next| next.up_at.or(next.joined_at));
-        // Not every component logs when it is up.
+        // Not every component logs that it is up, so a run that keeps logging also counts as up.
         let stays_up = |next: &&&ProcessRun| {
             next.started_at.is_some_and(|start| next.last_time >= Some(start.plus_secs(STARTUP_SECS)))
         };
@@ -207,7 +209,7 @@ fn losses_from_own_log(
         let starting_since =
             next.filter(|next| !next.has_crashed && back_at.is_none()).and_then(|next| next.started_at);
         let Some(end) = run.last_time else { continue };
-        // Reports that the member later refuted say nothing about when it ended.
+        // Reports that the member later refuted say nothing about when its run ended.
         let refutation_times =
             refuting_groups.iter().filter_map(|group| group.last_time).filter(|time| *time <= end);
         let since = refutation_times.map(|time| time.plus_secs(1)).fold(end.plus_secs(-2), LogTime::max);
@@ -235,13 +237,14 @@ fn losses_from_own_log(
             });
         } else if next.is_none()
             && let Some(noticed_at) =
-                noticed_at.filter(|time| stream_continues || time.seconds_since(end) < DETECTION_SECS)
+                noticed_at.filter(|time| file_continues || time.seconds_since(end) < DETECTION_SECS)
             && analysis.totals.last
                 > Some(
-                    end.plus_secs(reports.map_or(SILENCE_SECS, |reports| reports.required_silence(run, end))),
+                    end.plus_secs(reports.map_or(SILENCE_SECS, |reports| reports.required_silence_secs(run, end))),
                 )
         {
-            // Being declared dead takes a while, so the member's last line is closer to the real time.
+            // It takes a while until a member is declared dead, so its last line is closer to the real time
+            // of the loss.
             let lost_at = match noticed_at.seconds_since(end) {
                 SILENCE_SECS..DETECTION_SECS => end,
                 _ => noticed_at,
@@ -258,8 +261,8 @@ fn losses_from_own_log(
     losses
 }
 
-/// If a run continued after the others had declared it dead, returns when it became unreachable and when that
-/// ended.
+/// If a run continued after the other members had declared it dead, returns when it became unreachable and
+/// when it became reachable again.
 fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTime, Option<LogTime>)> {
     let (first, last) = run.first_time.zip(run.last_time)?;
     let end = run.stopping_at.map_or(last, |stop| stop.min(last));
@@ -271,7 +274,7 @@ fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTim
         .filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS)
         .min()
         .unwrap_or(*declared_at);
-    let until = reports.last_report().filter(|until| until.plus_secs(SILENCE_SECS) < end);
+    let until = reports.last_report_at().filter(|until| until.plus_secs(SILENCE_SECS) < end);
     Some((since, until))
 }
 
@@ -288,21 +291,21 @@ fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerRepor
     if let Some(declared_at) = reports.declared_dead_at.iter().max() {
         let connection_failures =
             reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
-        let first =
+        let first_failure_at =
             connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min();
-        return Some(new_loss(MemberLossKind::DeclaredDead, first.or(Some(*declared_at))));
+        return Some(new_loss(MemberLossKind::DeclaredDead, first_failure_at.or(Some(*declared_at))));
     }
-    if reports.declared_without_time {
+    if reports.has_untimed_death {
         return Some(new_loss(MemberLossKind::DeclaredDead, None));
     }
-    reports.stale.map(|(first, _)| new_loss(MemberLossKind::Stale, first))
+    reports.stale_period.map(|(first, _)| new_loss(MemberLossKind::Stale, first))
 }
 
-/// Returns when the others reconnected to a member whose own log is missing. Rings identify members by
+/// Returns when the other members reconnected to a member whose own log is missing. Rings identify members by
 /// address, so an address is attributed to this member if it stopped responding at the same time.
 fn reconnected_at(
     analysis: &LogAnalysis<'_>,
-    by_member: &BTreeMap<String, PeerReports>,
+    reports_by_member: &BTreeMap<String, PeerReports>,
     loss: &MemberLoss,
 ) -> Option<LogTime> {
     let lost_at = loss.lost_at.filter(|_| loss.kind == MemberLossKind::DeclaredDead)?;
@@ -310,18 +313,18 @@ fn reconnected_at(
     let is_near = |reports: &&PeerReports| {
         reports.declared_dead_at.iter().any(|other| other.seconds_since(lost_at).abs() <= DETECTION_SECS)
     };
-    if by_member.values().filter(is_near).count() > 1 {
+    if reports_by_member.values().filter(is_near).count() > 1 {
         return None;
     }
     let is_same_member = |peer: u32| {
         let name = analysis.pod_of_peer(analysis.groups.peer_name(peer));
-        let was_silent = |reports: &PeerReports| {
+        let failed_at_same_time = |reports: &PeerReports| {
             reports
                 .failed_connections
                 .iter()
                 .any(|(first, _)| first.seconds_since(lost_at).abs() <= 2 * SILENCE_SECS)
         };
-        host_of(&name) == loss.name || by_member.get(host_of(&name)).is_some_and(was_silent)
+        host_of(&name) == loss.name || reports_by_member.get(host_of(&name)).is_some_and(failed_at_same_time)
     };
     let groups =
         analysis.groups_with_role(EntryRole::Reconnects).filter(|group| is_same_member(group.key.peer));
@@ -333,32 +336,32 @@ fn reconnected_at(
 }
 
 fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerReports> {
-    let mut by_member = BTreeMap::<String, PeerReports>::new();
+    let mut reports_by_member = BTreeMap::<String, PeerReports>::new();
     for group in analysis.groups.all.iter().filter(|group| group.key.peer != NO_PEER) {
         let entry = group.key.entry as usize;
-        let is_declared = analysis.catalogue.entries[entry].mark == Some(LifecycleMark::PeerFailed);
+        let is_declared_dead = analysis.catalogue.entries[entry].mark == Some(LifecycleMark::PeerFailed);
         let id = analysis.catalogue.entries[entry].id.as_str();
         let is_connection_failure = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
             && !analysis.catalogue.has_role(id, EntryRole::NormalEnd);
-        if !is_declared && !is_connection_failure || analysis.is_stopping(group) {
+        if !is_declared_dead && !is_connection_failure || analysis.is_stopping(group) {
             continue;
         }
         let name = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-        let reports = by_member.entry(host_of(&name).to_owned()).or_default();
-        match (group.first_time.zip(group.last_time), is_declared) {
+        let reports = reports_by_member.entry(host_of(&name).to_owned()).or_default();
+        match (group.first_time.zip(group.last_time), is_declared_dead) {
             (Some((first, _)), true) => reports.declared_dead_at.push(first),
-            (None, true) => reports.declared_without_time = true,
+            (None, true) => reports.has_untimed_death = true,
             (Some(span), false) => reports.failed_connections.push(span),
             (None, false) => {}
         }
     }
     for ((_, address), instance) in
-        analysis.observations.unhealthy.iter().filter(|(_, instance)| instance.in_ingester_ring)
+        analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)
     {
         let name = analysis.pod_of_peer(address);
-        let stale = &mut by_member.entry(host_of(&name).to_owned()).or_default().stale;
-        let (first, last) = stale.unwrap_or((instance.first_time, instance.last_time));
-        *stale = Some((earliest(first, instance.first_time), last.max(instance.last_time)));
+        let stale_period = &mut reports_by_member.entry(host_of(&name).to_owned()).or_default().stale_period;
+        let (first, last) = stale_period.unwrap_or((instance.first_time, instance.last_time));
+        *stale_period = Some((earliest(first, instance.first_time), last.max(instance.last_time)));
     }
-    by_member
+    reports_by_member
 }

@@ -34,10 +34,10 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     let mut causes = exits::find_causes(analysis);
     // Processes also exit when their store is down. The outage explains those exits, unless the store just
     // isn't configured.
-    if let Some(store) = stores::find_cause(analysis)
+    if let Some(store_cause) = stores::find_cause(analysis)
         && causes.iter().all(|cause| cause.incident.id == "exit" && !cause.mentions_default_store)
     {
-        causes = vec![store];
+        causes = vec![store_cause];
     }
     if causes.iter().all(|cause| cause.incident.id != "store") {
         causes.extend(timeouts::find_cause(analysis));
@@ -49,8 +49,8 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     }
     // A wrong clock or a split cluster makes live members look dead.
     if causes.iter().all(|cause| !cause.template.hides_losses) {
-        let lost = losses::find_cause(analysis, &impact, &causes);
-        causes.extend(lost);
+        let loss_cause = losses::find_cause(analysis, &impact, &causes);
+        causes.extend(loss_cause);
     }
     if causes.is_empty() {
         causes.extend(too_few_ingesters::find_cause(analysis, &impact));

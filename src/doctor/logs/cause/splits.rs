@@ -23,30 +23,30 @@ fn last_runs<'a>(analysis: &'a LogAnalysis<'_>) -> impl Iterator<Item = (&'a Log
 
 /// Detects nodes with different cluster labels.
 fn detect_label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let mut by_label = BTreeMap::<&str, BTreeSet<&str>>::new();
+    let mut pods_by_label = BTreeMap::<&str, BTreeSet<&str>>::new();
     let mut since = None::<LogTime>;
-    let mut latest = BTreeMap::<&str, (&ProcessRun, &str)>::new();
+    let mut latest_run_by_pod = BTreeMap::<&str, (&ProcessRun, &str)>::new();
     for (process, run) in last_runs(analysis) {
         let Some(label) = run.facts.cluster_label.as_deref() else { continue };
-        let newest_run = latest.entry(process.display_name()).or_insert((run, label));
+        let newest_run = latest_run_by_pod.entry(process.display_name()).or_insert((run, label));
         if run.first_time > newest_run.0.first_time {
             *newest_run = (run, label);
         }
     }
-    for (name, (run, label)) in latest {
-        by_label.entry(label).or_default().insert(name);
+    for (name, (run, label)) in latest_run_by_pod {
+        pods_by_label.entry(label).or_default().insert(name);
         since = since.max(run.started_at);
     }
-    if by_label.len() < 2 || analysis.groups_with_role(EntryRole::OtherLabel).next().is_none() {
+    if pods_by_label.len() < 2 || analysis.groups_with_role(EntryRole::OtherLabel).next().is_none() {
         return None;
     }
-    let mut partitions: Vec<_> = by_label.into_iter().collect();
+    let mut partitions: Vec<_> = pods_by_label.into_iter().collect();
     partitions.sort_by_key(|(label, names)| (names.len(), *label));
     let descriptions = partitions.iter().map(|(label, names)| {
         let names: Vec<_> = names.iter().copied().collect();
-        let has = if names.len() == 1 { "has" } else { "have" };
+        let has_or_have = if names.len() == 1 { "has" } else { "have" };
         let label = if label.is_empty() { "none".to_owned() } else { format!("“{label}”") };
-        format!("{} {has} {label}", format_short_list(&names, MAX_LISTED_NAMES))
+        format!("{} {has_or_have} {label}", format_short_list(&names, MAX_LISTED_NAMES))
     });
     let minority: Vec<_> = partitions[0].1.iter().map(|name| (*name).to_owned()).collect();
     let partition_list = format_list(&descriptions.into_iter().collect::<Vec<_>>());
@@ -68,14 +68,14 @@ fn detect_duplicate_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         let mut pairs = pairs.filter_map(|(a, b)| Some(((a.0, b.0), overlap_start(a.1, b.1)?)));
         pairs.next().map(|(pair, since)| (*id, pair, since))
     })?;
-    let name = |process: &LogProcess| {
+    let distinct_name = |process: &LogProcess| {
         if process.display_name() == id {
             process.addresses.first().cloned().unwrap_or_else(|| process.name.clone())
         } else {
             process.display_name().to_owned()
         }
     };
-    let names = [name(pair.0), name(pair.1)];
+    let names = [distinct_name(pair.0), distinct_name(pair.1)];
     let args: &TemplateArgs<'_> =
         &[("id", &id), ("since", &time_phrase("since", Some(since))), ("names", &format_list(&names))];
     Some(Cause::new("twin", args).with_pods([id.to_owned()]).with_times(Some(since), None))

@@ -12,7 +12,7 @@ const RECOVERY_SECS: i64 = 45;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let (address, outage) =
-        analysis.observations.store_outages.iter().max_by_key(|(_, store)| store.count)?;
+        analysis.observations.store_outages.iter().max_by_key(|(_, outage)| outage.count)?;
     let end = analysis.observed_until(outage.process);
     let is_over = end.zip(outage.last_time).is_some_and(|(end, last)| last.plus_secs(RECOVERY_SECS) < end);
     let store_kind = match address.as_str() {
@@ -21,8 +21,8 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         _ => "Consul",
     };
     let location = if address.contains(':') { format!(" at {address}") } else { String::new() };
-    let is_default = ["localhost:", "127.0.0.1:", "[::1]:"].iter().any(|host| address.starts_with(host));
-    let case = match (is_default && store_kind == "Consul", is_over) {
+    let is_localhost = ["localhost:", "127.0.0.1:", "[::1]:"].iter().any(|host| address.starts_with(host));
+    let template_name = match (is_localhost && store_kind == "Consul", is_over) {
         (true, false) => "store/default",
         (true, true) => "store/default-before",
         (false, false) => "store",
@@ -39,5 +39,5 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ("to", &time_phrase("to", outage.last_time)),
         ("error", &outage.error),
     ];
-    Some(Cause::new(case, args).with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
+    Some(Cause::new(template_name, args).with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
 }

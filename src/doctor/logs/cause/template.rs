@@ -28,12 +28,13 @@ pub(crate) struct CauseTemplate {
     verdict: Urgency,
     /// Order among incidents with the same verdict, highest first.
     pub(crate) weight: u8,
-    /// The catalogue entries that this cause explains, besides those with an effect; `*` means all.
+    /// The IDs of the catalogue entries that this cause explains, in addition to all entries that have an
+    /// effect; `*` means all.
     explains: Vec<String>,
-    /// The catalogue entries that are transient: they clear on their own after this cause, unless they need
-    /// action.
+    /// The IDs of the catalogue entries that are transient after this cause: they clear on their own, unless
+    /// they are rated as needing action.
     passing: Vec<String>,
-    /// The catalogue entries whose lines are quoted as evidence.
+    /// The IDs of the catalogue entries whose lines are quoted as evidence.
     lines: Vec<String>,
     /// Whether the cause is a fallback, which only applies if no message is more specific.
     pub(crate) is_guess: bool,
@@ -64,12 +65,12 @@ impl CauseTemplate {
 
     /// Whether this cause explains the catalogue entry `id`.
     pub(crate) fn explains(&self, id: &str) -> bool {
-        self.explains.iter().any(|listed| listed == id || listed == "*")
+        self.explains.iter().any(|listed_id| listed_id == id || listed_id == "*")
     }
 
-    /// Whether the catalogue entry `id` clears on its own after this cause, unless it needs action.
+    /// Whether the catalogue entry `id` is expected to clear on its own after this cause.
     pub(crate) fn is_transient(&self, id: &str) -> bool {
-        self.passing.iter().any(|listed| listed == id)
+        self.passing.iter().any(|listed_id| listed_id == id)
     }
 }
 
@@ -78,12 +79,13 @@ impl CauseTemplate {
 pub(crate) struct Cause {
     pub(crate) incident: Incident,
     pub(crate) template: &'static CauseTemplate,
-    /// Whether the error names the store that Loki uses if none is configured.
+    /// Whether the error names Loki's default store address, which suggests that no store is configured.
     pub(crate) mentions_default_store: bool,
 }
 
 impl Cause {
-    /// Builds the cause with this name in `causes.json`, with `args` filled into its placeholders.
+    /// Builds a cause from the template with this name in `causes.json`, with `args` filled into its
+    /// placeholders.
     pub(super) fn new(name: &str, args: &TemplateArgs<'_>) -> Self {
         let template = CauseTemplate::by_name(name);
         let render = |text: &str| fill_template(text, |placeholder| lookup_arg(args, placeholder));
@@ -139,10 +141,10 @@ impl Cause {
     /// Adds the lines that show the cause, from one process or from all.
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
-        let entries: Vec<_> =
+        let entry_indexes: Vec<_> =
             self.template.lines.iter().filter_map(|id| analysis.catalogue.index_of(id)).collect();
         let groups = analysis.groups.all.iter().filter(|group| {
-            entries.contains(&(group.key.entry as usize))
+            entry_indexes.contains(&(group.key.entry as usize))
                 && process.is_none_or(|process| group.key.process == process)
         });
         let mut lines = Vec::<EvidenceLine>::new();
@@ -156,8 +158,8 @@ impl Cause {
     }
 }
 
-/// Returns the name for a process in a sentence: its own name or its file's name, or the application's name
-/// if the only input is an unnamed process.
+/// Returns the name by which a sentence refers to a process: its own name or its file's name. If the only
+/// input is a single unnamed process, returns the name of its program.
 pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> String {
     let files = &analysis.totals.files;
     if process.logged_name.is_none() && files.len() == 1 && files.contains(&process.name) {
@@ -167,8 +169,8 @@ pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> 
     }
 }
 
-/// Formats a time for appending to a sentence: a space, `preposition` and the clock time. Empty without a
-/// time.
+/// Formats a time for appending to a sentence: a space, `preposition` and the time of day. Returns an empty
+/// string for `None`.
 pub(super) fn time_phrase(preposition: &str, time: Option<LogTime>) -> String {
     time.map_or_else(String::new, |time| format!(" {preposition} {}", time.time_of_day()))
 }
@@ -191,7 +193,7 @@ mod tests {
             ];
             (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        assert_eq!(templates::validate(texts), [""; 0]);
+        assert_eq!(templates::validate_table(texts), [""; 0]);
         for CauseTemplate { name, explains, passing: transient, lines, .. } in &causes {
             let mut ids = explains.iter().chain(transient).chain(lines).filter(|id| *id != "*");
             let unknown = ids.find(|id| Catalogue::embedded().index_of(id).is_none());

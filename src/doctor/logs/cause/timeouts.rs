@@ -5,13 +5,13 @@ use super::template::{Cause, subject_name, time_phrase};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::host_of;
 
-/// A process must see its own entry as UNHEALTHY for this long. After a pause that also happens, but only
+/// How long a process must see its own entry as UNHEALTHY. A process that was paused also sees that, but only
 /// until its next heartbeat.
 const MIN_PERSISTENT_SECS: i64 = 45;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let (name, since) =
-        analysis.observations.unhealthy.iter().find_map(|((process, address), instance)| {
+        analysis.observations.unhealthy_instances.iter().find_map(|((process, address), instance)| {
             let reporter = analysis.processes.get(*process as usize)?;
             let is_persistent =
                 instance.last_time?.seconds_since(instance.first_time?) >= MIN_PERSISTENT_SECS;

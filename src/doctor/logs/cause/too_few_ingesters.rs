@@ -14,7 +14,7 @@ use crate::doctor::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, program};
 use crate::doctor::logs::model::ConfigClue;
 
-/// The time from a process's start until the other members know about it.
+/// How long it takes after a process starts until the other members know about it.
 const JOIN_DELAY_SECS: i64 = 60;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
@@ -23,20 +23,21 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
 
 fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     let missed_quorums =
-        analysis.observations.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required > quorum.found);
+        analysis.observations.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required_replicas > quorum.found_replicas);
     // An old quorum error doesn't explain requests that have since failed for another reason.
-    let mut recent = missed_quorums.filter(|(_, (_, time))| {
+    let mut recent_quorums = missed_quorums.filter(|(_, (_, time))| {
         impact.last_failure_at().zip(*time).is_none_or(|(last, time)| time.plus_secs(JOIN_DELAY_SECS) >= last)
     });
-    let (process, (quorum, _)) = recent.next()?;
+    let (process, (quorum, _)) = recent_quorums.next()?;
     let pod = subject_name(analysis, analysis.processes.get(*process as usize)?);
     if !impact.is_ongoing() {
-        return resolved_by_joins(analysis, *process, &pod, impact);
+        return cause_resolved_by_joins(analysis, *process, &pod, impact);
     }
-    // Cortex, Tempo and Mimir log the same message.
+    // Cortex, Tempo and Mimir log the same message, so an unnamed process isn't referred to by a program
+    // name.
     let seen_by = if program::is_program_name(&pod) { program::UNKNOWN_PROGRAM } else { pod.as_str() };
-    let MissedQuorum { required, found, is_zone_aware, missing } = *quorum;
-    let case = match missing {
+    let MissedQuorum { required_replicas: required, found_replicas: found, is_zone_aware, missing } = *quorum;
+    let template_name = match missing {
         MissingReplicas::EmptyRing => "few/none",
         _ if found == 0 => "few/dead",
         MissingReplicas::Unhealthy if is_zone_aware => "few/unhealthy-zones",
@@ -52,7 +53,7 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
         ("more", &(2 * required).saturating_sub(1)),
         ("others", &describe_missing(analysis, is_zone_aware)),
     ];
-    let mut cause = Cause::new(case, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
+    let mut cause = Cause::new(template_name, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
     cause.incident.clue = (missing == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
     Some(cause.with_evidence(analysis, Some(*process)))
 }
@@ -60,19 +61,19 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
 /// Describes the state of the missing ingesters if the error message names none. Since Loki 2.4, the message
 /// lists those that are unhealthy.
 fn describe_missing(analysis: &LogAnalysis<'_>, is_zone_aware: bool) -> String {
-    let others_are =
+    let subject_phrase =
         if is_zone_aware { "in the other zones, the ingesters for this push are" } else { "the others are" };
-    let is_old = |tag: &String| Version::from_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
+    let predates_unhealthy_list = |tag: &String| Version::from_image_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
     let versions = &analysis.totals.versions;
-    if versions.is_empty() || versions.iter().any(is_old) {
-        format!("{} UNHEALTHY or missing from the ring.", capitalize(others_are))
+    if versions.is_empty() || versions.iter().any(predates_unhealthy_list) {
+        format!("{} UNHEALTHY or missing from the ring.", capitalize(subject_phrase))
     } else {
-        format!("None is listed as unhealthy, so {others_are} missing from the ring.")
+        format!("None is listed as unhealthy, so {subject_phrase} missing from the ring.")
     }
 }
 
 /// Explains requests that failed only until more processes had started.
-fn resolved_by_joins(
+fn cause_resolved_by_joins(
     analysis: &LogAnalysis<'_>,
     process: u32,
     pod: &str,
@@ -83,19 +84,19 @@ fn resolved_by_joins(
     let mut starts =
         others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined_at.or(run.started_at));
     let own_runs = analysis.processes.get(process as usize)?.runs.iter();
-    let joined =
+    let last_joined_at =
         own_runs.filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max();
-    if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && joined < Some(end) {
+    if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && last_joined_at < Some(end) {
         return None;
     }
     let had_dns_failures =
         analysis.process_groups_with_role(process, None, EntryRole::Unresolved).next().is_some();
-    let because = if had_dns_failures && joined.is_some() {
+    let reason_clause = if had_dns_failures && last_joined_at.is_some() {
         ", because the names in its join list didn’t resolve at first"
     } else {
         ""
     };
-    let cause = Cause::new("few/before", &[("ring", &pod), ("because", &because)]);
+    let cause = Cause::new("few/before", &[("ring", &pod), ("because", &reason_clause)]);
     Some(
         cause.with_consequence(impact.describe(None)).with_pods([pod.to_owned()]).with_times(Some(end), None),
     )
@@ -107,12 +108,12 @@ fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Op
     let keys = analysis.groups.all.iter().map(|group| &group.key);
     let keys =
         keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
-    let waiting: BTreeSet<_> = keys.map(|key| key.process).collect();
+    let waiting_processes: BTreeSet<_> = keys.map(|key| key.process).collect();
     let unhealthy = analysis
         .observations
-        .unhealthy
+        .unhealthy_instances
         .iter()
-        .filter(|((reporter, _), instance)| !instance.in_ingester_ring && waiting.contains(reporter));
+        .filter(|((reporter, _), instance)| !instance.in_ingester_ring && waiting_processes.contains(reporter));
     let hosts: Vec<_> = unhealthy.map(|((_, host), _)| host.as_str()).collect();
     let first_host = hosts.first()?;
     let args: &TemplateArgs<'_> = &[

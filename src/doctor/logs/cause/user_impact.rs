@@ -9,8 +9,8 @@ use crate::doctor::logs::catalogue::FailureEffect;
 use crate::doctor::logs::timestamp::LogTime;
 use crate::loki::service::describe_failures;
 
-/// Failures are over once the process runs this long without another one. If they were frequent, a shorter
-/// time is enough, down to `MIN_QUIET_SECS`.
+/// Failures count as over once the process has run for this long without another one. If they were frequent,
+/// a shorter time is enough, down to `MIN_QUIET_SECS`.
 const MAX_QUIET_SECS: i64 = 60;
 const MIN_QUIET_SECS: i64 = 15;
 const MIN_FREQUENT_FAILURES: u64 = 5;
@@ -18,9 +18,9 @@ const MIN_FREQUENT_FAILURES: u64 = 5;
 /// Processes that stop within this time of each other were stopped together.
 const SHUTDOWN_WINDOW_SECS: i64 = 30;
 
-/// One process's window of failures, and whether it is still going on.
+/// A window of failures in one process, with their effect and whether they are still going on.
 #[derive(Debug, Clone, Copy)]
-struct FailurePeriod {
+struct ObservedFailure {
     effect: FailureEffect,
     window: FailureWindow,
     is_ongoing: bool,
@@ -29,85 +29,86 @@ struct FailurePeriod {
 /// The failures in all processes.
 #[derive(Debug, Default)]
 pub(crate) struct UserImpact {
-    periods: Vec<FailurePeriod>,
-    /// Failures from lines without a timestamp.
-    untimed: Vec<FailureEffect>,
+    failures: Vec<ObservedFailure>,
+    /// The effects of failures in lines without a timestamp.
+    untimed_effects: Vec<FailureEffect>,
 }
 
-/// Returns when all processes began to shut down together, if they did. Such a shutdown ends the recording;
-/// it isn't a fault.
+/// Returns when all processes began to shut down together, if they did. Such a shutdown only marks the end of
+/// the logs; it isn't a fault.
 pub(super) fn final_shutdown_at(analysis: &LogAnalysis<'_>) -> Option<LogTime> {
     // Each restart of a pod may be in a separate file.
-    let mut by_pod = BTreeMap::<&str, &ProcessRun>::new();
+    let mut last_run_by_pod = BTreeMap::<&str, &ProcessRun>::new();
     for process in &analysis.processes {
         for run in &process.runs {
-            let latest = by_pod.entry(process.display_name()).or_insert(run);
+            let latest = last_run_by_pod.entry(process.display_name()).or_insert(run);
             if run.first_time > latest.first_time {
                 *latest = run;
             }
         }
     }
-    let last_runs = || by_pod.values().copied();
+    let last_runs = || last_run_by_pod.values().copied();
     let stops = last_runs().filter_map(|run| run.stopping_at.or(run.stopped_at));
-    let latest = stops.max()?;
-    let if_in_window =
-        |stop: Option<LogTime>| stop.filter(|stop| *stop >= latest.plus_secs(-SHUTDOWN_WINDOW_SECS));
-    let first = last_runs().filter_map(|run| if_in_window(run.stopping_at.or(run.stopped_at))).min()?;
-    let has_stopped = |run: &&ProcessRun| if_in_window(run.stopping_at.or(run.stopped_at)).is_some();
+    let last_stop = stops.max()?;
+    let if_in_final_shutdown =
+        |stop: Option<LogTime>| stop.filter(|stop| *stop >= last_stop.plus_secs(-SHUTDOWN_WINDOW_SECS));
+    let first_stop = last_runs().filter_map(|run| if_in_final_shutdown(run.stopping_at.or(run.stopped_at))).min()?;
+    let has_stopped = |run: &&ProcessRun| if_in_final_shutdown(run.stopping_at.or(run.stopped_at)).is_some();
     let others_keep_running =
-        last_runs().any(|run| run.last_time > Some(latest.plus_secs(5)) && !has_stopped(&run));
+        last_runs().any(|run| run.last_time > Some(last_stop.plus_secs(5)) && !has_stopped(&run));
     // If only a few pods stop, the others may still be running without logging anything.
     let others_keep_running =
         others_keep_running || last_runs().filter(has_stopped).count() * 2 < last_runs().count();
-    (!others_keep_running).then_some(first)
+    (!others_keep_running).then_some(first_stop)
 }
 
 impl UserImpact {
     pub(crate) fn from_analysis(analysis: &LogAnalysis<'_>) -> Self {
         let shutdown_at = final_shutdown_at(analysis);
-        let end_of_process = |process: u32| {
+        let end_of_observation = |process: u32| {
             let last = analysis.observed_until(process);
             last.map(|last| shutdown_at.map_or(last, |shutdown_at| last.min(shutdown_at)))
         };
-        // A process that has joined other members since the failures has a different view of the ring.
+        // A process that has joined other members since the failures has a different view of the ring, so
+        // those failures are over.
         let joined_since = |process: u32, window: &FailureWindow| {
             let mut runs =
                 analysis.processes.get(process as usize).into_iter().flat_map(|process| &process.runs);
             runs.any(|run| run.facts.reached_seed_count > 1 && run.joined_at >= Some(window.last_time))
         };
-        let mut periods = Vec::new();
+        let mut failures = Vec::new();
         for ((process, effect), windows) in &analysis.observations.failure_windows {
             for window in windows
                 .iter()
                 .filter(|window| shutdown_at.is_none_or(|shutdown_at| window.first_time < shutdown_at))
             {
-                let is_ongoing = end_of_process(*process)
+                let is_ongoing = end_of_observation(*process)
                     .is_none_or(|end| end < window.last_time.plus_secs(quiet_secs(window)))
                     && !joined_since(*process, window);
-                periods.push(FailurePeriod { effect: *effect, window: *window, is_ongoing });
+                failures.push(ObservedFailure { effect: *effect, window: *window, is_ongoing });
             }
         }
-        Self { periods, untimed: analysis.observations.untimed_failures.keys().copied().collect() }
+        Self { failures, untimed_effects: analysis.observations.untimed_failures.keys().copied().collect() }
     }
 
     /// Whether pushes or queries still fail.
     pub(super) fn is_ongoing(&self) -> bool {
-        self.user_facing_periods().any(|period| period.is_ongoing)
-            || self.untimed.iter().any(|effect| is_user_facing(*effect))
+        self.user_facing_failures().any(|failure| failure.is_ongoing)
+            || self.untimed_effects.iter().any(|effect| is_user_facing(*effect))
     }
 
     /// Whether any push or query failed after `since`.
     pub(super) fn failed_since(&self, since: Option<LogTime>) -> bool {
-        self.user_facing_periods().any(|period| since.is_none_or(|since| period.window.last_time >= since))
+        self.user_facing_failures().any(|failure| since.is_none_or(|since| failure.window.last_time >= since))
     }
 
     /// If failures with this effect are ongoing, returns when they began. The inner value is `None` if no
     /// line has a timestamp.
     pub(super) fn ongoing_since(&self, effect: FailureEffect) -> Option<Option<LogTime>> {
-        let periods = self.periods.iter().filter(|period| period.effect == effect);
-        let is_ongoing = periods.clone().any(|period| period.is_ongoing);
-        let first = periods.map(|period| period.window.first_time).min().filter(|_| is_ongoing);
-        first.map(Some).or_else(|| self.untimed.contains(&effect).then_some(None))
+        let failures = self.failures.iter().filter(|failure| failure.effect == effect);
+        let is_ongoing = failures.clone().any(|failure| failure.is_ongoing);
+        let first = failures.map(|failure| failure.window.first_time).min().filter(|_| is_ongoing);
+        first.map(Some).or_else(|| self.untimed_effects.contains(&effect).then_some(None))
     }
 
     /// Returns when requests stopped failing, if they did.
@@ -116,11 +117,11 @@ impl UserImpact {
     }
 
     pub(super) fn last_failure_at(&self) -> Option<LogTime> {
-        self.user_facing_periods().map(|period| period.window.last_time).max()
+        self.user_facing_failures().map(|failure| failure.window.last_time).max()
     }
 
-    fn user_facing_periods(&self) -> impl Iterator<Item = &FailurePeriod> {
-        self.periods.iter().filter(|period| is_user_facing(period.effect))
+    fn user_facing_failures(&self) -> impl Iterator<Item = &ObservedFailure> {
+        self.failures.iter().filter(|failure| is_user_facing(failure.effect))
     }
 
     /// Describes the requests that failed because of a cause that first appears in the logs at `first_seen`.
@@ -136,12 +137,12 @@ impl UserImpact {
     pub(crate) fn describe(&self, since: Option<LogTime>) -> String {
         let summarize = |effect: FailureEffect| -> Option<(bool, LogTime, LogTime)> {
             let matching = || {
-                self.periods.iter().filter(move |period| {
-                    period.effect == effect && since.is_none_or(|since| period.window.last_time >= since)
+                self.failures.iter().filter(move |failure| {
+                    failure.effect == effect && since.is_none_or(|since| failure.window.last_time >= since)
                 })
             };
-            let is_ongoing = matching().any(|period| period.is_ongoing);
-            let windows = || matching().map(|period| period.window);
+            let is_ongoing = matching().any(|failure| failure.is_ongoing);
+            let windows = || matching().map(|failure| failure.window);
             Some((
                 is_ongoing,
                 windows().map(|window| window.first_time).min()?,
@@ -173,7 +174,7 @@ impl UserImpact {
             (None, Some(query)) => format!("queries {}", format_period(query)),
             (None, None) => {
                 let [pushes, queries] = [FailureEffect::PushesFail, FailureEffect::QueriesFail]
-                    .map(|effect| self.untimed.contains(&effect));
+                    .map(|effect| self.untimed_effects.contains(&effect));
                 describe_failures(pushes, queries).to_owned()
             }
         }

@@ -22,11 +22,11 @@ pub(crate) fn zerolog_to_logfmt(text: &str) -> Option<String> {
     let mut line = format!("level={level} caller={caller}");
     let mut rest = fields.trim_start_matches(['|', ' ']);
     while let Some((key, value)) = rest.split_once('=') {
-        let next = value
+        let next_field_offset = value
             .match_indices(' ')
             .map(|(offset, _)| offset)
             .find(|offset| starts_with_field(&value[offset + 1..]));
-        let end = next.unwrap_or(value.len());
+        let end = next_field_offset.unwrap_or(value.len());
         line.push_str(&format!(" {key}=\"{}\"", value[..end].replace('\\', "\\\\").replace('"', "\\\"")));
         rest = value[end..].trim_start();
     }
@@ -72,9 +72,9 @@ pub(crate) fn parse_grafana_row(text: &str) -> Option<(&str, String)> {
     let (pod, rest) = text.split_once(' ')?;
     let (level, msg) = rest.strip_prefix("- ")?.split_once(": ")?;
     let is_level = matches!(level, "debug" | "info" | "warn" | "error");
-    let is_name = pod.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    let is_pod_name = pod.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     let msg = msg.replace('\\', "\\\\").replace('"', "\\\"");
-    (is_level && is_name && !pod.is_empty()).then(|| (pod, format!("level={level} msg=\"{msg}\"")))
+    (is_level && is_pod_name && !pod.is_empty()).then(|| (pod, format!("level={level} msg=\"{msg}\"")))
 }
 
 #[cfg(test)]
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_end_where_the_next_field_begins() {
+    fn console_formats_are_converted_and_other_lines_are_not() {
         let line = "ERR ratestore.go:109 > | err=empty ring msg=getting ingester clients \"x\" ts=1";
         assert_eq!(
             zerolog_to_logfmt(line).as_deref(),

@@ -20,19 +20,19 @@ pub(crate) struct CsvColumns {
 const MAX_CELLS: usize = 64;
 
 impl CsvColumns {
-    /// Finds the columns. `None` unless `header` is the header row of such an export.
+    /// Finds the relevant columns. Returns `None` unless `header` is the header row of a log export.
     pub(crate) fn from_header(header: &str) -> Option<Self> {
         let header = header.trim_start_matches('\u{feff}');
         if !header.contains(',') || header.contains(['=', '{']) {
             return None;
         }
         let cells = split_cells(header);
-        let find = |names: &[&str]| {
+        let find_column = |names: &[&str]| {
             names.iter().find_map(|name| cells.iter().position(|cell| cell.trim().eq_ignore_ascii_case(name)))
         };
-        let line = find(&["line", "message", "body", "content", "log"])?;
-        let time = find(&["tsNs", "timestamp", "time", "date", "@timestamp"]);
-        Some(Self { line, time, pod: find(&["pod", "instance", "container", "host"]) })
+        let line = find_column(&["line", "message", "body", "content", "log"])?;
+        let time = find_column(&["tsNs", "timestamp", "time", "date", "@timestamp"]);
+        Some(Self { line, time, pod: find_column(&["pod", "instance", "container", "host"]) })
     }
 
     /// Returns a hash that is the same for all rows of one pod, if the rows name the pod.

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use super::console;
 use super::fields::LogFields;
 use crate::base::redact::redact;
-use crate::cluster::platform::{Platform, PlatformCli, unmark_commands};
+use crate::cluster::platform::{Platform, PlatformCli, neutralize_commands};
 use crate::doctor::logs::timestamp::LogTime;
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
@@ -52,7 +52,7 @@ impl LineBody {
 const MONTHS: &str = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
 /// Prefixes that mark the start of a logfmt or JSON line.
-const LINE_STARTS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
+const LINE_START_MARKERS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
 
 /// The maximum number of nested wrappers that are stripped. Real lines have up to three (stern, Docker's
 /// JSON, a timestamp).
@@ -65,7 +65,7 @@ pub(crate) const MAX_PREFIX_BYTES: usize = 300;
 pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
     let mut unwrapped = UnwrappedLine::default();
     let mut text =
-        unmark_commands(&redact(&straighten_quotes(&strip_markup(&strip_ansi(line))))).into_owned();
+        neutralize_commands(&redact(&straighten_quotes(&strip_markup(&strip_ansi(line))))).into_owned();
     for _ in 0..MAX_WRAPPER_DEPTH {
         if let Some(line) = console::zerolog_to_logfmt(&text) {
             text = line;
@@ -89,7 +89,7 @@ pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
             }
             continue;
         }
-        if LINE_STARTS.iter().any(|marker| text.starts_with(marker)) {
+        if LINE_START_MARKERS.iter().any(|marker| text.starts_with(marker)) {
             break;
         }
         let length = match prefix_len(&text) {
@@ -108,15 +108,16 @@ pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
     unwrapped
 }
 
-/// Returns the line inside a JSON wrapper, or gives the object back as the error if it is not a wrapper.
+/// Returns the line inside a JSON wrapper. If the object is the log line itself rather than a wrapper,
+/// returns it as the `Err`.
 fn unwrap_json(
     mut object: Map<String, Value>,
     unwrapped: &mut UnwrappedLine,
 ) -> Result<String, Map<String, Value>> {
     let line_keys = ["line", "log", "MESSAGE", "body", "message", "Line"];
-    let is_unwrapped = object.contains_key("msg");
+    let is_log_line = object.contains_key("msg");
     let key = line_keys.into_iter().find(|name| object.get(*name).is_some_and(Value::is_string));
-    let Some(key) = key.filter(|_| !is_unwrapped) else { return Err(object) };
+    let Some(key) = key.filter(|_| !is_log_line) else { return Err(object) };
     let time_keys = ["timestamp", "time", "ts", "tsNs", "@timestamp", "__REALTIME_TIMESTAMP", "date", "Date"];
     let time = time_keys.iter().find_map(|name| match object.get(*name)? {
         Value::String(text) => LogTime::parse(text),
@@ -127,7 +128,8 @@ fn unwrap_json(
     let pod = first_label(&maps, &POD_LABELS);
     unwrapped.platform.namespace =
         first_label(&maps, &NAMESPACE_LABELS).or(unwrapped.platform.namespace.take());
-    // Some loggers use `message` instead of `msg`. If there is a level next to it, this is the line itself.
+    // Some loggers use `message` instead of `msg`. If the object also has a level, it is the log line itself
+    // and not a wrapper.
     if key == "message" && object.contains_key("level") {
         unwrapped.time = time.or(unwrapped.time);
         unwrapped.pod = pod.or(unwrapped.pod.take());
@@ -162,8 +164,8 @@ const NAMESPACE_LABELS: [&str; 4] =
 
 /// Returns the objects in which a wrapper may keep its labels.
 fn label_maps(object: &Map<String, Value>) -> Vec<&Map<String, Value>> {
-    let nested = ["kubernetes", "fields", "labels", "stream", "attributes", "resource"];
-    let maps = nested.iter().filter_map(|name| object.get(*name)?.as_object());
+    let nested_keys = ["kubernetes", "fields", "labels", "stream", "attributes", "resource"];
+    let maps = nested_keys.iter().filter_map(|name| object.get(*name)?.as_object());
     maps.chain([object]).collect()
 }
 
@@ -185,34 +187,34 @@ pub(crate) fn is_line_start(text: &str) -> bool {
     markers.iter().any(|marker| text.starts_with(marker))
         || is_month
         || LogTime::parse(word).is_some()
-        || has_prefix(text)
+        || has_tool_prefix(text)
 }
 
 /// Whether the text has a prefix followed by `ts=` or JSON. Other fields don't count, because they may also
 /// be in the continuation of a wrapped line.
-fn has_prefix(text: &str) -> bool {
+fn has_tool_prefix(text: &str) -> bool {
     let leading_text = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     [" ts=", "\tts=", " {\"", "\t{\""].iter().any(|marker| leading_text.contains(marker))
 }
 
 /// Returns the length in bytes of a prefix that other tools added; 0 if there is none.
 fn prefix_len(text: &str) -> usize {
-    let start = structured_start(text);
+    let start = structured_start_offset(text);
     if start > 0 {
         return start;
     }
-    let if_text_follows = |length: usize| if text.len() > length { length } else { 0 };
+    let len_if_text_follows = |length: usize| if text.len() > length { length } else { 0 };
     // In an unstructured line, only unambiguous prefixes count: `[pod/name/container]`, a timestamp, or
     // containerd's stream name.
     if text.starts_with("[pod/") {
-        return text.find(']').map_or(0, |end| if_text_follows(end + 1));
+        return text.find(']').map_or(0, |end| len_if_text_follows(end + 1));
     }
     let word_end = text.find([' ', '\t']).unwrap_or(text.len());
     if LogTime::parse(&text[..word_end]).is_some() && text.starts_with(|c: char| c.is_ascii_digit()) {
-        return if_text_follows(word_end + 1);
+        return len_if_text_follows(word_end + 1);
     }
     if ["stdout F ", "stderr F ", "stdout P ", "stderr P "].iter().any(|marker| text.starts_with(marker)) {
-        return if_text_follows(9);
+        return len_if_text_follows(9);
     }
     0
 }
@@ -232,7 +234,7 @@ fn unstructured_prefix_len(text: &str, follows_timestamp: bool) -> usize {
     {
         return service.len() + 2;
     }
-    // `[loki] ` after a time (Pebble).
+    // `[loki] ` after a timestamp (Canonical's Pebble service manager).
     if follows_timestamp
         && let Some((service, _)) = leading_text.strip_prefix('[').and_then(|rest| rest.split_once("] "))
         && is_name(service)
@@ -242,7 +244,7 @@ fn unstructured_prefix_len(text: &str, follows_timestamp: bool) -> usize {
     }
     // `Nov 22 10:00:09 node1 loki[77]: ` (journald).
     let mut words = leading_text.split_inclusive(' ').filter(|word| *word != " ");
-    if words.next().is_some_and(|month| month.len() == 4 && is_not_a_name(month.trim()))
+    if words.next().is_some_and(|month| month.len() == 4 && cannot_be_pod_name(month.trim()))
         && let Some((before, _)) = leading_text.split_once("]: ")
         && matches!(before.split_whitespace().count(), 4 | 5)
     {
@@ -281,7 +283,7 @@ fn strip_markup(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Straightens the quotes around values, which forums make curly.
+/// Replaces curly quotes around logfmt values with straight ones. Forums convert quotes when a log is posted.
 fn straighten_quotes(text: &str) -> Cow<'_, str> {
     const CURLY_VALUE_START: &str = "=“";
     const CURLY_QUOTES: [char; 2] = ['“', '”'];
@@ -299,11 +301,11 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
             let field = after.strip_prefix(' ').map(|next| next.split([' ', '=']).next().unwrap_or_default());
             after.trim().is_empty() || field.is_some_and(|field| after[1 + field.len()..].starts_with('='))
         };
-        let end = value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
-        let inside = value[..end.0].replace("\\“", "“").replace("\\”", "”");
+        let closing_quote = value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
+        let inside = value[..closing_quote.0].replace("\\“", "“").replace("\\”", "”");
         out.push_str(&inside.replace(CURLY_QUOTES, "\\\""));
         out.push('"');
-        rest = &value[end.0 + end.1.len()..];
+        rest = &value[closing_quote.0 + closing_quote.1.len()..];
     }
     out.push_str(rest);
     out.into()
@@ -311,17 +313,17 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
 
 /// Returns the offset of the first logfmt field or JSON object that begins a word near the start of `text`; 0
 /// if there is none.
-fn structured_start(text: &str) -> usize {
+fn structured_start_offset(text: &str) -> usize {
     let leading_text = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     // A quoted value cannot contain the start of the line.
     let first_quote = leading_text.find("=\"").unwrap_or(leading_text.len());
     let word_starts = leading_text.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
     let starts_line =
-        |offset: &usize| LINE_STARTS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
+        |offset: &usize| LINE_START_MARKERS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
     word_starts.take_while(|offset| *offset <= first_quote).find(starts_line).unwrap_or(0)
 }
 
-/// Reads time and pod from a prefix.
+/// Extracts the time, the pod and the platform from a prefix into `unwrapped`.
 fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     if let Some(inside) = prefix.trim_start().strip_prefix("[pod/").and_then(|rest| rest.split(']').next()) {
         unwrapped.pod = inside.split('/').next().map(str::to_owned);
@@ -333,15 +335,15 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     for word in prefix.split([' ', '\t', '|', '›', '│', '>']).filter(|word| !word.is_empty()) {
         if let Some(time) = LogTime::parse(word) {
             unwrapped.time = Some(time);
-        } else if !is_not_a_name(word) {
+        } else if !cannot_be_pod_name(word) {
             words.push(word.trim_end_matches(':'));
         }
     }
     // `pod container` (stern), `namespace pod container`, `host program[pid]:` (journald), `service` (Docker Compose).
     let pod = match words[..] {
         [] => None,
-        [first] | [first, _] => Some(first),
-        [_, second, _] => Some(second),
+        [name] | [name, _] => Some(name),
+        [_, name, _] => Some(name),
         // Four or more words are prose, not a prefix.
         _ => None,
     };
@@ -359,8 +361,9 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     }
 }
 
-/// Whether a word in a prefix can't be a name: a stream, part of a syslog date, or punctuation.
-fn is_not_a_name(word: &str) -> bool {
+/// Whether a word in a prefix can't be a pod name: `stdout` or `stderr`, part of a syslog date, or
+/// punctuation.
+fn cannot_be_pod_name(word: &str) -> bool {
     matches!(word, "stdout" | "stderr" | "F" | "P" | "+" | "-" | "•" | "Error:" | "ERROR:" | "error:")
         || word.chars().all(|c| c.is_ascii_digit() || ":.,+-/TZ".contains(c))
         || (word.len() == 3 && MONTHS.contains(word))
@@ -450,9 +453,9 @@ mod tests {
 
     #[test]
     fn unstructured_text_loses_only_unambiguous_prefixes() {
-        let body = |line: &str| unwrap_line(line).body.fields().msg.into_owned();
-        assert_eq!(body("[pod/loki-0/loki] 2024-08-19T12:56:16Z [ERR] memberlist: x"), "[ERR] memberlist: x");
-        assert_eq!(body("at least 2 live replicas required"), "at least 2 live replicas required");
+        let message_of = |line: &str| unwrap_line(line).body.fields().msg.into_owned();
+        assert_eq!(message_of("[pod/loki-0/loki] 2024-08-19T12:56:16Z [ERR] memberlist: x"), "[ERR] memberlist: x");
+        assert_eq!(message_of("at least 2 live replicas required"), "at least 2 live replicas required");
         for prefix in [
             "2024-08-19T12:56:16Z stderr F ",
             "loki-0 loki ",
@@ -462,10 +465,10 @@ mod tests {
             "2024-08-19T12:56:16.000Z [loki] ",
             "> ",
         ] {
-            assert_eq!(body(&format!("{prefix}panic: x")), "panic: x", "{prefix}");
+            assert_eq!(message_of(&format!("{prefix}panic: x")), "panic: x", "{prefix}");
         }
-        assert_eq!(body("recovered from panic: x"), "recovered from panic: x");
-        assert_eq!(body("```logs"), "");
+        assert_eq!(message_of("recovered from panic: x"), "recovered from panic: x");
+        assert_eq!(message_of("```logs"), "");
     }
 
     #[test]

@@ -67,13 +67,13 @@ impl<'l> LogFields<'l> {
 
     /// Takes the fields of a JSON object, ignoring nested ones.
     pub(crate) fn from_json(object: &serde_json::Map<String, Value>) -> Self {
-        let text = |value: &Value| match value {
+        let value_to_text = |value: &Value| match value {
             Value::String(text) => Some(Cow::Owned(text.clone())),
             Value::Number(number) => Some(Cow::Owned(number.to_string())),
             Value::Bool(flag) => Some(Cow::Owned(flag.to_string())),
             _ => None,
         };
-        let pairs = object.iter().filter_map(|(key, value)| Some((Cow::Owned(key.clone()), text(value)?)));
+        let pairs = object.iter().filter_map(|(key, value)| Some((Cow::Owned(key.clone()), value_to_text(value)?)));
         Self::from_pairs(pairs.take(MAX_FIELDS).collect())
     }
 
@@ -130,10 +130,10 @@ fn parse_level(word: &str) -> Level {
 
 /// Detects the level of an unstructured line: `[ERR] memberlist: …`, `panic: …`.
 fn unstructured_level(line: &str) -> Level {
-    let start = line.get(..line.floor_char_boundary(80)).unwrap_or_default().to_ascii_lowercase();
-    if ["[err", "[fatal", "[crit", "panic: ", "fatal error: "].iter().any(|marker| start.contains(marker)) {
+    let prefix = line.get(..line.floor_char_boundary(80)).unwrap_or_default().to_ascii_lowercase();
+    if ["[err", "[fatal", "[crit", "panic: ", "fatal error: "].iter().any(|marker| prefix.contains(marker)) {
         Level::Error
-    } else if start.contains("[warn") {
+    } else if prefix.contains("[warn") {
         Level::Warn
     } else {
         Level::Info
@@ -152,7 +152,7 @@ fn parse_logfmt(line: &str) -> (Vec<FieldPair<'_>>, bool) {
             continue;
         };
         if let Some(quoted) = value.strip_prefix('"') {
-            let (text, length, is_closed) = unquote(quoted);
+            let (text, length, is_closed) = parse_quoted_value(quoted);
             pairs.push((key.into(), text));
             if !is_closed {
                 return (pairs, true);
@@ -167,9 +167,9 @@ fn parse_logfmt(line: &str) -> (Vec<FieldPair<'_>>, bool) {
     (pairs, false)
 }
 
-/// Returns the text up to the closing quote, the number of bytes including the quote, and whether there was a
-/// closing quote.
-fn unquote(quoted: &str) -> (Cow<'_, str>, usize, bool) {
+/// Parses the text after an opening quote. Returns the unescaped value, the number of bytes consumed
+/// including the closing quote, and whether there was a closing quote.
+fn parse_quoted_value(quoted: &str) -> (Cow<'_, str>, usize, bool) {
     let bytes = quoted.as_bytes();
     let mut end = 0;
     while let Some(distance) = memchr::memchr2(b'"', b'\\', &bytes[end..]) {
@@ -182,16 +182,16 @@ fn unquote(quoted: &str) -> (Cow<'_, str>, usize, bool) {
     (unescape(quoted), quoted.len(), false)
 }
 
-/// Unescapes a quoted value. Any other escaped character stands for itself, and an invalid `\u` escape stays
-/// as it is.
+/// Unescapes `\n`, `\t`, `\r` and `\uXXXX` in a quoted value. Any other escaped character stands for itself,
+/// and an invalid `\u` escape is left as it is.
 fn unescape(text: &str) -> Cow<'_, str> {
     if !text.contains('\\') {
         return text.into();
     }
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(backslash) = rest.find('\\') {
-        out.push_str(&rest[..backslash]);
-        let after = &rest[backslash + 1..];
+    while let Some(backslash_offset) = rest.find('\\') {
+        out.push_str(&rest[..backslash_offset]);
+        let after = &rest[backslash_offset + 1..];
         let decoded = match after.chars().next() {
             Some('n') => ('\n', 1),
             Some('t') => ('\t', 1),

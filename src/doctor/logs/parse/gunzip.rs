@@ -1,4 +1,4 @@
-//! Decompresses gzip as a stream, a little at a time, so a zip bomb costs time but no memory.
+//! Decompresses gzip as a stream, in small pieces, so that a decompression bomb costs time but no memory.
 
 use std::io::Write;
 
@@ -7,20 +7,21 @@ use flate2::write::MultiGzDecoder;
 /// The first bytes of a gzip file.
 pub(crate) const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// Decompresses a gzip file that arrives in chunks, with any number of members.
-pub(crate) struct Gunzip {
+/// Decompresses a gzip file that arrives in chunks. The file may consist of several concatenated gzip
+/// members.
+pub(crate) struct GzipStreamDecoder {
     /// `None` once the file has ended or turned out to be corrupt. Any further input is ignored, as gzip
     /// does.
     decoder: Option<MultiGzDecoder<Vec<u8>>>,
 }
 
-impl Default for Gunzip {
+impl Default for GzipStreamDecoder {
     fn default() -> Self {
         Self { decoder: Some(MultiGzDecoder::new(Vec::new())) }
     }
 }
 
-impl Gunzip {
+impl GzipStreamDecoder {
     /// Reads the next bytes and passes the decompressed data to `sink`, in pieces of at most 96 KiB.
     pub(crate) fn feed(&mut self, mut input: &[u8], sink: &mut impl FnMut(&[u8])) {
         while let Some(decoder) = &mut self.decoder
@@ -28,14 +29,14 @@ impl Gunzip {
         {
             // `write_all` would buffer everything that the input expands to, so write one step at a time.
             let result = decoder.write(input);
-            let flushed = decoder.flush();
+            let flush_result = decoder.flush();
             let output = decoder.get_mut();
             if !output.is_empty() {
                 sink(output);
                 output.clear();
             }
             match result {
-                Ok(consumed @ 1..) if flushed.is_ok() => input = &input[consumed..],
+                Ok(consumed @ 1..) if flush_result.is_ok() => input = &input[consumed..],
                 _ => self.decoder = None,
             }
         }
@@ -55,14 +56,14 @@ mod tests {
     }
 
     fn gunzip(bytes: &[u8], chunk_size: usize) -> (Vec<u8>, usize) {
-        let (mut gunzip, mut out, mut longest) = (Gunzip::default(), Vec::new(), 0);
+        let (mut decoder, mut out, mut max_piece_len) = (GzipStreamDecoder::default(), Vec::new(), 0);
         for piece in bytes.chunks(chunk_size) {
-            gunzip.feed(piece, &mut |bytes| {
+            decoder.feed(piece, &mut |bytes| {
                 out.extend_from_slice(bytes);
-                longest = longest.max(bytes.len());
+                max_piece_len = max_piece_len.max(bytes.len());
             });
         }
-        (out, longest)
+        (out, max_piece_len)
     }
 
     #[test]
@@ -77,9 +78,9 @@ mod tests {
         .concat();
         let expected = [&text[..], b"second\n"].concat();
         for chunk_size in [1, 7, 4096, file.len()] {
-            let (out, longest) = gunzip(&file, chunk_size);
+            let (out, max_piece_len) = gunzip(&file, chunk_size);
             assert!(out == expected, "chunks of {chunk_size}");
-            assert!(longest <= 96 << 10, "{longest}");
+            assert!(max_piece_len <= 96 << 10, "{max_piece_len}");
         }
     }
 

@@ -1,6 +1,6 @@
 //! Parses Kubernetes events, as printed by `kubectl get events` and at the end of `kubectl describe pod`.
 
-use crate::cluster::platform::{is_namespace, is_pod_name};
+use crate::cluster::platform::{is_valid_namespace, is_valid_pod_name};
 
 /// The pod that an event is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,8 +14,8 @@ pub(crate) fn parse(line: &str) -> Option<PodEvent<'_>> {
     // `Back-off restarting failed container loki in pod loki-0_logs(3d1f)`
     if let Some((_, rest)) = line.split_once(" in pod ")
         && let Some((pod, namespace)) = rest.split('(').next().and_then(|name| name.rsplit_once('_'))
-        && is_pod_name(pod)
-        && is_namespace(namespace)
+        && is_valid_pod_name(pod)
+        && is_valid_namespace(namespace)
     {
         return Some(PodEvent { pod, namespace: Some(namespace) });
     }
@@ -24,8 +24,8 @@ pub(crate) fn parse(line: &str) -> Option<PodEvent<'_>> {
     let (first, second) = (words.next()?, words.next()?);
     let name = [first, second].into_iter().chain(words).find_map(|word| word.strip_prefix("pod/"));
     let is_age = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
-    let namespace = Some(first).filter(|name| is_age(second) && !is_age(name) && is_namespace(name));
-    Some(PodEvent { pod: name.filter(|name| is_pod_name(name))?, namespace })
+    let namespace = Some(first).filter(|name| is_age(second) && !is_age(name) && is_valid_namespace(name));
+    Some(PodEvent { pod: name.filter(|name| is_valid_pod_name(name))?, namespace })
 }
 
 #[cfg(test)]

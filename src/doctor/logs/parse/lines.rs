@@ -15,7 +15,7 @@ pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;
 pub(crate) enum ParseReason {
     /// The line contains part of a known message, or is at warn or above.
     Candidate,
-    /// The sink asked for the line after the previous one.
+    /// When the sink handled the previous line, it asked for this one to be parsed.
     Requested,
 }
 
@@ -26,9 +26,9 @@ pub(crate) struct LineSplitter {
     /// The full length of the incomplete line so far, which may exceed that of `pending`.
     pending_length: usize,
     /// Number of lines, including an incomplete one at the end of a file.
-    pub(crate) count: u64,
+    pub(crate) line_count: u64,
     /// Whether the sink asked for the next line.
-    wants_next: bool,
+    wants_next_line: bool,
 }
 
 /// Receives lines without their line endings, with 1-based line numbers.
@@ -52,8 +52,8 @@ impl LineSplitter {
         if self.pending_length > 0 {
             let end = memchr(b'\n', bytes);
             let piece = &bytes[..end.unwrap_or(bytes.len())];
-            let capacity = MAX_LINE_BYTES.saturating_sub(self.pending.len());
-            self.pending.extend_from_slice(&piece[..piece.len().min(capacity)]);
+            let remaining_capacity = MAX_LINE_BYTES.saturating_sub(self.pending.len());
+            self.pending.extend_from_slice(&piece[..piece.len().min(remaining_capacity)]);
             self.pending_length = self.pending_length.saturating_add(piece.len());
             let Some(end) = end else { return };
             bytes = &bytes[end + 1..];
@@ -80,13 +80,13 @@ impl LineSplitter {
     }
 
     fn emit(&mut self, line: &[u8], is_match: bool, sink: &mut impl LineSink) {
-        self.count += 1;
+        self.line_count += 1;
         let line = &line[..line.len().min(MAX_LINE_BYTES)];
         let line = line.strip_suffix(b"\r").unwrap_or(line);
-        match (is_match, self.wants_next) {
-            (true, _) => self.wants_next = sink.line(line, self.count, ParseReason::Candidate),
-            (false, true) => self.wants_next = sink.line(line, self.count, ParseReason::Requested),
-            (false, false) => sink.routine(line, self.count),
+        match (is_match, self.wants_next_line) {
+            (true, _) => self.wants_next_line = sink.line(line, self.line_count, ParseReason::Candidate),
+            (false, true) => self.wants_next_line = sink.line(line, self.line_count, ParseReason::Requested),
+            (false, false) => sink.routine(line, self.line_count),
         }
     }
 
@@ -94,7 +94,7 @@ impl LineSplitter {
     fn emit_complete_lines(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         let mut cursor = 0;
         while cursor < bytes.len() {
-            if self.wants_next {
+            if self.wants_next_line {
                 let end = line_end(bytes, cursor);
                 let line = &bytes[cursor..end];
                 self.emit(
@@ -106,13 +106,13 @@ impl LineSplitter {
                 continue;
             }
             let found = matcher.find_from(bytes, cursor);
-            let start = found.map_or(bytes.len(), |(_, end)| {
-                memrchr(b'\n', &bytes[cursor..end]).map_or(cursor, |n| cursor + n + 1)
+            let match_line_start = found.map_or(bytes.len(), |(_, end)| {
+                memrchr(b'\n', &bytes[cursor..end]).map_or(cursor, |offset| cursor + offset + 1)
             });
-            let from = cursor;
-            for end in memchr_iter(b'\n', &bytes[from..start]) {
-                self.emit(&bytes[cursor..from + end], false, sink);
-                cursor = from + end + 1;
+            let scan_start = cursor;
+            for end in memchr_iter(b'\n', &bytes[scan_start..match_line_start]) {
+                self.emit(&bytes[cursor..scan_start + end], false, sink);
+                cursor = scan_start + end + 1;
             }
             if let Some((_, found_end)) = found {
                 let end = line_end(bytes, cursor);
@@ -125,8 +125,8 @@ impl LineSplitter {
     }
 }
 
-fn line_end(bytes: &[u8], from: usize) -> usize {
-    memchr(b'\n', &bytes[from..]).map_or(bytes.len(), |end| from + end)
+fn line_end(bytes: &[u8], offset: usize) -> usize {
+    memchr(b'\n', &bytes[offset..]).map_or(bytes.len(), |end| offset + end)
 }
 
 #[cfg(test)]
@@ -151,10 +151,10 @@ mod tests {
     fn split_lines(text: &[u8], chunk_size: usize) -> Vec<(u64, Option<ParseReason>, usize)> {
         let pattern = Pattern::parse("suspect timeout").unwrap();
         let matcher = Matcher::new(std::iter::once(&pattern));
-        let (mut lines, mut sink) = (LineSplitter::default(), RecordingSink::default());
-        text.chunks(chunk_size).for_each(|piece| lines.feed(&matcher, piece, &mut sink));
-        lines.flush(&matcher, &mut sink);
-        assert_eq!(lines.count, sink.0.len() as u64);
+        let (mut splitter, mut sink) = (LineSplitter::default(), RecordingSink::default());
+        text.chunks(chunk_size).for_each(|piece| splitter.feed(&matcher, piece, &mut sink));
+        splitter.flush(&matcher, &mut sink);
+        assert_eq!(splitter.line_count, sink.0.len() as u64);
         sink.0
     }
 

@@ -1,4 +1,4 @@
-//! Turns bytes into log lines and their fields, whatever tool saved them.
+//! Turns bytes into log lines and their fields, regardless of which tool saved them.
 
 mod console;
 pub(super) mod csv;

@@ -1,7 +1,7 @@
 //! Turns the bytes of a file into lines. Detects gzip, byte order marks, UTF-16 and arrays of JSON objects
 //! from the first bytes.
 
-use super::gunzip::{self, Gunzip};
+use super::gunzip::{self, GzipStreamDecoder};
 use super::lines::{LineSink, LineSplitter, MAX_LINE_BYTES, ParseReason};
 use crate::base::encoding::{Encoding, Utf16Decoder};
 use crate::doctor::logs::catalogue::matcher::Matcher;
@@ -20,10 +20,10 @@ pub(crate) struct FileStream {
 enum Compression {
     #[default]
     Undetected,
-    /// Only the first byte of the magic number has arrived.
+    /// Only the first byte of gzip's magic number has arrived so far.
     PartialMagic,
     Plain,
-    Gzip(Box<Gunzip>),
+    Gzip(Box<GzipStreamDecoder>),
 }
 
 /// Decodes the bytes after decompression.
@@ -50,10 +50,10 @@ impl FileStream {
         }
         if matches!(self.compression, Compression::Undetected | Compression::PartialMagic) {
             let has_first_magic_byte = matches!(self.compression, Compression::PartialMagic);
-            let start = if has_first_magic_byte { 1 } else { 0 };
-            let matching = bytes.iter().zip(&gunzip::MAGIC[start..]).take_while(|(a, b)| a == b).count();
-            let magic_len = start + matching;
-            if magic_len == 1 && matching == bytes.len() {
+            let magic_offset = if has_first_magic_byte { 1 } else { 0 };
+            let matching_len = bytes.iter().zip(&gunzip::MAGIC[magic_offset..]).take_while(|(a, b)| a == b).count();
+            let magic_len = magic_offset + matching_len;
+            if magic_len == 1 && matching_len == bytes.len() {
                 self.compression = Compression::PartialMagic;
                 return;
             }
@@ -89,7 +89,7 @@ impl FileStream {
     }
 
     pub(crate) const fn line_count(&self) -> u64 {
-        self.text_decoder.line_splitter.count
+        self.text_decoder.line_splitter.line_count
     }
 }
 
@@ -97,11 +97,11 @@ impl TextDecoder {
     fn feed(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         self.byte_count += bytes.len() as u64;
         if self.format.is_none() {
-            let needed = SNIFF_BYTES - self.sniff_buffer.len();
-            self.sniff_buffer.extend_from_slice(&bytes[..bytes.len().min(needed)]);
+            let missing_len = SNIFF_BYTES - self.sniff_buffer.len();
+            self.sniff_buffer.extend_from_slice(&bytes[..bytes.len().min(missing_len)]);
             if self.sniff_buffer.len() == SNIFF_BYTES {
                 self.detect_format(matcher, sink);
-                self.decode(matcher, &bytes[needed..], sink);
+                self.decode(matcher, &bytes[missing_len..], sink);
             }
             return;
         }
@@ -126,7 +126,7 @@ impl TextDecoder {
             Some(TextFormat::Utf16(decoder)) => {
                 decoder.feed(bytes, &mut |text| line_splitter.feed(matcher, text, sink))
             }
-            Some(TextFormat::JsonArray(array)) => array.feed(matcher, bytes, line_splitter, sink),
+            Some(TextFormat::JsonArray(array_splitter)) => array_splitter.feed(matcher, bytes, line_splitter, sink),
             Some(TextFormat::Lines) | None => line_splitter.feed(matcher, bytes, sink),
         }
     }
@@ -140,14 +140,14 @@ impl TextDecoder {
             self.detect_format(matcher, sink);
         }
         self.line_splitter.flush(matcher, sink);
-        (self.line_splitter.count, self.byte_count)
+        (self.line_splitter.line_count, self.byte_count)
     }
 }
 
 /// Distinguishes a JSON array of objects from plain lines.
 fn detect_utf8_format(first_bytes: &[u8]) -> TextFormat {
-    let mut significant = first_bytes.iter().filter(|byte| !byte.is_ascii_whitespace());
-    match (significant.next(), significant.next()) {
+    let mut non_whitespace = first_bytes.iter().filter(|byte| !byte.is_ascii_whitespace());
+    match (non_whitespace.next(), non_whitespace.next()) {
         (Some(b'['), Some(b'{')) => TextFormat::JsonArray(JsonArraySplitter::default()),
         _ => TextFormat::Lines,
     }
@@ -156,10 +156,10 @@ fn detect_utf8_format(first_bytes: &[u8]) -> TextFormat {
 /// Splits a JSON array into its objects, and emits each as a line. Objects are found by counting braces.
 #[derive(Default)]
 struct JsonArraySplitter {
-    depth: u32,
+    brace_depth: u32,
     in_string: bool,
-    escaped: bool,
-    object: Vec<u8>,
+    is_escaped: bool,
+    current_object: Vec<u8>,
 }
 
 impl JsonArraySplitter {
@@ -171,32 +171,32 @@ impl JsonArraySplitter {
         sink: &mut impl LineSink,
     ) {
         for &byte in bytes {
-            if self.depth > 0 && self.object.len() < 4 * MAX_LINE_BYTES {
-                self.object.push(byte);
+            if self.brace_depth > 0 && self.current_object.len() < 4 * MAX_LINE_BYTES {
+                self.current_object.push(byte);
             }
             if self.in_string {
-                self.in_string = byte != b'"' || self.escaped;
-                self.escaped = byte == b'\\' && !self.escaped;
+                self.in_string = byte != b'"' || self.is_escaped;
+                self.is_escaped = byte == b'\\' && !self.is_escaped;
                 continue;
             }
             match byte {
-                b'"' => self.in_string = self.depth > 0,
+                b'"' => self.in_string = self.brace_depth > 0,
                 b'{' => {
-                    if self.depth == 0 {
-                        self.object.clear();
-                        self.object.push(byte);
+                    if self.brace_depth == 0 {
+                        self.current_object.clear();
+                        self.current_object.push(byte);
                     }
-                    self.depth = self.depth.saturating_add(1);
+                    self.brace_depth = self.brace_depth.saturating_add(1);
                 }
-                b'}' if self.depth > 0 => {
-                    self.depth -= 1;
-                    if self.depth == 0 {
-                        line_splitter.count += 1;
-                        match matcher.find_from(&self.object, 0) {
+                b'}' if self.brace_depth > 0 => {
+                    self.brace_depth -= 1;
+                    if self.brace_depth == 0 {
+                        line_splitter.line_count += 1;
+                        match matcher.find_from(&self.current_object, 0) {
                             Some(_) => {
-                                _ = sink.line(&self.object, line_splitter.count, ParseReason::Candidate)
+                                _ = sink.line(&self.current_object, line_splitter.line_count, ParseReason::Candidate)
                             }
-                            None => sink.routine(&self.object, line_splitter.count),
+                            None => sink.routine(&self.current_object, line_splitter.line_count),
                         }
                     }
                 }

@@ -1,7 +1,7 @@
 //! Makes the commands in advice ready to paste, by filling in the incident's pod and adapting them to the
 //! platform that the logs come from.
 
-use crate::cluster::platform::{Platform, PlatformCli, is_namespace, is_pod_name};
+use crate::cluster::platform::{Platform, PlatformCli, is_valid_namespace, is_valid_pod_name};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::model::Incident;
 use crate::doctor::logs::parse::envelope::UnwrappedLine;
@@ -17,8 +17,8 @@ const POD_PLACEHOLDER: &str = "POD";
 const PLACEHOLDER_PREFIXES: [char; 2] = [' ', '/'];
 
 impl LogAnalysis<'_> {
-    /// Looks in a line for the platform and namespace, until both are known. `new_fields` is `None` for a
-    /// repeated message, which can't reveal anything new.
+    /// Searches a line for the platform and the namespace, unless both are already known. `new_fields` is
+    /// `None` for a repeated message, which can't reveal anything new.
     pub(crate) fn detect_platform(&mut self, unwrapped: &UnwrappedLine, new_fields: Option<&LogFields<'_>>) {
         let platform = &mut self.totals.place;
         if platform.namespace.is_some() {
@@ -28,7 +28,7 @@ impl LogAnalysis<'_> {
         let texts = || values().chain(new_fields.map(|fields| &fields.msg)).map(|text| &**text);
         let event_namespace =
             || kubernetes_events::parse(&new_fields.filter(|fields| !fields.is_structured)?.msg)?.namespace;
-        let namespace = unwrapped.platform.namespace.as_deref().filter(|name| is_namespace(name));
+        let namespace = unwrapped.platform.namespace.as_deref().filter(|name| is_valid_namespace(name));
         let namespace =
             namespace.or_else(|| texts().find_map(Platform::find_namespace)).or_else(event_namespace);
         if let Some(namespace) = namespace {
@@ -42,13 +42,13 @@ impl LogAnalysis<'_> {
 }
 
 /// Adapts the commands in an incident to its pod and platform.
-pub(crate) fn localize_commands(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
+pub(crate) fn adapt_commands(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
     let event = incident.evidence.iter().find_map(|line| kubernetes_events::parse(&line.text));
     let only_pod = incident.pods.first().filter(|pod| {
         let is_named = |name: &str| {
             analysis.processes_of_pod(name).any(|process| process.is_pod || process.logged_name.is_some())
         };
-        incident.pods.len() == 1 && is_named(pod) && is_pod_name(pod)
+        incident.pods.len() == 1 && is_named(pod) && is_valid_pod_name(pod)
     });
     let pod = event.map(|event| event.pod.to_owned()).or_else(|| only_pod.cloned());
     let texts = [&mut incident.why, &mut incident.check, &mut incident.fix];
@@ -58,6 +58,6 @@ pub(crate) fn localize_commands(analysis: &LogAnalysis<'_>, incident: &mut Incid
                 *text = text.replace(&format!("{prefix}{POD_PLACEHOLDER}"), &format!("{prefix}{pod}"));
             }
         }
-        *text = analysis.totals.place.localize_commands(text);
+        *text = analysis.totals.place.adapt_to_platform(text);
     }
 }

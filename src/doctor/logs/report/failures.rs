@@ -1,5 +1,5 @@
 //! Finds what is failing according to the newest lines: user requests, and connections that are refused or
-//! time out. No status endpoint of a process shows these failures.
+//! time out. A process's status endpoints don't show these failures.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ const MAX_FAILURES: usize = 64;
 /// Substrings of a client's log that indicate a server error.
 const SERVER_ERROR_MARKERS: [&str; 2] = ["HTTP status 5", "HTTP Status Code 5"];
 
-/// The times of the first and the last line, if they have one.
+/// The times of the first and the last line, if those lines have timestamps.
 type TimeRange = (Option<LogTime>, Option<LogTime>);
 
 pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
@@ -31,7 +31,7 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
         record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *time_range);
     }
     for ((_, host), instance) in
-        analysis.observations.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring)
+        analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)
     {
         record(Some(LoggedFailure::Unhealthy(host.clone())), (instance.first_time, instance.last_time));
     }
@@ -43,9 +43,9 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
             |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
         let is_failed_push = has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
         record(is_failed_push.then_some(LoggedFailure::Pushes), time_range);
-        let is_no_answer = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
+        let is_connection_failure = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
             || has_role(EntryRole::RefusedConnection);
-        if is_no_answer && !analysis.is_stopping(group) {
+        if is_connection_failure && !analysis.is_stopping(group) {
             record(connection_failure(analysis, group), time_range);
         }
     }
@@ -61,14 +61,14 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
     failures
 }
 
-/// Returns the failure for an address that doesn't accept connections. Connections that break later have
-/// other causes, so they are ignored.
+/// Returns the failure if the group's lines are about an address that doesn't accept connections. Connections
+/// that break after they were established have other causes, so they are ignored.
 fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<LoggedFailure> {
     let line = group.evidence.last().map_or("", |line| line.text.as_str());
     let contains_any = |markers: &[&str]| markers.iter().any(|marker| line.contains(marker));
     let dialled_address = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split(": ").next());
     let Some(address) = dialled_address.filter(|address| has_port(address)) else {
-        // A health check that times out names only the address.
+        // The line about a health check that timed out has no dial error, only the peer's address.
         let peer = analysis.groups.peer_name(group.key.peer);
         let is_check_timeout =
             contains_any(&["failing healthcheck"]) && contains_any(&["DeadlineExceeded"]) && has_port(peer);
@@ -112,14 +112,14 @@ mod tests {
 
     fn failures_in(lines: &[&str]) -> Vec<(LoggedFailure, i64)> {
         let mut analyzer = LogAnalyzer::new();
-        let line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
-        lines.iter().enumerate().for_each(|numbered| analyzer.feed(line(numbered).as_bytes()));
-        let duration = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
+        let timestamped_line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
+        lines.iter().enumerate().for_each(|numbered| analyzer.feed(timestamped_line(numbered).as_bytes()));
+        let duration_secs = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
         analyzer
             .finish()
             .failing
             .into_iter()
-            .map(|failure| (failure.what.clone(), duration(&failure)))
+            .map(|failure| (failure.what.clone(), duration_secs(&failure)))
             .collect()
     }
 

@@ -44,15 +44,17 @@ struct IncidentDraft {
     entry: usize,
     rating: Rating,
     pods: BTreeSet<String>,
+    /// The number of lines, by the peer that they are about.
     peers: BTreeMap<String, u64>,
     /// The number of nested errors, by catalogue entry.
     nested_errors: BTreeMap<u32, u64>,
     /// The number of lines that this incident caused, by catalogue entry.
     symptoms: BTreeMap<usize, u64>,
-    /// The number of lines that each rule rated.
+    /// The number of lines that each rule rated, by rule index. `None` stands for the catalogue entry's
+    /// default verdict.
     lines_by_rule: BTreeMap<Option<usize>, u64>,
     /// The index of the draft that is this one's root cause.
-    cause: Option<usize>,
+    cause_index: Option<usize>,
     incident: Incident,
 }
 
@@ -64,50 +66,50 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     let ratings: Vec<_> = analysis.groups.all.iter().map(|group| rate_group(&analysis, group)).collect();
     let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
     link_causes(&analysis, &mut drafts);
-    let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft)| {
+    let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft_index)| {
         // A consequence is as urgent as its cause.
-        let cause =
-            draft.and_then(|draft| drafts[draft].cause).filter(|_| group_rating.rating == Rating::Secondary);
-        cause.map_or(group_rating.verdict(), |cause| drafts[cause].incident.verdict)
+        let cause_index =
+            draft_index.and_then(|draft_index| drafts[draft_index].cause_index).filter(|_| group_rating.rating == Rating::Secondary);
+        cause_index.map_or(group_rating.urgency(), |cause_index| drafts[cause_index].incident.verdict)
     });
     let verdicts: Vec<_> = verdicts.into_iter().collect();
     let consequences: Vec<_> =
-        drafts.iter().filter_map(|draft| Some((draft.cause?, draft.entry, draft.incident.count))).collect();
-    for (cause, entry, count) in consequences {
-        *drafts[cause].symptoms.entry(entry).or_default() += count;
+        drafts.iter().filter_map(|draft| Some((draft.cause_index?, draft.entry, draft.incident.count))).collect();
+    for (cause_index, entry, count) in consequences {
+        *drafts[cause_index].symptoms.entry(entry).or_default() += count;
     }
-    let roots = merge_drafts(drafts.into_iter().filter(|draft| draft.cause.is_none()));
+    let roots = merge_drafts(drafts.into_iter().filter(|draft| draft.cause_index.is_none()));
     let mut timeline = timeline_events(&analysis, &roots);
     timeline.sort();
     timeline.dedup();
-    let dropped_events = trim_timeline(&mut timeline);
-    let rated = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
-    let (mut incidents, symptom_verdicts) = ranking::rank(&analysis, rated);
-    // A routine line has no check of its own.
+    let dropped_event_count = trim_timeline(&mut timeline);
+    let rated_incidents = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
+    let (mut incidents, symptom_verdicts) = ranking::rank(&analysis, rated_incidents);
+    // A routine incident has no check of its own, so the report gets a general one.
     if let Some(incident) = incidents.first_mut().filter(|first| first.routine) {
         incident.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
         incident.asks_rings = true;
     }
-    incidents.iter_mut().for_each(|incident| commands::localize_commands(&analysis, incident));
+    incidents.iter_mut().for_each(|incident| commands::adapt_commands(&analysis, incident));
     let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Urgency, _)| {
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
-        let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause| verdict.min(*cause));
+        let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.min(*cause_verdict));
         (group.id, group.key.entry, verdict)
     });
     let verdicts = verdicts.collect();
     let recent_failures = failures::find_recent_failures(&analysis);
     let mut totals = analysis.totals;
-    totals.unknown = analysis.unknown_lines.total;
-    totals.left_out.moments = dropped_events;
-    (totals.left_out.older, totals.left_out.until) = analysis.groups.evicted;
-    totals.pods = analysis.pods.into_keys().collect();
+    totals.unknown = analysis.unknown_lines.total_count;
+    totals.left_out.moments = dropped_event_count;
+    (totals.left_out.older, totals.left_out.until) = analysis.groups.evicted_lines;
+    totals.pods = analysis.processes_by_pod.into_keys().collect();
     let (unknown, unknown_others) = analysis.unknown_lines.finish();
     let verdict = match incidents.iter().map(|incident| incident.verdict).max() {
         // A log with only harmless lines doesn't prove that the cluster is healthy.
         Some(Urgency::Harmless) => Urgency::NothingFound,
         worst => worst.unwrap_or_default(),
     };
-    // An unknown error isn't necessarily harmless.
+    // An unknown error isn't necessarily harmless, so it raises the verdict to at least `Look`.
     let has_errors = unknown.iter().any(|line| line.level == "error");
     let verdict = if has_errors { verdict.max(Urgency::Look) } else { verdict };
     let (headline, explanation) =
@@ -118,7 +120,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
         verdict,
         headline: headline.text,
         gist: headline.summary_len,
-        brief: headline.brief,
+        brief: headline.short_summary,
         quote: headline.quote,
         why: explanation,
         avoid,
@@ -147,7 +149,7 @@ fn build_drafts(
         }
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
-        let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
+        let key = (entry, group_rating.urgency(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
             drafts.push(IncidentDraft::new(analysis, entry, *group_rating));
             drafts.len() - 1
@@ -164,7 +166,7 @@ fn build_drafts(
         for (entry, count) in &group.inner_entries {
             *draft.nested_errors.entry(*entry).or_default() += count;
         }
-        *draft.lines_by_rule.entry(group_rating.rule).or_default() += group.count;
+        *draft.lines_by_rule.entry(group_rating.rule_index).or_default() += group.count;
         draft.add_lines(group.count, group.first_time, group.last_time, &group.evidence);
     }
     (drafts, draft_by_group)
@@ -173,9 +175,9 @@ fn build_drafts(
 impl IncidentDraft {
     fn new(analysis: &LogAnalysis<'_>, entry: usize, group_rating: GroupRating) -> Self {
         let definition = &analysis.catalogue.entries[entry];
-        let verdict = group_rating.verdict();
+        let verdict = group_rating.urgency();
         let is_info = definition.level.starts_with("info") || definition.level.starts_with("debug");
-        let waits = verdict == Urgency::Wait && !definition.until.is_empty();
+        let has_wait_condition = verdict == Urgency::Wait && !definition.until.is_empty();
         let incident = Incident {
             id: definition.id.clone(),
             verdict,
@@ -188,8 +190,8 @@ impl IncidentDraft {
             links: definition.links.clone(),
             scenario: definition.scenario.clone(),
             versions: definition.versions.clone(),
-            until: waits.then(|| definition.until.clone()),
-            waits_for_rings: waits && definition.waits_for_rings,
+            until: has_wait_condition.then(|| definition.until.clone()),
+            waits_for_rings: has_wait_condition && definition.waits_for_rings,
             ..Incident::default()
         };
         Self {
@@ -200,7 +202,7 @@ impl IncidentDraft {
             nested_errors: BTreeMap::new(),
             symptoms: BTreeMap::new(),
             lines_by_rule: BTreeMap::new(),
-            cause: None,
+            cause_index: None,
             incident,
         }
     }
@@ -216,8 +218,8 @@ impl IncidentDraft {
         incident.count += count;
         incident.first = earliest(incident.first, first);
         incident.last = incident.last.max(last);
-        let capacity = MAX_EVIDENCE_LINES - incident.evidence.len();
-        incident.evidence.extend(evidence.iter().take(capacity).cloned());
+        let remaining_capacity = MAX_EVIDENCE_LINES - incident.evidence.len();
+        incident.evidence.extend(evidence.iter().take(remaining_capacity).cloned());
     }
 
     /// Merges another draft with the same entry and verdict.
@@ -225,17 +227,17 @@ impl IncidentDraft {
         let Incident { count, first, last, evidence, .. } = other.incident;
         self.add_lines(count, first, last, &evidence);
         self.pods.extend(other.pods);
-        let add = |(total, count): (&mut u64, u64)| *total += count;
-        other.peers.into_iter().for_each(|(name, n)| add((self.peers.entry(name).or_default(), n)));
+        let add_count = |(total, count): (&mut u64, u64)| *total += count;
+        other.peers.into_iter().for_each(|(name, n)| add_count((self.peers.entry(name).or_default(), n)));
         other
             .nested_errors
             .into_iter()
-            .for_each(|(entry, n)| add((self.nested_errors.entry(entry).or_default(), n)));
-        other.symptoms.into_iter().for_each(|(entry, n)| add((self.symptoms.entry(entry).or_default(), n)));
+            .for_each(|(entry, n)| add_count((self.nested_errors.entry(entry).or_default(), n)));
+        other.symptoms.into_iter().for_each(|(entry, n)| add_count((self.symptoms.entry(entry).or_default(), n)));
         other
             .lines_by_rule
             .into_iter()
-            .for_each(|(rule, n)| add((self.lines_by_rule.entry(rule).or_default(), n)));
+            .for_each(|(rule, n)| add_count((self.lines_by_rule.entry(rule).or_default(), n)));
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
@@ -267,13 +269,13 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
         by_catalogue_entry.entry(draft.entry).or_default().push(index);
     }
     let nearest_cause = |index: usize, draft: &IncidentDraft| {
-        let ids = &analysis.catalogue.entries[draft.entry].follows_from;
-        ids.iter().filter_map(|id| analysis.catalogue.index_of(id)).find_map(|entry| {
+        let cause_ids = &analysis.catalogue.entries[draft.entry].follows_from;
+        cause_ids.iter().filter_map(|id| analysis.catalogue.index_of(id)).find_map(|entry| {
             let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
-            let elsewhere = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
-            let others = same_pod.chain(elsewhere.filter(|_| !draft.peers.is_empty())).copied();
-            let causes = others.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
-            // If there are several, the most urgent one wins.
+            let any_pod = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
+            let candidates = same_pod.chain(any_pod.filter(|_| !draft.peers.is_empty())).copied();
+            let causes = candidates.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
+            // If there are several possible causes, the most urgent one wins.
             causes.max_by_key(|other| drafts[*other].incident.verdict)
         })
     };
@@ -288,7 +290,7 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
             steps += 1;
         }
         // Cycles of causes are ignored.
-        drafts[index].cause = root.filter(|root| *root != index && steps < MAX_CAUSE_CHAIN);
+        drafts[index].cause_index = root.filter(|root| *root != index && steps < MAX_CAUSE_CHAIN);
     }
 }
 
@@ -366,20 +368,21 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
     RatedIncident { incident, rule }
 }
 
-/// Drops old events if there are too many, routine ones first. Returns how many were dropped.
+/// Drops the oldest events if there are too many, starting with routine ones in the older half. Returns how
+/// many were dropped.
 fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
     use LogEventKind::{Joined, Start, Stopped, Stopping, Up};
     let (total, mut position) = (timeline.len(), 0);
     let excess = total.saturating_sub(MAX_TIMELINE_EVENTS);
-    let mut to_drop = excess;
+    let mut remaining_to_drop = excess;
     timeline.retain(|event| {
         position += 1;
         let is_routine = matches!(event.kind, Start | Joined | Up | Stopping | Stopped);
-        let keep = to_drop == 0 || position > total / 2 || !is_routine;
-        to_drop -= usize::from(!keep);
+        let keep = remaining_to_drop == 0 || position > total / 2 || !is_routine;
+        remaining_to_drop -= usize::from(!keep);
         keep
     });
-    timeline.drain(..to_drop);
+    timeline.drain(..remaining_to_drop);
     excess as u64
 }
 
@@ -423,7 +426,7 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<
             );
         }
     }
-    for draft in drafts.iter().filter(|draft| draft.cause.is_none() && !draft.incident.routine) {
+    for draft in drafts.iter().filter(|draft| draft.cause_index.is_none() && !draft.incident.routine) {
         let pod = draft.pods.first().map_or("", String::as_str);
         add_event(
             draft.incident.first,

@@ -1,7 +1,4 @@
-//! Turns a log's events into the data for the timeline: one lane per pod, and a milestone marker for each
-//! event.
-//!
-//! A log shows when a process runs but not its state in the ring, so a lane is only up or down.
+//! A log shows when a process was running, but not its state in the ring, so a lane is only ever up or down.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +15,8 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
     let start = events.iter().map(|event| event.at).min()?;
     let mut lane_indices = BTreeMap::<&str, u32>::new();
     for event in events.iter().filter(|event| !event.pod.is_empty()) {
-        let next = lane_indices.len() as u32;
-        lane_indices.entry(&event.pod).or_insert(next);
+        let next_index = lane_indices.len() as u32;
+        lane_indices.entry(&event.pod).or_insert(next_index);
     }
     if events.len() < 2 || lane_indices.is_empty() || lane_indices.len() > MAX_LANES {
         return None;
@@ -33,12 +30,12 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
                 LogEventKind::Stopped | LogEventKind::Crashed | LogEventKind::Vanished => {
                     // A process that stops was running before, even if the log starts later.
                     if lane.phases().is_empty() {
-                        lane.enter(Instant::START, Phase::Up);
+                        lane.enter_phase(Instant::START, Phase::Up);
                     }
-                    lane.enter(instant, Phase::Down);
+                    lane.enter_phase(instant, Phase::Down);
                 }
-                LogEventKind::Stopping if lane.phases().is_empty() => lane.enter(Instant::START, Phase::Up),
-                _ => lane.enter(instant, Phase::Up),
+                LogEventKind::Stopping if lane.phases().is_empty() => lane.enter_phase(Instant::START, Phase::Up),
+                _ => lane.enter_phase(instant, Phase::Up),
             }
         }
         let is_fault = !matches!(
@@ -110,7 +107,7 @@ mod tests {
     #[test]
     fn no_timeline_for_too_few_events_or_too_many_pods() {
         assert!(build_lanes(&[event(1, LogEventKind::Up, "a")]).is_none());
-        let many: Vec<_> = (0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))).collect();
-        assert!(build_lanes(&many).is_none());
+        let many_pod_events: Vec<_> = (0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))).collect();
+        assert!(build_lanes(&many_pod_events).is_none());
     }
 }

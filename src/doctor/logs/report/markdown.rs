@@ -26,10 +26,10 @@ pub fn render_markdown(report: &LogReport) -> String {
         write_incident(&mut out, incident);
     }
     if !routine.is_empty() {
-        let names = routine
+        let summaries = routine
             .iter()
             .map(|incident| format!("{} ({} {}×)", escape(&incident.title), incident.id, incident.count));
-        let _ = writeln!(out, "\n### Routine\n\n{}", names.collect::<Vec<_>>().join("; "));
+        let _ = writeln!(out, "\n### Routine\n\n{}", summaries.collect::<Vec<_>>().join("; "));
     }
     if !report.timeline.is_empty() {
         let _ = writeln!(out, "\n### Timeline (UTC)\n");
@@ -80,16 +80,16 @@ fn write_incident(out: &mut String, incident: &Incident) {
     if let Some(until) = &incident.until {
         let _ = writeln!(out, "- **Wait until:** {}", escape(until));
     }
-    for (name, text) in [("Check", &incident.check), ("Do", &incident.advice())] {
+    for (label, text) in [("Check", &incident.check), ("Do", &incident.advice())] {
         if incident.verdict > Urgency::Harmless && !text.is_empty() {
-            let _ = writeln!(out, "- **{name}:** {}", escape(text));
+            let _ = writeln!(out, "- **{label}:** {}", escape(text));
         }
     }
-    for (name, related) in [("Reason given", &incident.reasons), ("Caused by this", &incident.symptoms)] {
+    for (label, related) in [("Reason given", &incident.reasons), ("Caused by this", &incident.symptoms)] {
         if !related.is_empty() {
             let _ = writeln!(
                 out,
-                "- **{name}:** {}",
+                "- **{label}:** {}",
                 related.iter().map(format_related).collect::<Vec<_>>().join("; ")
             );
         }

@@ -1,12 +1,12 @@
-//! Shortens quotes from logs while keeping the important parts: the tenant, the denied permission, the limit,
-//! the address, and the innermost error, which Go puts last.
+//! Shortens quotes from logs while keeping their key parts: the tenant, the denied permission, the limit, the
+//! address, and the innermost error, which comes last in a Go error chain.
 
 use memchr::memmem;
 
 use crate::doctor::logs::parse::fields::LogFields;
 
-/// Markers of the parts that `shorten` keeps. Each part runs from its marker to one of the marker's
-/// delimiters.
+/// Markers of the key parts that `shorten` keeps, each with its delimiters. A key part runs from its marker
+/// to the next delimiter.
 const KEY_MARKERS: [(&str, &[char]); 14] = [
     ("user: ", WORD_END),
     ("for user ", WORD_END),
@@ -54,8 +54,8 @@ pub(crate) fn truncate(text: &str, max_chars: usize) -> String {
 /// Returns the first `max_chars` characters of a text, followed by an ellipsis and the key parts of the rest.
 pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
     let text = text.trim();
-    let inner = text.strip_prefix(GRPC_ERROR_PREFIX).and_then(|rest| rest.split_once(GRPC_DESC_SEPARATOR));
-    let text = inner.filter(|_| text.len() > max_chars).map_or(text, |(_, inner)| inner);
+    let grpc_error = text.strip_prefix(GRPC_ERROR_PREFIX).and_then(|rest| rest.split_once(GRPC_DESC_SEPARATOR));
+    let text = grpc_error.filter(|_| text.len() > max_chars).map_or(text, |(_, description)| description);
     // This fast path matters: every line of a group is shortened, because the last one is kept as evidence.
     if text.len() <= max_chars {
         return truncate(text, max_chars);
@@ -68,8 +68,8 @@ pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
         budget -= if fits { to - from } else { 0 };
         fits
     });
-    let Some((first, _)) = key_parts.first() else { return truncate(text, max_chars) };
-    let beginning = &text[..end.min(*first)];
+    let Some((first_part_start, _)) = key_parts.first() else { return truncate(text, max_chars) };
+    let beginning = &text[..end.min(*first_part_start)];
     let beginning = beginning
         .rsplit_once(' ')
         .map_or(beginning, |(words, _)| words)
@@ -86,15 +86,15 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
         let end = text[from..].find(delimiters).map_or(text.len(), |length| from + length);
         text.floor_char_boundary(end.min(from + MAX_PART_BYTES))
     };
-    let marked = KEY_MARKERS.iter().flat_map(|(marker, delimiters)| {
+    let marked_ranges = KEY_MARKERS.iter().flat_map(|(marker, delimiters)| {
         let offsets = memmem::find_iter(text.as_bytes(), marker.as_bytes());
         offsets.map(move |offset| (offset, part_end(offset + marker.len(), delimiters)))
     });
-    let innermost = text
+    let innermost_error_range = text
         .rfind(": ")
         .map(|offset| (offset + 2, text.len()))
         .filter(|(from, to)| to - from <= MAX_PART_BYTES);
-    let mut ranges: Vec<_> = marked.chain(innermost).collect();
+    let mut ranges: Vec<_> = marked_ranges.chain(innermost_error_range).collect();
     ranges.sort_unstable();
     let mut merged = Vec::<(usize, usize)>::new();
     for (from, to) in ranges {
@@ -109,7 +109,8 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
     merged
 }
 
-/// Removes `quote` and the colon before it from `text`, if the quote is too long for a headline.
+/// Removes `quote` and the colon before it from `text`. Returns `None` if the quote is short enough for a
+/// headline, or isn't in `text`.
 pub(crate) fn without_long_quote(quote: &str, text: &str) -> Option<String> {
     const MAX_HEADLINE_QUOTE_CHARS: usize = 60;
     quote.chars().nth(MAX_HEADLINE_QUOTE_CHARS)?;
@@ -143,17 +144,17 @@ mod tests {
     #[test]
     fn key_parts_are_kept_wherever_they_are() {
         let filler = "reduce the number of active streams or contact your administrator to see if it can be increased, ";
-        for (before, kept, after) in [
+        for (before, key_part, after) in [
             ("Maximum active stream limit exceeded, ", "user: 'team-a'", ""),
             ("Exceeded, ", "limit: 4194304 bytes/sec", ") and then more of it"),
             ("AccessDenied: User: arn:aws:x is ", "not authorized to perform: kms:Decrypt", " on that key"),
             ("failed: ", "dial tcp 10.0.0.9:443: i/o timeout", ", and so on"),
             ("failed to flush: ", "no space left on device", ""),
         ] {
-            let colon = if kept.starts_with("no ") { "x: " } else { "" };
-            let text = format!("{before}{}{colon}{kept}{after}", filler.repeat(3));
+            let colon = if key_part.starts_with("no ") { "x: " } else { "" };
+            let text = format!("{before}{}{colon}{key_part}{after}", filler.repeat(3));
             let short = shorten(&text, 200);
-            assert!(short.starts_with(&before[..8]) && short.contains(kept), "{short}");
+            assert!(short.starts_with(&before[..8]) && short.contains(key_part), "{short}");
             assert!(short.chars().count() <= 400, "{short}");
         }
     }
@@ -169,13 +170,13 @@ mod tests {
 
     #[test]
     fn only_long_quotes_are_removed_from_a_headline() {
-        let long = "limit exceeded, ".repeat(8);
+        let long_quote = "limit exceeded, ".repeat(8);
         for (text, brief) in [
-            (format!("Refused: {long} (loki-0)."), Some("Refused (loki-0).")),
-            (format!("One line is strange: “{long}”."), Some("One line is strange.")),
+            (format!("Refused: {long_quote} (loki-0)."), Some("Refused (loki-0).")),
+            (format!("One line is strange: “{long_quote}”."), Some("One line is strange.")),
             ("Nothing of it.".to_owned(), None),
         ] {
-            assert_eq!(without_long_quote(&long, &text).as_deref(), brief, "{text}");
+            assert_eq!(without_long_quote(&long_quote, &text).as_deref(), brief, "{text}");
         }
         assert_eq!(without_long_quote("too many", "Refused: too many."), None);
         assert_eq!(without_long_quote("", "Refused: too many."), None);

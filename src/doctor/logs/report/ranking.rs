@@ -1,4 +1,5 @@
-//! Sorts causes and known messages by urgency, and lists each symptom under the incident that caused it.
+//! Sorts incidents by urgency, both inferred causes and recognised messages, and lists each symptom under the
+//! incident that caused it.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,11 +31,11 @@ const MAX_QUOTE_CHARS: usize = 200;
 /// The value of `from` in catalogue entries for Kubernetes events.
 const KUBERNETES_SOURCE: &str = "Kubernetes";
 
-/// If more members than this are unresponsive, the fault is elsewhere, so they aren't named.
+/// If more members than this are unresponsive, the fault probably isn't theirs, so they aren't named.
 const MAX_NAMED_MEMBERS: usize = 4;
 
-/// If many members are unresponsive, those that are reported this many times less often than the most
-/// frequent one are ignored as noise.
+/// If many members are unresponsive, a member is ignored as noise if it is reported this many times less
+/// often than the most frequently reported one.
 const NOISE_RATIO: u64 = 10;
 
 /// An incident, and the rule that rated most of its lines.
@@ -53,13 +54,14 @@ struct RankedIncident {
     template: Option<&'static cause::CauseTemplate>,
 }
 
-/// Returns all incidents in order and, for each catalogue entry that is a symptom, the verdict of its cause.
+/// Returns all incidents, most urgent first. Also returns the verdict of the cause for each catalogue entry
+/// that is a symptom.
 pub(crate) fn rank(
     analysis: &LogAnalysis<'_>,
-    rated: Vec<RatedIncident>,
+    rated_incidents: Vec<RatedIncident>,
 ) -> (Vec<Incident>, BTreeMap<usize, Urgency>) {
     let entries = &analysis.catalogue.entries;
-    let recognised = rated.into_iter().map(|RatedIncident { mut incident, rule }| {
+    let recognised = rated_incidents.into_iter().map(|RatedIncident { mut incident, rule }| {
         let entry = analysis.catalogue.index_of(&incident.id);
         if let Some(entry) = entry {
             add_details(analysis, &mut incident, &entries[entry], rule);
@@ -98,7 +100,8 @@ pub(crate) fn rank(
     recognised.sort_by_key(sort_key);
     let mut symptom_verdicts = BTreeMap::new();
     let mut top_level = Vec::<RankedIncident>::new();
-    // An inferred cause explains its lines, even if it is over and their own verdicts are worse.
+    // Inferred causes come first, so that they absorb their symptoms even if the cause is over and the
+    // symptoms have worse verdicts.
     for item in causes.into_iter().chain(recognised) {
         let cause = top_level.iter_mut().find(|cause| explains(cause, &item, is_symptom(&item)));
         match cause {
@@ -112,12 +115,12 @@ pub(crate) fn rank(
     top_level.sort_by_key(sort_key);
     let mut incidents: Vec<_> = top_level.into_iter().map(|item| item.incident).collect();
     if let Some(top_incident) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
-        let is_request = |id: &str| {
+        let is_request_failure = |id: &str| {
             let effect = analysis.catalogue.index_of(id).and_then(|entry| analysis.catalogue.effect(entry));
             matches!(effect, Some(FailureEffect::PushesFail | FailureEffect::QueriesFail))
         };
-        if !is_request(&top_incident.id) {
-            let explains_requests = top_incident.symptoms.iter().any(|symptom| is_request(&symptom.id));
+        if !is_request_failure(&top_incident.id) {
+            let explains_requests = top_incident.symptoms.iter().any(|symptom| is_request_failure(&symptom.id));
             let since =
                 top_incident.first.filter(|_| !explains_requests).map(|time| time.plus_secs(-CAUSE_LAG_SECS));
             top_incident.consequence = UserImpact::from_analysis(analysis).describe(since);
@@ -175,7 +178,7 @@ fn add_details(
         _ if is_about_peer && incident.verdict > Urgency::Harmless && !incident.peers.is_empty() => {
             let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.as_str()).collect();
             let names = format_short_list(&names, 2);
-            // A number alone could be a count.
+            // A bare partition ID could be mistaken for a count.
             Some(match (entry.peer.first().map(String::as_str), incident.peers.len()) {
                 (Some("id"), 1) => format!("partition {names}"),
                 (Some("id"), _) => format!("partitions {names}"),
@@ -220,7 +223,7 @@ fn quoted_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &Catalo
     Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &fields))
 }
 
-/// Lists the name at the start of each line. A word that ends with a colon is a label, not a name.
+/// Lists the names that the evidence lines start with. A word that ends with a colon is a label, not a name.
 fn leading_names(incident: &Incident) -> Option<String> {
     let lines = incident.evidence.iter().map(|line| LogFields::parse(&line.text));
     let first_word =
@@ -239,8 +242,8 @@ fn insert_pod_name(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
         [pod] => pod.clone(),
         _ => SEVERAL_PROCESSES.to_owned(),
     };
-    let (generic_title, capitalized) = (incident.title.clone(), capitalize(program::UNKNOWN_PROGRAM));
-    let title = match generic_title.strip_prefix(&capitalized) {
+    let (generic_title, capitalized_placeholder) = (incident.title.clone(), capitalize(program::UNKNOWN_PROGRAM));
+    let title = match generic_title.strip_prefix(&capitalized_placeholder) {
         Some(rest) if name == SEVERAL_PROCESSES => format!("{}{rest}", capitalize(&name)),
         Some(rest) => format!("{name}{rest}"),
         None => generic_title.replace(program::UNKNOWN_PROGRAM, &name),
@@ -256,7 +259,7 @@ fn pods_of_events(incident: &Incident) -> Option<String> {
     (!pods.is_empty()).then(|| format_short_list(&pods, MAX_NAMED_MEMBERS))
 }
 
-/// Replaces a title that is about a single line or peer if there are several.
+/// Replaces a title that is about a single line or peer with its plural form, if the incident has several.
 fn pluralize_title(incident: &mut Incident, entry: &CatalogueEntry) {
     let title = match incident.count {
         _ if incident.peers.len() > 1 && !entry.many.is_empty() => entry.many.clone(),
@@ -271,10 +274,10 @@ fn pluralize_title(incident: &mut Incident, entry: &CatalogueEntry) {
 /// Inserts the address from the first line of evidence into the incident's `check`.
 fn insert_address(incident: &mut Incident) {
     let Some(line) = incident.evidence.first().map(|line| line.text.as_str()) else { return };
-    for name in ["from=", "addr=", "remote=", "ingester="] {
-        let value = line.split_once(name).and_then(|(_, rest)| rest.split([' ', '"', '\\', ',']).next());
+    for field_prefix in ["from=", "addr=", "remote=", "ingester="] {
+        let value = line.split_once(field_prefix).and_then(|(_, rest)| rest.split([' ', '"', '\\', ',']).next());
         if let Some(value) = value.filter(|value| !value.is_empty()) {
-            incident.check = incident.check.replace(&format!("in {name}"), value);
+            incident.check = incident.check.replace(&format!("in {field_prefix}"), value);
         }
     }
 }
@@ -284,9 +287,9 @@ fn insert_address(incident: &mut Incident) {
 fn reason_phrase<'a>(analysis: &LogAnalysis<'a>, incident: &Incident) -> Option<&'a str> {
     let related = incident.reasons.iter().chain(&incident.symptoms);
     let entries = related.filter_map(|related| analysis.catalogue.index_of(&related.id));
-    let reasons = entries.map(|entry| &analysis.catalogue.entries[entry]);
-    let reasons = reasons.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
-    reasons.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
+    let related_entries = entries.map(|entry| &analysis.catalogue.entries[entry]);
+    let entries_with_phrase = related_entries.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
+    entries_with_phrase.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
 }
 
 /// Lists the members that didn't respond to the incident's pods at that time, if there are only a few.
@@ -304,8 +307,8 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
         *counts.entry(analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer))).or_default() +=
             group.count;
     }
-    // A pod that can't reach some members occasionally also suspects others, because it uses those members
-    // for indirect probes.
+    // A pod that can't reach some members occasionally also suspects healthy ones, because it relies on the
+    // unreachable members for indirect probes.
     let max_count =
         counts.values().copied().max().filter(|_| counts.len() > MAX_NAMED_MEMBERS).unwrap_or_default();
     let names: Vec<_> = counts
@@ -320,15 +323,16 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
 fn find_successor_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
     let since = incident.first.map(|time| time.plus_secs(-CAUSE_LAG_SECS));
     let groups = analysis.groups_with_role(EntryRole::TakesOver).filter(|group| group.last_time >= since);
-    let last = groups.max_by_key(|group| (group.last_time, group.last_position))?;
-    let pod = analysis.processes[last.key.process as usize].display_name();
+    let latest_group = groups.max_by_key(|group| (group.last_time, group.last_position))?;
+    let pod = analysis.processes[latest_group.key.process as usize].display_name();
     (!incident.pods.iter().any(|incident_pod| incident_pod == pod)).then(|| pod.to_owned())
 }
 
-/// Adds the meaning of the line's error to the title, and uses its advice.
+/// Appends an explanation of the line's error to the title, and replaces the incident's advice with the
+/// advice for that error.
 fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: Option<&RatingRule>) {
     let Some(fields) = incident.evidence.first().map(|line| LogFields::parse(&line.text)) else { return };
-    // The header of a list of errors counts as empty if its items are missing.
+    // An error also counts as empty if it is only the header of a Go multi-error ("2 errors occurred:").
     let is_empty_error = |error: &str| {
         let error = error.trim_end_matches(':');
         matches!(error, "" | "null" | "<nil>")
@@ -372,13 +376,13 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
     }
 }
 
-/// Whether `item` follows from `cause`.
+/// Whether `item` is a consequence of `cause`.
 fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> bool {
     let (cause_incident, candidate) = (&cause.incident, &item.incident);
     if candidate.verdict <= Urgency::Harmless {
         return false;
     }
-    let in_time = cause_incident
+    let is_timing_plausible = cause_incident
         .first
         .zip(candidate.last)
         .is_none_or(|(first, last)| last >= first.plus_secs(-CAUSE_LAG_SECS));
@@ -388,14 +392,14 @@ fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> 
         };
         let is_listed =
             cause.template.is_some_and(|template| template.explains(&candidate.id) || is_transient(template));
-        return in_time && is_symptom || is_listed;
+        return is_timing_plausible && is_symptom || is_listed;
     }
     // A known message explains the symptoms of the same pods.
     let is_cause = cause_incident.verdict == Urgency::Act
         && cause.weight >= MIN_CAUSE_WEIGHT
         && cause.entry != item.entry;
     let same_pods = candidate.pods.iter().all(|pod| cause_incident.pods.contains(pod));
-    is_cause && in_time && same_pods && is_symptom
+    is_cause && is_timing_plausible && same_pods && is_symptom
 }
 
 fn absorb_symptom(cause: &mut Incident, symptom: Incident) {

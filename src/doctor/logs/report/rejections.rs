@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::base::go::duration;
 use crate::doctor::logs::timestamp::LogTime;
 
-/// Returns how far behind a rejected log entry was, such as `4h28m`.
+/// Returns how far a rejected log entry's timestamp was behind `now`, such as `4h28m`.
 pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String> {
     let (_, time) = text.split_once("entry with timestamp ")?;
     let late_secs = now?.seconds_since(LogTime::parse(time.get(..19)?)?);

@@ -38,7 +38,7 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
     format!(
         "{} logged it {}{peers_phrase}{}.",
         list_names(&incident.pods),
-        format_times(incident.count),
+        format_repeat_count(incident.count),
         format_time_range(incident.first, incident.last)
     )
 }
@@ -57,7 +57,7 @@ pub(crate) fn headline_and_explanation(
         let text = no_match_headline(incidents, unknown_errors_note, unknown_count);
         let error = unknown.iter().find(|line| line.level == "error").map_or("", |line| line.text.as_str());
         return (
-            with_brief(text.clone().into(), &text, error),
+            with_short_summary(text.clone().into(), &text, error),
             no_match_explanation(incidents, unknown_count),
         );
     };
@@ -75,7 +75,7 @@ pub(crate) fn headline_and_explanation(
     };
     let pods = Some(list_names(&top_incident.pods))
         .filter(|_| !top_incident.names_pod && !top_incident.pods.is_empty());
-    let time = top_incident.first.map(|at| format!("{} UTC", at.time_of_day()));
+    let time = top_incident.first.map(|time| format!("{} UTC", time.time_of_day()));
     let origin = pods.into_iter().chain(time).collect::<Vec<_>>().join(", ");
     let origin = if origin.is_empty() { origin } else { format!(" ({origin})") };
     let consequence = if top_incident.consequence.is_empty() {
@@ -94,7 +94,7 @@ pub(crate) fn headline_and_explanation(
         _ => Headline::new(format!("{}{origin}{consequence}.", top_incident.title), &also_note),
     };
     let report_headline = if top_incident.told || verdict > Urgency::NothingFound {
-        with_brief(report_headline, &format!("{}{consequence}.", top_incident.title), &top_incident.quote)
+        with_short_summary(report_headline, &format!("{}{consequence}.", top_incident.title), &top_incident.quote)
     } else {
         report_headline
     };
@@ -113,11 +113,11 @@ pub(crate) fn headline_and_explanation(
     (report_headline, explanation)
 }
 
-/// Sets a headline's short form to `text`, without `quote` if that is long.
-fn with_brief(headline: Headline, text: &str, quote: &str) -> Headline {
+/// Sets a headline's short summary to `text`, without `quote` if the quote is long.
+fn with_short_summary(headline: Headline, text: &str, quote: &str) -> Headline {
     match without_long_quote(quote, text) {
-        Some(brief) => Headline { brief, quote: quote.to_owned(), ..headline },
-        None => Headline { brief: text.to_owned(), ..headline },
+        Some(brief) => Headline { short_summary: brief, quote: quote.to_owned(), ..headline },
+        None => Headline { short_summary: text.to_owned(), ..headline },
     }
 }
 
@@ -130,7 +130,7 @@ fn describe_unknown_errors(unknown: &[UnknownLine]) -> Option<String> {
         1 => format!("1 error line is unknown: “{}”.", most_frequent.text),
         _ => format!(
             "{count} error lines are unknown. The most frequent one, logged {}: “{}”.",
-            format_times(most_frequent.count),
+            format_repeat_count(most_frequent.count),
             most_frequent.text
         ),
     })
@@ -142,7 +142,7 @@ fn no_match_headline(
     unknown_count: u64,
 ) -> String {
     match unknown_errors_note {
-        Some(errors) => errors,
+        Some(note) => note,
         None if incidents.is_empty() && unknown_count > 0 => {
             "There are no known messages about Loki’s rings or memberlist, only unknown warnings.".to_owned()
         }
@@ -180,14 +180,14 @@ fn unknown_lines_note(count: u64) -> String {
 
 /// Whether two names mean the same peer: `loki-3 (10.0.0.3:9095)` and `loki-3`, or two ports of one host.
 pub(crate) fn is_same_peer(a: &str, b: &str) -> bool {
-    let parts = |name: &str| -> Vec<String> {
+    let name_parts = |name: &str| -> Vec<String> {
         name.split([' ', '(', ')'])
             .filter(|part| !part.is_empty())
             .map(|part| host_of(part).to_owned())
             .collect()
     };
-    let others = parts(b);
-    parts(a).iter().any(|part| others.contains(part))
+    let b_parts = name_parts(b);
+    name_parts(a).iter().any(|part| b_parts.contains(part))
 }
 
 fn format_time_range(first: Option<LogTime>, last: Option<LogTime>) -> String {
@@ -215,7 +215,7 @@ pub(crate) fn list_names(names: &[String]) -> String {
 }
 
 /// Returns `once`, `twice` or `3 times`.
-pub(crate) fn format_times(count: u64) -> String {
+pub(crate) fn format_repeat_count(count: u64) -> String {
     match count {
         1 => "once".to_owned(),
         2 => "twice".to_owned(),

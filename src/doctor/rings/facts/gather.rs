@@ -12,7 +12,7 @@ use crate::cluster::endpoints::memberlist::MemberlistPage;
 use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, SavedResponse};
 use crate::cluster::endpoints::{ready, response};
 use crate::cluster::pasted::{self, ProcessPages};
-use crate::cluster::platform::unmark_commands;
+use crate::cluster::platform::neutralize_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording::{self, RecordingError};
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for, may_be_down};
@@ -23,31 +23,32 @@ use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 /// The maximum number of responses that are read from one pasted text. Real pastes have fewer.
 const MAX_PAGES_PER_PASTE: usize = 500;
 
-/// Adds the saved responses in `text` to the processes that they came from. Returns whether `text` was a
-/// response or a series of responses.
-pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -> bool {
+/// Adds the saved responses in `text` to the processes that they came from. Returns whether `text` consisted
+/// of one or more responses.
+pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file_name: &str, text: &str) -> bool {
     let text = redact(text);
-    let (file, text) = (&*unmark_commands(file), &*unmark_commands(&text));
+    let (file_name, text) = (&*neutralize_commands(file_name), &*neutralize_commands(&text));
     let mut parsed = Vec::<ProcessEvidence>::new();
     let has_name_headers = text.contains("\n==> ");
-    let (mut listed_pods, mut other_down_pods) = (Vec::new(), Vec::new());
+    let (mut listed_pods, mut down_non_loki_pods) = (Vec::new(), Vec::new());
     for (index, page) in response::split_responses(text).take(MAX_PAGES_PER_PASTE).enumerate() {
         if let Some(pods) = pod_list::parse(page) {
-            let (ring_pods, non_loki_pods) = pods
+            let (loki_pods, non_loki_pods) = pods
                 .into_iter()
                 .map(ProcessEvidence::from_listed_pod)
                 .partition::<Vec<_>, _>(|pod| role::runs_loki(&pod.name));
-            listed_pods.extend(ring_pods);
-            other_down_pods.extend(non_loki_pods.into_iter().filter(ProcessEvidence::is_reported_down));
+            listed_pods.extend(loki_pods);
+            down_non_loki_pods.extend(non_loki_pods.into_iter().filter(ProcessEvidence::is_reported_down));
             continue;
         }
-        match parse_page(file, page) {
+        match parse_page(file_name, page) {
             Some(Some(process)) => match parsed.last_mut().filter(|last| may_be_same_process(last, &process))
             {
-                Some(last) => merge(last, process),
+                Some(last) => merge_evidence(last, process),
                 None => parsed.push(process),
             },
-            // The first chunk may be the shell command, if `==> name <==` headers follow.
+            // Text that doesn't start with a response isn't a paste of responses. If `==> name <==` headers
+            // follow, though, the first chunk may be the shell command.
             None if index == 0 && !has_name_headers => return false,
             _ => {}
         }
@@ -60,11 +61,11 @@ pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -
     }
     // A gateway or a cache that is down is only reported if there is nothing else to report.
     if parsed.is_empty() && !listed_pods.iter().any(ProcessEvidence::is_reported_down) {
-        listed_pods.append(&mut other_down_pods);
+        listed_pods.append(&mut down_non_loki_pods);
     }
     parsed.extend(listed_pods);
     for (index, mut process) in parsed.into_iter().enumerate() {
-        if index > 0 && process.host.is_none() && process.name == process_name(file) {
+        if index > 0 && process.host.is_none() && process.name == process_name(file_name) {
             process.name = format!("{} ({})", process.name, index + 1);
         }
         merge_or_insert(processes, process);
@@ -75,8 +76,8 @@ pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file: &str, text: &str) -
 /// The Kubernetes status for a pod that doesn't exist.
 const NOT_FOUND: &str = "NotFound";
 
-/// The start of kubectl's error for a timeout. kubectl listed the pod a moment earlier, so it is the pod that
-/// timed out, not the API server.
+/// The start of kubectl's error for a timeout. kubectl had just listed the pod, so the timeout is attributed
+/// to the pod and not to the API server.
 const KUBECTL_TIMEOUT_PREFIX: &str = "Unable to connect to the server: ";
 
 /// Interprets a Kubernetes error as the process's result, if the error explains why there is no response.
@@ -92,33 +93,33 @@ fn parse_kubectl_error(name: &str, error: &str) -> Option<Result<ProcessPages, S
     })
 }
 
-/// Parses one saved response. `None` if the text isn't a response; `Some(None)` for an endpoint that isn't
-/// used here, such as `/services`.
+/// Parses one saved response. Returns `None` if the text isn't a response, and `Some(None)` if it is from an
+/// endpoint that isn't used here, such as `/services`.
 #[expect(clippy::option_option, reason = "no page, no news, news")]
-fn parse_page(file: &str, text: &str) -> Option<Option<ProcessEvidence>> {
-    let saved = SavedResponse::parse(text);
-    let name = process_name(saved.name.unwrap_or(file));
-    let readiness = ready::parse(saved.body);
-    let result = match (pasted::parse(text), saved.status) {
+fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
+    let saved_response = SavedResponse::parse(text);
+    let name = process_name(saved_response.name.unwrap_or(file_name));
+    let readiness = ready::parse(saved_response.body);
+    let result = match (pasted::parse(text), saved_response.status) {
         (Ok(pages), _) => Ok(pages),
         // The error message is missing if stderr wasn't captured.
-        (Err(_), None) if saved.name.is_some_and(role::runs_loki) && saved.body.is_empty() => {
+        (Err(_), None) if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.is_empty() => {
             Err(String::new())
         }
         (Err(_), None)
-            if saved.name.is_some_and(role::runs_loki) && saved.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
+            if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
         {
             Err("timed out".to_owned())
         }
-        (Err(_), None) if ready::names_blocking_instance(saved.body) => return None,
+        (Err(_), None) if ready::names_blocking_instance(saved_response.body) => return None,
         (Err(_), _) if readiness.is_some() => Ok(ProcessPages::default()),
         (Err(_), Some(error)) if error.starts_with(KUBECTL_ERROR_PREFIX) => {
-            match parse_kubectl_error(name, error).filter(|_| saved.name.is_none_or(role::runs_loki)) {
+            match parse_kubectl_error(name, error).filter(|_| saved_response.name.is_none_or(role::runs_loki)) {
                 Some(result) => result,
                 None => return Some(None),
             }
         }
-        (Err(_), Some(status)) if !saved.is_ok() => {
+        (Err(_), Some(status)) if !saved_response.is_ok() => {
             // Strip the HTTP version.
             Err(status.split_once(' ').map_or(status, |(_, status)| status).to_owned())
         }
@@ -127,7 +128,7 @@ fn parse_page(file: &str, text: &str) -> Option<Option<ProcessEvidence>> {
     };
     let host = match &result {
         Ok(ProcessPages { origin: Some(origin), .. }) => Some(origin.as_str()),
-        _ => saved.host,
+        _ => saved_response.host,
     };
     let (name, host) = (name.to_owned(), host.map(str::to_owned));
     Some(Some(ProcessEvidence { name, host, answer: result, readiness, over_time: Vec::new() }))
@@ -142,18 +143,18 @@ fn may_be_same_process(last: &ProcessEvidence, next: &ProcessEvidence) -> bool {
     let Some((last_pages, next_pages)) = last.pages().zip(next.pages()) else {
         return last.host == next.host && last.host.is_some();
     };
-    let repeats_page = last_pages.ring.is_some() && next_pages.ring.is_some()
+    let repeats_endpoint = last_pages.ring.is_some() && next_pages.ring.is_some()
         || last_pages.partitions.is_some() && next_pages.partitions.is_some()
         || last_pages.memberlist.is_some() && next_pages.memberlist.is_some()
         || last_pages.metrics.is_some() && next_pages.metrics.is_some()
         || last.readiness.is_some() && next.readiness.is_some();
-    last.host == next.host && (!repeats_page || last.host.is_some())
+    last.host == next.host && (!repeats_endpoint || last.host.is_some())
 }
 
 /// Merges `new` into the matching process, or appends it if none matches.
 fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence) {
-    // Without a host, only the name identifies a process. But two responses can only be from one process if
-    // one ring could have evolved into the other.
+    // Without a host, only the name identifies a process. Even so, two responses can only be from the same
+    // process if one of their rings could have evolved into the other.
     let are_rings_compatible = |existing: &ProcessEvidence| match (&existing.answer, &new.answer) {
         (
             Ok(ProcessPages { ring: Some(existing_ring), .. }),
@@ -161,7 +162,7 @@ fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidenc
         ) => existing_ring.could_precede(new_ring) || new_ring.could_precede(existing_ring),
         _ => true,
     };
-    let is_same = |existing: &&mut ProcessEvidence| match (&existing.host, &new.host) {
+    let is_same_process = |existing: &&mut ProcessEvidence| match (&existing.host, &new.host) {
         // Kubernetes reports addresses without ports.
         (Some(existing_host), Some(new_host)) if existing.is_only_listed() || new.is_only_listed() => {
             existing.name == new.name || host_of(existing_host) == host_of(new_host)
@@ -169,7 +170,7 @@ fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidenc
         (Some(existing_host), Some(host)) => existing_host == host,
         _ => existing.name == new.name && are_rings_compatible(existing),
     };
-    match processes.iter_mut().find(is_same) {
+    match processes.iter_mut().find(is_same_process) {
         None => {
             if processes.iter().any(|existing| existing.name == new.name) {
                 // Add a suffix, as in `loki-1 (2)`, because two processes have the same name.
@@ -177,23 +178,23 @@ fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidenc
             }
             processes.push(new);
         }
-        Some(existing) => merge(existing, new),
+        Some(existing) => merge_evidence(existing, new),
     }
 }
 
-/// Adds the responses of a polled source. Each additional ring of a process is a separate source, and is
-/// merged into that process.
+/// Adds the responses of a polled source. A process's other rings, such as the ruler's, are polled as
+/// separate sources, and are merged into that process.
 pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence) {
     let is_additional_ring =
         new.pages().is_some_and(|pages| pages.ring.is_none() && !pages.others.is_empty());
-    let is_same = |existing: &&mut ProcessEvidence| {
+    let is_same_process = |existing: &&mut ProcessEvidence| {
         new.host.is_some() && existing.host == new.host && existing.pages().is_some()
     };
-    match processes.iter_mut().find(is_same).filter(|_| is_additional_ring) {
+    match processes.iter_mut().find(is_same_process).filter(|_| is_additional_ring) {
         None => processes.push(new),
         Some(existing) => {
             existing.over_time.append(&mut new.over_time);
-            merge(existing, new);
+            merge_evidence(existing, new);
         }
     }
 }
@@ -203,7 +204,7 @@ pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result
     let recorded =
         recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
     let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
-    // Pages without a timestamp are valid at any time.
+    // Responses without a timestamp are valid at any time, so any end time works for them.
     let end = sources.iter().filter_map(|source| source.history.last_poll_at()).max();
     let end = end.unwrap_or(WallTime::from_unix_secs(0));
     let final_states = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, end));
@@ -211,8 +212,9 @@ pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result
     Ok(())
 }
 
-/// Merges two responses of one process. A process that responds to any of several requests is running.
-fn merge(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
+/// Merges `incoming` into `existing`, which describes the same process. A process that responds to any one of
+/// several requests counts as running.
+fn merge_evidence(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     // Prefer the pod name that Kubernetes reports.
     if incoming.is_only_listed() {
         existing.name = incoming.name;
@@ -240,8 +242,8 @@ fn merge(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     }
 }
 
-/// Ranks results by how informative they are: a response, then the reason why the pod is down, then an error,
-/// then a running pod.
+/// Ranks results by how informative they are. From most to least: a response, the reason why the pod is down,
+/// an error, a pod that is only listed as running.
 fn precedence(result: &Result<ProcessPages, String>) -> u8 {
     match result {
         Ok(ProcessPages { pod: None, .. }) => 4,
@@ -253,9 +255,9 @@ fn precedence(result: &Result<ProcessPages, String>) -> u8 {
 
 /// Derives a process's name from the path of a saved response. If the file is named only after the endpoint,
 /// as in `loki-1/ring.json`, the folder gives the name. An IP address is kept whole.
-fn process_name(file: &str) -> &str {
-    let parts = file.rsplit('/').filter(|part| !matches!(*part, "" | "-" | "." | ".."));
-    let name = parts.clone().find(|part| !is_named_after_page(part)).or_else(|| parts.clone().next());
+fn process_name(path: &str) -> &str {
+    let parts = path.rsplit('/').filter(|part| !matches!(*part, "" | "-" | "." | ".."));
+    let name = parts.clone().find(|part| !is_named_after_endpoint(part)).or_else(|| parts.clone().next());
     let Some(name) = name else { return "this process" };
     let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
     let address = [name, stem].into_iter().find(|name| host_of(name).parse::<IpAddr>().is_ok());
@@ -263,14 +265,14 @@ fn process_name(file: &str) -> &str {
 }
 
 /// Whether a file is named after an endpoint, such as `ring.json`, and so doesn't identify the process.
-pub fn is_named_after_page(file: &str) -> bool {
-    matches!(file.split('.').next(), Some("memberlist" | "metrics" | "page" | "ready" | "ring"))
+pub fn is_named_after_endpoint(file_name: &str) -> bool {
+    matches!(file_name.split('.').next(), Some("memberlist" | "metrics" | "page" | "ready" | "ring"))
 }
 
 /// A polled response that is older than this says nothing about the current state.
 const MAX_POLL_AGE: Duration = Duration::from_secs(30);
-/// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because pasting the next one may
-/// take a while.
+/// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because the user may take a while
+/// to paste the next response.
 const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
@@ -280,7 +282,7 @@ impl ProcessEvidence {
         Self { name, host, answer: result, readiness: None, over_time: Vec::new() }
     }
 
-    /// The pages that the process itself returned.
+    /// The endpoint responses that the process itself returned.
     pub(crate) fn pages(&self) -> Option<&ProcessPages> {
         self.answer.as_ref().ok().filter(|pages| pages.pod.is_none())
     }
@@ -299,12 +301,13 @@ impl ProcessEvidence {
         self.pod().is_some_and(|pod| pod.is_down.is_some())
     }
 
-    /// Whether the process is only known from Kubernetes.
+    /// Whether the process is only known from a pod list, without any response of its own.
     pub(crate) fn is_only_listed(&self) -> bool {
         self.pod().is_some()
     }
 
-    /// Whether the process may be down.
+    /// Whether Kubernetes reports the pod as down, or the request failed in a way that suggests that the
+    /// process is down.
     pub(crate) fn is_unresponsive(&self) -> bool {
         self.is_reported_down() || self.answer.as_ref().is_err_and(|reason| may_be_down(reason))
     }
@@ -315,8 +318,8 @@ impl ProcessEvidence {
         self.answer.as_ref().is_err_and(String::is_empty) || self.pod().is_some_and(is_not_found)
     }
 
-    /// Builds the evidence from a watched source's responses or error at a point in time. `None` if the
-    /// source wasn't queried around then.
+    /// Builds the evidence from the responses or the error that a watched source had at time `at`. Returns
+    /// `None` if the source wasn't queried shortly before then.
     pub fn from_source(source: &Source, at: WallTime) -> Option<Self> {
         let max_age = if source.kind == SourceKind::Polled { MAX_POLL_AGE } else { MAX_PASTE_AGE };
         let is_recent = |time: WallTime| time <= at && at.since(time).is_some_and(|age| age < max_age);
@@ -325,7 +328,7 @@ impl ProcessEvidence {
         let host = Some(host.to_owned()).filter(|host| !host.is_empty());
         let frame = source.history.frame_at(at).filter(|frame| frame.at <= at);
         let name = source.display_name(frame).to_string();
-        // A `/ready` result that was saved once is out of date for a source that is polled.
+        // A `/ready` result is only saved once, so it is out of date for a source that is polled.
         let readiness = source.readiness.filter(|_| source.kind != SourceKind::Polled);
         let with_result =
             |result| Self { name: name.clone(), host, answer: result, readiness, over_time: Vec::new() };
@@ -336,7 +339,7 @@ impl ProcessEvidence {
             partitions: source.partitions.clone(),
             ..ProcessPages::default()
         };
-        // Treat a process that was down from the start like one that dies while it is watched.
+        // A process that was down from the start is treated like one that dies while it is being watched.
         let poll_failure = source.history.failure_at(at).filter(|failure| is_recent(failure.until.min(at)));
         let result = match (poll_failure, frame) {
             _ if let Some(error) = &source.refusal => Err(error.to_string()),
@@ -371,12 +374,12 @@ impl RingAssumptions {
         let mut assumptions = Self::default();
         let metrics = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.metrics.as_ref());
         let factor_from_metrics = metrics.filter_map(|metrics| metrics.replication_factor).max();
-        let factor = match setting_value("ingester.lifecycler.ring.replication_factor") {
-            Some(ConfigValue::Int(factor)) => u64::try_from(*factor).ok(),
+        let replication_factor = match setting_value("ingester.lifecycler.ring.replication_factor") {
+            Some(ConfigValue::Int(value)) => u64::try_from(*value).ok(),
             _ => factor_from_metrics,
         };
-        if let Some(factor) = factor.filter(|factor| (1..=1_000).contains(factor)) {
-            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (factor as usize, true);
+        if let Some(replication_factor) = replication_factor.filter(|factor| (1..=1_000).contains(factor)) {
+            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (replication_factor as usize, true);
         }
         if let Some(ConfigValue::Bool(is_zone_aware)) =
             setting_value("ingester.lifecycler.ring.zone_awareness_enabled")
@@ -400,7 +403,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn consecutive_pages_share_a_process_until_a_page_kind_repeats() {
+    fn consecutive_responses_share_a_process_until_an_endpoint_repeats() {
         let ring = "{\"shards\":[{\"id\":\"a\",\"state\":\"ACTIVE\",\"tokens\":[1,2]}],\"now\":\"2026-11-22T10:11:36Z\"}";
         let (members, ready) = ("{\"SortedMembers\":[{\"Name\":\"a\"}]}", "HTTP/1.1 200 OK\n\nready\n");
         let group_pages = |pages: &[&str]| {
@@ -436,23 +439,23 @@ mod tests {
         let ring = "{\"shards\":[{\"id\":\"a\",\"state\":\"ACTIVE\",\"tokens\":[1]}],\"now\":\"2026-11-22T10:11:36Z\"}";
         let refused = "Error from server (ServiceUnavailable): error trying to reach service: dial tcp 10.0.0.2:3100: \
                        connect: connection refused";
-        let unknown = "Error from server (NotFound): pods \"c\" not found";
+        let not_found = "Error from server (NotFound): pods \"c\" not found";
         let forbidden = "Error from server (Forbidden): pods \"d\" is forbidden";
-        let results = parse_output(&[("a", ring), ("b", refused), ("c", unknown), ("d", forbidden)]);
+        let results = parse_output(&[("a", ring), ("b", refused), ("c", not_found), ("d", forbidden)]);
         let names: Vec<_> = results.iter().map(|(name, reason)| (&**name, &**reason)).collect();
         let reason = "dial tcp 10.0.0.2:3100: connect: connection refused";
         assert_eq!(names, [("a", "ring"), ("b", reason), ("c", NOT_FOUND)]);
-        assert_eq!(parse_output(&[("c", unknown)]), [], "another namespace has no such pod either");
+        assert_eq!(parse_output(&[("c", not_found)]), [], "another namespace has no such pod either");
     }
 
     #[test]
     fn pod_list_marks_pods_down_but_a_response_takes_precedence() {
-        let list = "NAME READY STATUS RESTARTS AGE\nloki-0 1/1 Running 0 5d\nloki-1 0/1 CrashLoopBackOff 3 5d\n\
+        let pod_list = "NAME READY STATUS RESTARTS AGE\nloki-0 1/1 Running 0 5d\nloki-1 0/1 CrashLoopBackOff 3 5d\n\
                     loki-gateway-7d9c 0/1 Error 0 5d\n";
         let mut processes = Vec::new();
         let refused =
             "==> pod/loki-0 <==\nError from server: error trying to reach service: connection refused\n";
-        assert!(add_pages(&mut processes, "pasted", &format!("{list}\n{refused}")));
+        assert!(add_pages(&mut processes, "pasted", &format!("{pod_list}\n{refused}")));
         let [refusing, crashing] = &processes[..] else { panic!("{processes:?}") };
         assert_eq!(
             (&*refusing.name, refusing.answer.clone()),
@@ -464,7 +467,7 @@ mod tests {
 
     #[test]
     fn another_ring_of_a_process_belongs_to_the_same_process() {
-        let source = |host: &str, ring: &str| {
+        let make_process = |host: &str, ring: &str| {
             let page = "{\"shards\":[{\"id\":\"a\",\"state\":\"ACTIVE\"}],\"now\":\"2026-11-22T10:11:36Z\"}";
             let mut processes = Vec::new();
             assert!(add_pages(
@@ -478,7 +481,7 @@ mod tests {
         };
         let mut processes = Vec::new();
         for (host, ring) in [("a", "/ring"), ("b", "/ring"), ("a", "/ruler/ring"), ("c", "/ruler/ring")] {
-            add_source(&mut processes, source(host, ring));
+            add_source(&mut processes, make_process(host, ring));
         }
         let other_ring_count = |process: &ProcessEvidence| process.answer.as_ref().unwrap().others.len();
         assert_eq!(processes.iter().map(other_ring_count).collect::<Vec<_>>(), [1, 0, 1]);
@@ -501,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn file_named_after_its_page_takes_the_folder_name() {
+    fn file_named_after_its_endpoint_takes_the_folder_name() {
         for (file, name) in
             [("x/loki-1/ring.json", "loki-1"), ("x/loki-1.json", "loki-1"), ("ring.json", "ring")]
         {

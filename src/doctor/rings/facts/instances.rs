@@ -27,7 +27,7 @@ pub(crate) enum DownEvidence {
     /// The ring entry shows that the instance was shutting down.
     Leaving,
     NotInMemberlist,
-    /// The last heartbeat, whose age this holds, is older than delays in gossip can explain.
+    /// The last heartbeat is older than gossip delays can explain. Holds its age.
     LateHeartbeat(Duration),
     /// The ring marks the instance as UNHEALTHY. Holds the age of the last heartbeat.
     Unhealthy(Duration),
@@ -40,7 +40,7 @@ pub(crate) enum ConnectionFailure {
     Refused,
     /// Nothing came back: the process is hung, or its machine or the network is down.
     TimedOut,
-    /// The error doesn't say which. Browsers hide the difference.
+    /// The error doesn't say whether the connection was refused or timed out. Browsers hide the difference.
     Unknown,
 }
 
@@ -63,10 +63,10 @@ impl ConnectionFailure {
 #[derive(Debug, Clone)]
 pub(crate) struct InstanceEvidence {
     pub(crate) id: Arc<str>,
-    /// The instance's addresses in all copies of the ring. More than one indicates a problem.
+    /// The instance's addresses in all processes' views of the ring. More than one indicates a problem.
     pub(crate) addrs: BTreeSet<Arc<str>>,
     pub(crate) state: InstanceState,
-    /// The newest heartbeat in any copy of the ring, in Unix seconds by the instance's own clock.
+    /// The newest heartbeat in any view of the ring, in Unix seconds by the instance's own clock.
     pub(crate) heartbeat_at: i64,
     /// When the instance registered in the ring, in Unix seconds.
     pub(crate) registered_at: i64,
@@ -89,7 +89,8 @@ impl AsRef<str> for InstanceEvidence {
 impl InstanceEvidence {
     /// Whether the evidence suffices to count the instance as down: the ring or Kubernetes says so, its port
     /// is closed, or it doesn't respond and there is a second piece of evidence. Late heartbeats and absence
-    /// from memberlist aren't enough alone, because they travel by gossip and requests don't.
+    /// from memberlist aren't enough on their own, because they depend on gossip, and requests can succeed
+    /// without it.
     pub(crate) fn is_down(&self) -> bool {
         let is_conclusive = |evidence: &DownEvidence| {
             matches!(
@@ -165,7 +166,8 @@ pub(crate) fn max_heartbeat_age(assumptions: &RingAssumptions) -> Duration {
         .min(assumptions.ring.heartbeat_timeout * 3 / 4)
 }
 
-pub(crate) fn collect_evidence(
+/// Builds one `InstanceEvidence` for each instance that appears in any view of the ring.
+pub(crate) fn collect_instance_evidence(
     processes: &[ProcessEvidence],
     views: &[ProcessView<'_>],
     skews: &[ClockSkew],
@@ -201,8 +203,8 @@ pub(crate) fn collect_evidence(
         })
         .collect();
     for process in processes {
-        let own_id = instance_id_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
-        let Some(instance) = own_id.and_then(|id| by_id.get_mut(&id)) else { continue };
+        let instance_id = instance_id_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
+        let Some(instance) = instance_id.and_then(|id| by_id.get_mut(&id)) else { continue };
         match &process.answer {
             Ok(ProcessPages { pod: Some(pod), .. }) => {
                 instance.down_pod = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
@@ -226,7 +228,7 @@ pub(crate) fn collect_evidence(
             Err(_) => {}
         }
     }
-    let cutoffs = false_alarm_cutoffs(views, &by_id, assumptions);
+    let false_alarm_cutoff_by_view = false_alarm_cutoffs(views, &by_id, assumptions);
     for instance in by_id.values_mut() {
         apply_log_evidence(instance, views, skews, log_failures, assumptions);
         let was_leaving = instance.state == InstanceState::Leaving && instance.connection_failure().is_some();
@@ -236,7 +238,7 @@ pub(crate) fn collect_evidence(
             .extend(is_missing_from_memberlist(processes, instance).then_some(DownEvidence::NotInMemberlist));
         let is_unhealthy = instance.is_marked_unhealthy();
         instance.down_evidence.extend(
-            stale_heartbeat_evidence(views, skews, instance, &cutoffs, assumptions).filter(|_| !is_unhealthy),
+            stale_heartbeat_evidence(views, skews, instance, &false_alarm_cutoff_by_view, assumptions).filter(|_| !is_unhealthy),
         );
     }
     by_id.into_values().collect()
@@ -252,44 +254,45 @@ fn apply_log_evidence(
 ) {
     /// Heartbeats have a resolution of one second, and clocks differ slightly.
     const TOLERANCE_SECS: i64 = 2;
-    /// A connection that timed out is retried within this time.
+    /// A connection that timed out is retried within this time, so failures only count as over after it has
+    /// passed.
     const RETRY_SECS: i64 = 30;
 
-    let skew_secs = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.seconds);
+    let skew_secs = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.offset_secs);
     let own_views = views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
     let responded_at = own_views.map(|view| view.now.unix_secs() - skew_secs(&instance.id)).max();
     let heartbeat_at = instance.heartbeat_at - skew_secs(&instance.id);
     let last_alive_at = heartbeat_at.max(responded_at.unwrap_or(heartbeat_at));
     let responded_without_time = instance.is_responding && responded_at.is_none();
-    if let Some((is_refused, AddressSighting { first_seen: first, last_seen: last, .. })) =
+    if let Some((is_refused, AddressSighting { first_seen: first_seen, last_seen: last_seen, .. })) =
         log_failures.connection_failure(&instance.addrs)
     {
-        // Refused connections are expected until an ingester has restarted, so they count as over with its
+        // Refused connections are expected until an ingester has restarted, so they count as over at its
         // first sign of life, unless requests still fail.
         let grace_secs = if is_refused && !log_failures.do_requests_fail() { 0 } else { RETRY_SECS };
-        let has_recovered = last
+        let has_recovered = last_seen
             .zip(log_failures.now)
             .is_some_and(|(last, now)| last_alive_at > last + TOLERANCE_SECS && now - last > grace_secs);
         if !responded_without_time
-            && first.map_or(!instance.is_responding, |first| last_alive_at <= first + TOLERANCE_SECS)
+            && first_seen.map_or(!instance.is_responding, |first| last_alive_at <= first + TOLERANCE_SECS)
         {
             instance.down_evidence.push(DownEvidence::PortClosed(is_refused))
         } else {
             instance.is_cut_off = !has_recovered
         }
     }
-    let timeout = assumptions.ring.heartbeat_timeout.as_secs() as i64;
-    let unhealthy = log_failures
+    let timeout_secs = assumptions.ring.heartbeat_timeout.as_secs() as i64;
+    let unhealthy_sighting = log_failures
         .unhealthy
         .iter()
         .find(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)));
-    if let Some(last) = unhealthy.and_then(|sighting| sighting.last_seen)
+    if let Some(last_seen) = unhealthy_sighting.and_then(|sighting| sighting.last_seen)
         && !responded_without_time
-        && last_alive_at + timeout <= last + TOLERANCE_SECS
+        && last_alive_at + timeout_secs <= last_seen + TOLERANCE_SECS
     {
         instance
             .down_evidence
-            .push(DownEvidence::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
+            .push(DownEvidence::Unhealthy(Duration::from_secs((last_seen - heartbeat_at).max(0) as u64)));
     }
     instance.is_responding &= !instance
         .down_evidence
@@ -297,7 +300,7 @@ fn apply_log_evidence(
         .any(|evidence| matches!(evidence, DownEvidence::PortClosed(_) | DownEvidence::Unhealthy(_)));
 }
 
-/// Whether the instance is missing from every memberlist that is known.
+/// Whether every process that reports its memberlist members lacks the instance.
 fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &InstanceEvidence) -> bool {
     let addr = instance.addrs.first().map_or("", |addr| addr);
     let is_unresponsive = instance.connection_failure().is_some();
@@ -305,11 +308,12 @@ fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &Instance
     let lacks_instance = |pages: &ProcessPages| {
         let member_count = pages.metrics.as_ref().and_then(|metrics| metrics.cluster_members);
         match (&pages.memberlist, member_count) {
-            // A member that is alone proves nothing about the others, unless they also fail to respond.
+            // A member that sees only itself may be the isolated one, so its list only counts if the instance
+            // also fails to respond.
             (Some(list), _) => (list.members.len() > 1 || is_unresponsive)
                 .then(|| list.member_of(&instance.id, addr).is_none()),
-            // If the responding processes account for all members, the instance isn't one.
-            (None, Some(members)) => is_unresponsive.then_some(members <= responding_count),
+            // If the responding processes account for all members, the instance can't be a member.
+            (None, Some(member_count)) => is_unresponsive.then_some(member_count <= responding_count),
             (None, None) => None,
         }
     };
@@ -324,7 +328,7 @@ fn false_alarm_cutoffs(
     by_id: &BTreeMap<Arc<str>, InstanceEvidence>,
     assumptions: &RingAssumptions,
 ) -> Vec<Option<i64>> {
-    let (timeout, period) =
+    let (timeout, period_secs) =
         (assumptions.ring.heartbeat_timeout, assumptions.heartbeat_period.as_secs() as i64);
     let cutoff = |view: &ProcessView<'_>| {
         let is_unhealthy = |instance: &InstanceEvidence| view.marks_unhealthy(&instance.id, timeout);
@@ -334,9 +338,9 @@ fn false_alarm_cutoffs(
         let are_all_unhealthy = entries().all(|(id, _)| view.marks_unhealthy(id, timeout));
         let is_false_alarm = |instance: &&InstanceEvidence| {
             let age = view.heartbeat_age(&instance.id).unwrap_or_default();
-            let is_early = age < timeout.as_secs() as i64;
+            let is_below_timeout = age < timeout.as_secs() as i64;
             is_unhealthy(instance)
-                && (instance.is_responding && (is_early || are_all_unhealthy) || is_early && age < period)
+                && (instance.is_responding && (is_below_timeout || are_all_unhealthy) || is_below_timeout && age < period_secs)
         };
         let heartbeat = |instance: &InstanceEvidence| {
             view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
@@ -346,7 +350,7 @@ fn false_alarm_cutoffs(
             .filter(is_false_alarm)
             .filter_map(heartbeat)
             .max()
-            .map(|newest_heartbeat| newest_heartbeat - period)
+            .map(|newest_heartbeat| newest_heartbeat - period_secs)
     };
     views.iter().map(cutoff).collect()
 }
@@ -357,20 +361,20 @@ fn stale_heartbeat_evidence(
     views: &[ProcessView<'_>],
     skews: &[ClockSkew],
     instance: &InstanceEvidence,
-    cutoffs: &[Option<i64>],
+    false_alarm_cutoff_by_view: &[Option<i64>],
     assumptions: &RingAssumptions,
 ) -> Option<DownEvidence> {
     let has_skew = |id: &Arc<str>| skews.iter().any(|skew| skew.id == *id);
     if has_skew(&instance.id) {
         return None;
     }
-    // A response from an unknown source may come from the isolated process.
+    // A view whose process is unknown may come from a process that is isolated.
     let is_unreliable = |view: &&ProcessView<'_>| match &view.own_id {
         Some(own_id) => has_skew(own_id) || *own_id == instance.id,
         None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
     };
-    let reliable = views.iter().zip(cutoffs).filter(|(view, _)| !is_unreliable(view));
-    let ages: Vec<_> = reliable
+    let reliable_views = views.iter().zip(false_alarm_cutoff_by_view).filter(|(view, _)| !is_unreliable(view));
+    let ages: Vec<_> = reliable_views
         .filter_map(|(view, cutoff)| Some((view.heartbeat_age(&instance.id)?, view, cutoff)))
         .collect();
     let age = Duration::from_secs(ages.iter().map(|(age, ..)| *age).min()?.max(0) as u64);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::overview::ClusterEvidence;
-use super::view::{is_address, machine_ip};
+use super::view::{is_machine_address, machine_ip};
 use crate::doctor::rings::wording::format_names;
 
 /// Pod names by host address.
@@ -14,11 +14,11 @@ impl PodNames {
     pub(crate) fn new(evidence: &ClusterEvidence<'_>) -> Self {
         let mut names = BTreeMap::<String, Option<String>>::new();
         let mut add = |addr: &str, name: &str| {
-            let Some(host) = machine_ip(addr).filter(|_| !name.is_empty() && !is_address(name)) else {
+            let Some(host) = machine_ip(addr).filter(|_| !name.is_empty() && !is_machine_address(name)) else {
                 return;
             };
             let existing = names.entry(host.to_owned()).or_insert_with(|| Some(name.to_owned()));
-            // An address that two pods have used identifies neither.
+            // An address that has been used by two different pods is ambiguous, so it maps to neither.
             if existing.as_deref() != Some(name) {
                 *existing = None;
             }
@@ -34,7 +34,8 @@ impl PodNames {
         Self(names.into_iter().filter_map(|(host, name)| Some((host, name?))).collect())
     }
 
-    /// `None` if `address` isn't an address, or if its pod is unknown.
+    /// Returns the name of the pod with this address. `None` if `address` isn't an IP address, or if its pod
+    /// is unknown.
     pub(crate) fn pod_at(&self, address: &str) -> Option<&str> {
         self.0.get(machine_ip(address)?).map(String::as_str)
     }
@@ -45,7 +46,7 @@ impl PodNames {
     }
 
     /// A sentence that maps addresses to pods, for a text that only has addresses: `10.0.0.2:9095 is loki-2.`
-    pub(crate) fn explain<'p>(&self, addresses: impl Iterator<Item = &'p str>) -> String {
+    pub(crate) fn explain_addresses<'p>(&self, addresses: impl Iterator<Item = &'p str>) -> String {
         let clauses = addresses.filter_map(|address| Some(format!("{address} is {}", self.pod_at(address)?)));
         let clauses: Vec<_> = clauses.into_iter().collect();
         if clauses.is_empty() { String::new() } else { format!("{}.", format_names(&clauses)) }
@@ -61,7 +62,7 @@ mod tests {
         let names = PodNames(BTreeMap::from([("10.0.0.2".to_owned(), "loki-2".to_owned())]));
         assert_eq!([names.resolve("10.0.0.2:3100"), names.resolve("loki-1")], ["loki-2", "loki-1"]);
         let peers = ["10.0.0.2:9095", "10.0.0.22:9095", "loki-2 (10.0.0.2:9095)", "loki-1"];
-        assert_eq!(names.explain(peers.into_iter()), "10.0.0.2:9095 is loki-2.");
-        assert_eq!(names.explain(peers[1..].iter().copied()), "");
+        assert_eq!(names.explain_addresses(peers.into_iter()), "10.0.0.2:9095 is loki-2.");
+        assert_eq!(names.explain_addresses(peers[1..].iter().copied()), "");
     }
 }

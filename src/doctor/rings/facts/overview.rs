@@ -33,19 +33,20 @@ impl<'w> ClusterEvidence<'w> {
     pub(crate) fn new(
         processes: &'w [ProcessEvidence],
         assumptions: &'w RingAssumptions,
-        log: Option<&'w LogReport>,
+        log_report: Option<&'w LogReport>,
     ) -> Self {
         let views = view::collect_views(processes);
         let skews = clock::find_skews(processes, &views);
-        let mut log_failures = RecentLogFailures::from_log(log, newest_page_time(processes, &views, &skews));
-        // A log that was written with a wrong clock doesn't show the order of events.
+        let mut log_failures = RecentLogFailures::from_log(log_report, newest_ring_response_time(processes, &views, &skews));
+        // With a skewed clock, log timestamps don't show the order of events, so the addresses in the log
+        // can't be used.
         if skews
             .iter()
             .any(|skew| matches!(skew.isolation, Isolation::Connected | Isolation::HeartbeatsMissing))
         {
             log_failures.clear_addresses();
         }
-        let instances = instances::collect_evidence(processes, &views, &skews, &log_failures, assumptions);
+        let instances = instances::collect_instance_evidence(processes, &views, &skews, &log_failures, assumptions);
         Self { processes, views, skews, log_failures, instances, assumptions }
     }
 
@@ -68,7 +69,7 @@ impl<'w> ClusterEvidence<'w> {
             std::ptr::eq(view.process, process) || process.host.is_some() && view.process.host == process.host
         };
         let own_id = self.views.iter().find(is_same_process).and_then(|view| view.own_id.as_ref());
-        self.skews.iter().find(|skew| Some(&skew.id) == own_id).map_or(0, |skew| skew.seconds)
+        self.skews.iter().find(|skew| Some(&skew.id) == own_id).map_or(0, |skew| skew.offset_secs)
     }
 
     /// The worst outcome of requests through any process, assuming that the instances that match `is_down`
@@ -82,6 +83,8 @@ impl<'w> ClusterEvidence<'w> {
         })
     }
 
+    /// The worst outcome of requests through any process that gets traffic, with `outcome_for` computing each
+    /// view's own outcome.
     pub(crate) fn worst_outcome(
         &self,
         outcome_for: impl Fn(&ProcessView<'_>) -> RequestOutcome,
@@ -89,19 +92,19 @@ impl<'w> ClusterEvidence<'w> {
         let is_ready =
             |view: &ProcessView<'_>| matches!(view.process.readiness, None | Some(Readiness::Ready));
         let ring_size = |view: &ProcessView<'_>| view.page.desc.ingesters.len();
-        let has_ready = self.views.iter().any(is_ready);
+        let has_ready_view = self.views.iter().any(is_ready);
         let max_ready_size =
             self.views.iter().filter(|view| is_ready(view)).map(ring_size).max().unwrap_or_default();
-        // A joining process first has only its own ring entry. Once it has the entries of the others, they
-        // will have its entry in a moment.
-        let knows_all = |view: &ProcessView<'_>| {
+        // A joining process starts with only its own ring entry. Once it has the entries of the other
+        // processes, they will soon have its entry, so its view counts even before it is ready.
+        let knows_all_ready = |view: &ProcessView<'_>| {
             let ready = self.views.iter().filter(|view| is_ready(view));
             ready
                 .filter_map(|ready| ready.own_id.as_ref())
                 .all(|own_id| view.page.desc.ingesters.contains_key(own_id))
         };
         let is_relevant = |view: &ProcessView<'_>| {
-            !has_ready || is_ready(view) || ring_size(view) > max_ready_size && knows_all(view)
+            !has_ready_view || is_ready(view) || ring_size(view) > max_ready_size && knows_all_ready(view)
         };
         let has_current_view = self.views.iter().any(|view| is_relevant(view) && !self.is_lagging(view));
         let all_outcomes: Vec<_> = self.views.iter().map(|view| (view, outcome_for(view))).collect();
@@ -112,12 +115,12 @@ impl<'w> ClusterEvidence<'w> {
             .map(|(view, own_outcome)| (*view, combine_with_queriers(view, *own_outcome, &all_outcomes)))
             .collect();
         let [pushes, queries] = split_by_role(&outcomes);
-        let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
-        let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
-        let outcome = RequestOutcome { query: query.query, ..*push };
-        let gets_traffic = |view: &ProcessView<'_>| !has_ready || is_ready(view);
-        let working = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
-        let failing_queriers = working.flat_map(|(view, _)| reachable_queriers(view, &all_outcomes));
+        let (_, worst_push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
+        let (_, worst_query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
+        let outcome = RequestOutcome { query: worst_query.query, ..*worst_push };
+        let gets_traffic = |view: &ProcessView<'_>| !has_ready_view || is_ready(view);
+        let working_outcomes = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
+        let failing_queriers = working_outcomes.flat_map(|(view, _)| reachable_queriers(view, &all_outcomes));
         let failing_queriers = failing_queriers
             .filter(|(view, own_outcome)| own_outcome.query == Availability::Fails && view.takes_queries);
         Some(WorstOutcome {
@@ -128,8 +131,8 @@ impl<'w> ClusterEvidence<'w> {
         })
     }
 
-    /// Whether a process doesn't know yet that a joining ingester has become ACTIVE, which takes a few
-    /// seconds.
+    /// Whether a view doesn't show yet that a joining ingester has become ACTIVE. That change takes a few
+    /// seconds to propagate.
     fn is_lagging(&self, view: &ProcessView<'_>) -> bool {
         const JOIN_PROPAGATION_SECS: i64 = 15;
 
@@ -168,7 +171,7 @@ impl<'w> ClusterEvidence<'w> {
 
 /// The time of the newest `/ring` response, preferring clocks without skew. Falls back to the auxiliary rings
 /// if there is no ingester ring.
-fn newest_page_time(
+fn newest_ring_response_time(
     processes: &[ProcessEvidence],
     views: &[ProcessView<'_>],
     skews: &[ClockSkew],
@@ -178,20 +181,20 @@ fn newest_page_time(
     let now = |view: &ProcessView<'_>| view.now.unix_secs();
     let auxiliary_time = || {
         let pages = processes.iter().filter_map(|process| process.answer.as_ref().ok());
-        let rings = pages.flat_map(|pages| &pages.others).filter_map(|other| other.page.now);
-        rings.map(WallTime::unix_secs).max()
+        let ring_times = pages.flat_map(|pages| &pages.others).filter_map(|other| other.page.now);
+        ring_times.map(WallTime::unix_secs).max()
     };
     let unskewed_time = views.iter().filter(is_unskewed).map(now).max();
     unskewed_time.or_else(|| views.iter().map(now).min()).or_else(auxiliary_time)
 }
 
-/// The queriers to which a process can hand its queries. The process and the querier find each other by
+/// The queriers to which a process can forward its queries. The process and the querier find each other by
 /// gossip, so each must have the other in its ring.
 fn reachable_queriers<'a, 'v, 'w>(
     view: &'a ProcessView<'w>,
     outcomes: &'a [(&'v ProcessView<'w>, RequestOutcome)],
 ) -> impl Iterator<Item = &'a (&'v ProcessView<'w>, RequestOutcome)> {
-    let knows = |viewer: &ProcessView<'_>, other: &ProcessView<'_>| {
+    let has_in_ring = |viewer: &ProcessView<'_>, other: &ProcessView<'_>| {
         other.own_id.as_ref().is_none_or(|id| viewer.page.desc.ingesters.contains_key(id))
     };
     let has_querier = outcomes.iter().any(|(querier, _)| querier.takes_queries);
@@ -202,7 +205,7 @@ fn reachable_queriers<'a, 'v, 'w>(
     };
     outcomes
         .iter()
-        .filter(move |(querier, _)| is_available(querier) && knows(view, querier) && knows(querier, view))
+        .filter(move |(querier, _)| is_available(querier) && has_in_ring(view, querier) && has_in_ring(querier, view))
 }
 
 /// Combines a process's own outcome with those of its queriers. A query goes to any querier, and the query
@@ -234,7 +237,7 @@ fn split_by_role<'v, 'w>(
     let with_role = |has_role: fn(&ProcessView<'_>) -> bool| {
         outcomes.iter().filter(|(view, _)| has_role(view)).copied().collect::<Vec<_>>()
     };
-    let best = |availability_of: fn(&RequestOutcome) -> Availability| {
+    let view_with_best = |availability_of: fn(&RequestOutcome) -> Availability| {
         outcomes
             .iter()
             .max_by_key(|(_, outcome)| availability_of(outcome))
@@ -246,13 +249,14 @@ fn split_by_role<'v, 'w>(
         (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
             [outcomes.to_vec(), outcomes.to_vec()]
         }
-        (pushes, queries) if pushes.is_empty() => [best(|outcome| outcome.push), queries],
-        (pushes, queries) if queries.is_empty() => [pushes, best(|outcome| outcome.query)],
+        (pushes, queries) if pushes.is_empty() => [view_with_best(|outcome| outcome.push), queries],
+        (pushes, queries) if queries.is_empty() => [pushes, view_with_best(|outcome| outcome.query)],
         (pushes, queries) => [pushes, queries],
     }
 }
 
-/// The names of the processes that get traffic and have a matching outcome. Empty if all of them match.
+/// The names of the processes that get traffic and have a matching outcome. Empty if all of them match,
+/// because they needn't be named then.
 fn names_with_outcome<'v>(
     outcomes: &[(&'v ProcessView<'_>, RequestOutcome)],
     gets_traffic: impl Fn(&ProcessView<'_>) -> bool,
@@ -276,12 +280,13 @@ pub(crate) struct WorstOutcome<'w> {
 
 impl WorstOutcome<'_> {
     /// Whether the outcome is the same through every process.
-    pub(crate) fn is_everywhere(&self) -> bool {
+    pub(crate) fn is_same_everywhere(&self) -> bool {
         self.push_processes.is_empty() && self.query_processes.is_empty()
     }
 
-    /// A clause such as `pushes through loki-3 fail`, or one about all requests. A process hands its queries
-    /// to any querier, so where rings differ, the outcome depends on which querier runs them.
+    /// Returns a clause such as `pushes through loki-3 fail`, or one about all requests. A process forwards
+    /// its queries to any querier, so if their rings differ, the outcome depends on which querier runs a
+    /// query.
     pub(crate) fn describe(&self) -> String {
         let [push_names, query_names] = [&self.push_processes, &self.query_processes].map(format_names);
         let failure_text = push_failure_text(&self.outcome).filter(|_| !push_names.is_empty());
@@ -389,12 +394,12 @@ mod tests {
         ];
         let availabilities = [Availability::Works, Availability::NoSpare, Availability::Fails];
         let mut cases = Vec::new();
-        for (push, failing_share) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
+        for (push_index, failing_share) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
             let mut table = String::new();
             for query in availabilities {
-                let outcome = RequestOutcome { push: availabilities[push], failing_share, query };
+                let outcome = RequestOutcome { push: availabilities[push_index], failing_share, query };
                 let _ =
-                    writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push]);
+                    writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push_index]);
                 for [push_processes, query_processes, failing_queriers] in process_sets {
                     let failing_queriers: BTreeSet<_> = failing_queriers.iter().copied().collect();
                     let worst = WorstOutcome {
@@ -404,14 +409,14 @@ mod tests {
                         failing_queriers,
                     };
                     assert_eq!(
-                        worst.is_everywhere(),
+                        worst.is_same_everywhere(),
                         push_processes.is_empty() && query_processes.is_empty()
                     );
                     let _ = writeln!(table, "  {}", worst.describe());
                 }
             }
             cases.push((
-                format!("pushes {:?}, {} percent refused", availabilities[push], failing_share * 100.0),
+                format!("pushes {:?}, {} percent refused", availabilities[push_index], failing_share * 100.0),
                 table,
             ));
         }

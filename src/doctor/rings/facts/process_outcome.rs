@@ -24,8 +24,8 @@ impl RequestOutcome {
     }
 }
 
-/// The maximum number of ring lookups per estimate. It covers all tokens of 128 ingesters. In a larger ring,
-/// each lookup is also counted for the neighbouring tokens.
+/// The maximum number of ring lookups per estimate. That is enough for all tokens of 128 ingesters. In a
+/// larger ring, the result of each lookup is also used for the neighbouring tokens.
 const MAX_LOOKUPS: usize = 1 << 14;
 
 /// The outcome of requests through `view` if the instances that match `is_down` are down.
@@ -48,27 +48,27 @@ pub(crate) fn outcome_after_forgetting(
 ) -> RequestOutcome {
     let outcome_for = |desc: &Desc| {
         let ring = ring_as_seen_by(view, config, desc);
-        let mask = |predicate: &dyn Fn(&InstanceEvidence) -> bool| {
+        let mask_where = |predicate: &dyn Fn(&InstanceEvidence) -> bool| {
             let matches_index = |index: u32| {
                 instances.iter().any(|instance| instance.id == *ring.id(index) && predicate(instance))
             };
             (0..ring.instances().len() as u32).map(matches_index).collect::<Vec<_>>()
         };
-        let (down, flushing) = (mask(&is_down), mask(&InstanceEvidence::is_stopping));
-        let current = evaluate(&ring, view, |index| !down[index as usize]);
-        if !flushing.contains(&true) {
-            return current;
+        let (down_mask, flushing_mask) = (mask_where(&is_down), mask_where(&InstanceEvidence::is_stopping));
+        let current_outcome = evaluate(&ring, view, |index| !down_mask[index as usize]);
+        if !flushing_mask.contains(&true) {
+            return current_outcome;
         }
-        let responds = |index: u32| !down[index as usize] || flushing[index as usize];
+        let responds = |index: u32| !down_mask[index as usize] || flushing_mask[index as usize];
         let while_flushing = service::predict_query(&ring, view.now, responds).service;
-        RequestOutcome { query: current.query.max(while_flushing.min(Availability::NoSpare)), ..current }
+        RequestOutcome { query: current_outcome.query.max(while_flushing.min(Availability::NoSpare)), ..current_outcome }
     };
     let mut desc = view.page.desc.clone();
     desc.ingesters
         .retain(|id, _| !instances.iter().any(|instance| *instance.id == *id && is_forgotten(instance)));
-    let current = outcome_for(&desc);
-    if current.worst() != Availability::Fails || !apply_pending_joins(&mut desc, instances) {
-        return current;
+    let current_outcome = outcome_for(&desc);
+    if current_outcome.worst() != Availability::Fails || !apply_pending_joins(&mut desc, instances) {
+        return current_outcome;
     }
     let after_joins = outcome_for(&desc);
     RequestOutcome {
@@ -93,12 +93,12 @@ fn evaluate(ring: &Ring, view: &ProcessView<'_>, responds: impl Fn(u32) -> bool 
     }
 }
 
-/// Marks as ACTIVE the entries that other views already show as ACTIVE, since this view will catch up in a
-/// second. Returns whether there were any.
+/// Marks as ACTIVE the entries that other views already show as ACTIVE, because this view is about to catch
+/// up. Returns whether there were any.
 fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool {
     const MAX_GOSSIP_LAG_SECS: i64 = 10;
 
-    let has_joined = desc.ingesters.iter().map(|(id, entry)| {
+    let joined_flags = desc.ingesters.iter().map(|(id, entry)| {
         let is_joining = matches!(entry.state, InstanceState::Pending | InstanceState::Joining);
         let is_active_elsewhere = |instance: &InstanceEvidence| {
             instance.id == *id
@@ -107,21 +107,21 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
         };
         is_joining && instances.iter().any(is_active_elsewhere)
     });
-    let has_joined: Vec<_> = has_joined.into_iter().collect();
-    for (entry, _) in desc.ingesters.values_mut().zip(&has_joined).filter(|(_, joined)| **joined) {
+    let joined_flags: Vec<_> = joined_flags.into_iter().collect();
+    for (entry, _) in desc.ingesters.values_mut().zip(&joined_flags).filter(|(_, joined)| **joined) {
         entry.state = InstanceState::Active;
     }
-    has_joined.contains(&true)
+    joined_flags.contains(&true)
 }
 
 /// The ring as the viewing process sees it: with the health that its `/ring` response shows, whatever its
 /// timeout is, and with its own replication factor.
 fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> Ring {
     let mut desc = desc.clone();
-    let unhealthy =
-        desc.ingesters.keys().map(|id| view.unhealthy_after(id, config.heartbeat_timeout).is_some());
-    let unhealthy: Vec<_> = unhealthy.into_iter().collect();
-    for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy) {
+    let unhealthy_flags =
+        desc.ingesters.keys().map(|id| view.unhealthy_after_secs(id, config.heartbeat_timeout).is_some());
+    let unhealthy_flags: Vec<_> = unhealthy_flags.into_iter().collect();
+    for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy_flags) {
         entry.timestamp = if is_unhealthy { 0 } else { view.now.unix_secs() };
     }
     let replication_factor = view.replication_factor().unwrap_or(config.replication_factor);

@@ -1,5 +1,5 @@
-//! Extracts from recent logs what no ring shows: whether requests fail, and which addresses don't accept
-//! connections.
+//! Extracts facts from recent logs that `/ring` doesn't show: whether requests fail, and which addresses
+//! don't accept connections.
 
 use super::view::is_same_host;
 use crate::doctor::logs::{LogReport, LogTime, LoggedFailure, RecentFailure};
@@ -13,8 +13,8 @@ const RECOVERY_SECS: i64 = 60;
 /// Memberlist's default port. Pushes and queries use a different one.
 pub(crate) const GOSSIP_PORT: &str = "7946";
 
-/// An address, and when the log first and last mentioned it. The times are `None` if the lines have no
-/// timestamps.
+/// An address, and when the log first and last mentioned it, in Unix seconds. The times are `None` if the
+/// lines have no timestamps.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct AddressSighting<'l> {
     pub(crate) address: &'l str,
@@ -37,6 +37,7 @@ impl AddressSighting<'_> {
 pub(crate) struct RecentLogFailures<'l> {
     pub(crate) pushes_fail: bool,
     pub(crate) queries_fail: bool,
+    /// Addresses that refuse connections.
     pub(crate) refused: Vec<AddressSighting<'l>>,
     /// Addresses to which connections time out.
     pub(crate) timed_out: Vec<AddressSighting<'l>>,
@@ -45,24 +46,24 @@ pub(crate) struct RecentLogFailures<'l> {
     /// The time of the newest line that reports a failure.
     pub(crate) last_failure_at: Option<i64>,
     /// The time of the newest `/ring` response.
-    pub(crate) newest_page_at: Option<i64>,
+    pub(crate) newest_response_at: Option<i64>,
     /// The time of the newest `/ring` response or log line.
     pub(crate) now: Option<i64>,
 }
 
 impl<'l> RecentLogFailures<'l> {
     /// Collects the failures that are ongoing at `now`, the time of the newest `/ring` response.
-    pub(crate) fn from_log(log: Option<&'l LogReport>, now: Option<i64>) -> Self {
-        let log_end = log.and_then(|log| log.totals.last).map(unix_secs);
-        let mut failures = Self { newest_page_at: now, now: now.max(log_end), ..Self::default() };
-        let Some(log) = log else { return failures };
+    pub(crate) fn from_log(log_report: Option<&'l LogReport>, now: Option<i64>) -> Self {
+        let log_end = log_report.and_then(|report| report.totals.last).map(unix_secs);
+        let mut failures = Self { newest_response_at: now, now: now.max(log_end), ..Self::default() };
+        let Some(log_report) = log_report else { return failures };
         let is_ongoing = |failure: &&RecentFailure| {
             failure.last.map(unix_secs).is_none_or(|last| {
                 now.is_none_or(|now| now - last < MAX_LOG_AGE_SECS)
                     && log_end.is_none_or(|end| end - last < RECOVERY_SECS)
             })
         };
-        for RecentFailure { what: kind, first, last } in log.failing.iter().filter(is_ongoing) {
+        for RecentFailure { what: kind, first, last } in log_report.failing.iter().filter(is_ongoing) {
             let (first, last) = (first.map(unix_secs), last.map(unix_secs));
             failures.last_failure_at = failures.last_failure_at.max(last);
             match kind {
@@ -82,7 +83,7 @@ impl<'l> RecentLogFailures<'l> {
         failures
     }
 
-    /// Keeps only whether pushes and queries fail.
+    /// Removes all addresses, and keeps only whether pushes and queries fail.
     pub(crate) fn clear_addresses(&mut self) {
         self.refused.clear();
         self.timed_out.clear();
@@ -93,8 +94,8 @@ impl<'l> RecentLogFailures<'l> {
         self.pushes_fail || self.queries_fail
     }
 
-    /// Finds failed requests to one of these addresses. The flag is true if they were refused, and false if
-    /// they timed out.
+    /// Finds failed connections to one of these addresses, ignoring the gossip port. The flag is true if they
+    /// were refused, and false if they timed out.
     pub(crate) fn connection_failure(
         &self,
         addrs: impl IntoIterator<Item = impl AsRef<str>>,

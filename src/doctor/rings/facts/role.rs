@@ -1,9 +1,10 @@
 //! Infers a process's role from its name, following Loki's targets and its Helm chart. None of the endpoints
 //! that the doctor reads shows the role.
 
-use crate::cluster::platform::is_pod_name;
+use crate::cluster::platform::is_valid_pod_name;
 
-/// Whether clients push through the process. A name without a target may be a single-binary Loki.
+/// Whether clients push through the process. A name that contains no Loki target may be a single-binary Loki,
+/// so it counts.
 pub(crate) fn takes_pushes(name: &str) -> bool {
     !has_segment(name, &["ingester", "read", "querier", "query", "backend", "ruler", "compactor", "index"])
 }
@@ -35,11 +36,11 @@ pub(crate) fn is_loki_pod_name(name: &str) -> bool {
     let suffix = name.rsplit_once('-').map(|(_, suffix)| suffix).unwrap_or_default();
     let is_numbered = !suffix.is_empty() && suffix.bytes().all(|byte| byte.is_ascii_digit());
     let is_generated = suffix.len() == 5 && suffix.chars().all(|c| SUFFIX_ALPHABET.contains(c));
-    is_pod_name(name) && has_segment(name, &TARGETS) && (is_numbered || is_generated)
+    is_valid_pod_name(name) && has_segment(name, &TARGETS) && (is_numbered || is_generated)
 }
 
-/// For a supporting pod from the chart: whether Loki or its users need it, and the effect of losing it.
-/// `None` for a Loki pod.
+/// For a supporting pod from the chart, returns whether Loki or its users need it, and a sentence on the
+/// effect of losing it. Returns `None` for a Loki pod.
 pub(crate) fn impact_of_loss(name: &str) -> Option<(bool, &'static str)> {
     match name {
         _ if runs_loki(name) => None,
@@ -67,13 +68,13 @@ mod tests {
 
     #[test]
     fn chart_names_determine_roles() {
-        let takes = |name| (takes_pushes(name), takes_queries(name));
-        assert_eq!(takes("loki-write-0"), (true, false));
-        assert_eq!(takes("loki-read-5c9f7-x2"), (false, true));
-        assert_eq!(takes("loki-backend-1"), (false, false));
-        assert_eq!(takes("loki-distributor-7d9c:3100"), (true, false));
-        assert_eq!(takes("loki-0"), (true, true));
-        assert_eq!(takes("already-2"), (true, true), "a part of a word says nothing");
+        let roles_of = |name| (takes_pushes(name), takes_queries(name));
+        assert_eq!(roles_of("loki-write-0"), (true, false));
+        assert_eq!(roles_of("loki-read-5c9f7-x2"), (false, true));
+        assert_eq!(roles_of("loki-backend-1"), (false, false));
+        assert_eq!(roles_of("loki-distributor-7d9c:3100"), (true, false));
+        assert_eq!(roles_of("loki-0"), (true, true));
+        assert_eq!(roles_of("already-2"), (true, true), "a part of a word says nothing");
         assert_eq!(
             ["loki-0", "loki-gateway-7d9c", "loki-chunks-cache-0"].map(runs_loki),
             [true, false, false]

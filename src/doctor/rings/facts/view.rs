@@ -14,7 +14,8 @@ use crate::dskit::ring::DisplayedState;
 /// The ingester ring as one process shows it.
 pub(crate) struct ProcessView<'w> {
     pub(crate) process: &'w ProcessEvidence,
-    /// The name for messages. An address is replaced by the ID of the instance that responds there.
+    /// The name used in messages. If the process is only known by its address, this is the ID of the instance
+    /// at that address.
     pub(crate) name: String,
     pub(crate) page: &'w RingPage,
     /// The time on the process's clock when it responded.
@@ -49,11 +50,11 @@ impl ProcessView<'_> {
     }
 
     /// An upper bound, in seconds, on the heartbeat age at which this view marks an instance UNHEALTHY.
-    /// `None` if it doesn't. An instance that alternates between UNHEALTHY and ACTIVE counts as UNHEALTHY all
-    /// the time.
-    pub(crate) fn unhealthy_after(&self, id: &str, heartbeat_timeout: Duration) -> Option<i64> {
-        let premature = self.process.pages().and_then(|pages| pages.wavering.get(id));
-        premature
+    /// `None` if the view shows the instance as healthy. An instance that alternates between UNHEALTHY and
+    /// ACTIVE counts as UNHEALTHY all the time.
+    pub(crate) fn unhealthy_after_secs(&self, id: &str, heartbeat_timeout: Duration) -> Option<i64> {
+        let premature_timeout = self.process.pages().and_then(|pages| pages.wavering.get(id));
+        premature_timeout
             .copied()
             .or_else(|| self.heartbeat_age(id).filter(|_| self.marks_unhealthy(id, heartbeat_timeout)))
     }
@@ -61,21 +62,21 @@ impl ProcessView<'_> {
 
 /// Returns one view for each process that has a `/ring` response.
 pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_>> {
-    let with_ring = processes.iter().filter_map(|process| {
+    let ring_responses = processes.iter().filter_map(|process| {
         let pages = process.answer.as_ref().ok()?;
         let page = pages.ring.as_ref()?;
         let now = page.now.or(pages.at)?;
         Some((process, page, now))
     });
-    let with_ring: Vec<_> = with_ring.into_iter().collect();
-    let entries: Vec<_> = with_ring.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
+    let ring_responses: Vec<_> = ring_responses.into_iter().collect();
+    let entries: Vec<_> = ring_responses.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
     let find_own_id = |process: &ProcessEvidence| {
         instance_id_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)))
     };
-    let views = with_ring.iter().map(|(process, page, now)| {
+    let views = ring_responses.iter().map(|(process, page, now)| {
         let own_id = find_own_id(process);
         let name =
-            own_id.as_deref().filter(|_| is_address(&process.name)).unwrap_or(&process.name).to_owned();
+            own_id.as_deref().filter(|_| is_machine_address(&process.name)).unwrap_or(&process.name).to_owned();
         ProcessView {
             process,
             page,
@@ -90,7 +91,7 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
 }
 
 /// Whether a name is the IP address of a machine.
-pub(crate) fn is_address(name: &str) -> bool {
+pub(crate) fn is_machine_address(name: &str) -> bool {
     machine_ip(name).is_some()
 }
 
@@ -104,14 +105,14 @@ pub(crate) fn instance_id_of<'i>(
         rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '-'))
     };
     let host = process.host.as_deref().map(host_of).filter(|host| !host.is_empty());
-    let named = instances.clone().filter(|(id, _)| is_named(id)).max_by_key(|(id, _)| id.len());
-    let found = named
+    let match_by_name = instances.clone().filter(|(id, _)| is_named(id)).max_by_key(|(id, _)| id.len());
+    let found = match_by_name
         .or_else(|| instances.into_iter().find(|(_, addr)| host.is_some_and(|host| host == host_of(addr))));
     found.map(|(id, _)| Arc::clone(id))
 }
 
-/// The IP address in `host`, if it identifies a single machine. Host names and forwarded ports don't, because
-/// several of them may lead to the same one.
+/// The IP address in `host`, if it identifies a single machine. Host names and loopback addresses (forwarded
+/// ports) don't, because several of them may lead to the same machine.
 pub(crate) fn machine_ip(host: &str) -> Option<&str> {
     let host = bare_host(host);
     let is_unique =

@@ -1,8 +1,6 @@
-//! Works out which process's clock is off, and by how much.
-//!
-//! A heartbeat is stamped with the writer's clock and read with the reader's. Delay can't explain a heartbeat
-//! from the future, so one of the two clocks is wrong. If the heartbeats of all other instances are in the
-//! future, the reader's clock is wrong.
+//! A heartbeat is stamped with the writer's clock and evaluated with the reader's. Delay can't explain a
+//! heartbeat from the future, so one of the two clocks must be wrong. If the heartbeats of all other
+//! instances are in the future, it is the reader's clock.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,8 +13,8 @@ use crate::dskit::ring::InstanceState;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ClockSkew {
     pub(crate) id: Arc<str>,
-    /// How far the clock is ahead of the others. Negative if it is behind.
-    pub(crate) seconds: i64,
+    /// By how many seconds the clock is ahead of the others. Negative if it is behind.
+    pub(crate) offset_secs: i64,
     pub(crate) isolation: Isolation,
 }
 
@@ -28,10 +26,11 @@ pub(crate) enum Isolation {
     Connected,
     /// The process may be cut off, and there is no memberlist response to confirm it.
     Possible,
-    /// The process's memberlist still has the others, so they are running: either its clock is ahead, or
-    /// their heartbeats don't arrive.
+    /// The other instances are still in the process's memberlist, so they are running: either its clock is
+    /// ahead, or their heartbeats don't arrive.
     HeartbeatsMissing,
-    /// The process's memberlist has also lost the others, and memberlist doesn't depend on clocks.
+    /// The process is cut off: its memberlist has also lost the others, and memberlist doesn't depend on
+    /// clocks.
     Confirmed,
 }
 
@@ -44,44 +43,44 @@ const HEARTBEAT_SPREAD_SECS: i64 = 20;
 const MAX_HEARTBEAT_AGE_SECS: i64 = 40;
 
 pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>]) -> Vec<ClockSkew> {
-    let mut votes = BTreeMap::<Arc<str>, Vec<i64>>::new();
+    let mut offsets_by_id = BTreeMap::<Arc<str>, Vec<i64>>::new();
     for view in views {
         let now = view.now.unix_secs();
         let others = view.page.desc.ingesters.iter().filter(|(id, _)| Some(*id) != view.own_id.as_ref());
-        let ahead: Vec<_> = others.map(|(id, desc)| (id, desc.timestamp - now)).collect();
-        let future = ahead.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
-        // An instance that died long ago doesn't agree with any clock.
-        let agreeing = ahead
+        let heartbeat_offsets: Vec<_> = others.map(|(id, desc)| (id, desc.timestamp - now)).collect();
+        let future_heartbeats = heartbeat_offsets.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
+        // An instance that died long ago has an old heartbeat, which doesn't agree with any clock.
+        let agreeing = heartbeat_offsets
             .iter()
             .filter(|(_, seconds)| (-MAX_HEARTBEAT_AGE_SECS..=MAX_NORMAL_SKEW_SECS).contains(seconds));
         let agreeing: Vec<_> = agreeing.map(|(id, _)| *id).collect();
         // If the source of a response is unknown, attribute it to the only instance whose heartbeat agrees
         // with the response's clock.
-        let reader = match (&view.own_id, &agreeing[..]) {
+        let reader_id = match (&view.own_id, &agreeing[..]) {
             (Some(own_id), []) => Some(own_id),
             (None, [only]) => Some(*only),
             _ => None,
         };
-        match reader {
+        match reader_id {
             // All others are ahead of the reading process, so its clock is behind.
-            Some(own_id) if future.clone().count() > 1 => {
-                let max_ahead = ahead.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
-                votes.entry(Arc::clone(own_id)).or_default().push(-max_ahead);
+            Some(own_id) if future_heartbeats.clone().count() > 1 => {
+                let max_ahead = heartbeat_offsets.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
+                offsets_by_id.entry(Arc::clone(own_id)).or_default().push(-max_ahead);
             }
-            _ => future.for_each(|(id, seconds)| votes.entry(Arc::clone(id)).or_default().push(*seconds)),
+            _ => future_heartbeats.for_each(|(id, seconds)| offsets_by_id.entry(Arc::clone(id)).or_default().push(*seconds)),
         }
     }
     for view in views {
         if let Some((own_id, seconds)) =
             detect_clock_ahead(views, view).or_else(|| detect_clock_behind(views, view))
         {
-            votes.entry(own_id).or_default().push(seconds);
+            offsets_by_id.entry(own_id).or_default().push(seconds);
         }
     }
     // If one clock is behind, the clocks that appear to be ahead of it are right.
-    let is_any_behind = votes.iter().any(|(_, votes)| votes.iter().any(|seconds| *seconds < 0));
-    let to_skew = |(id, votes): (Arc<str>, Vec<i64>)| {
-        let seconds = votes.iter().copied().max_by_key(|seconds| seconds.abs())?;
+    let is_any_behind = offsets_by_id.iter().any(|(_, offsets)| offsets.iter().any(|seconds| *seconds < 0));
+    let to_skew = |(id, offsets): (Arc<str>, Vec<i64>)| {
+        let seconds = offsets.iter().copied().max_by_key(|seconds| seconds.abs())?;
         let own_offset = offset_from_median(views, &id);
         // Responses that were fetched together show all clocks. If this instance's clock agrees with the
         // others, it is the reading process whose clock is off.
@@ -89,10 +88,10 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
             has_third_clock(views) && own_offset.is_some_and(|offset| offset.abs() <= MAX_NORMAL_SKEW_SECS);
         (!agrees_with_others && (!is_any_behind || seconds < 0)).then(|| {
             let seconds = own_offset.filter(|offset| (offset - seconds).abs() <= 30).unwrap_or(seconds);
-            ClockSkew { id, seconds, isolation: Isolation::Connected }
+            ClockSkew { id, offset_secs: seconds, isolation: Isolation::Connected }
         })
     };
-    let mut skews: Vec<_> = votes.into_iter().filter_map(to_skew).collect();
+    let mut skews: Vec<_> = offsets_by_id.into_iter().filter_map(to_skew).collect();
     if let ([view], true) = (views, skews.is_empty()) {
         skews.extend(detect_isolated_or_ahead(processes, view));
     }
@@ -104,20 +103,20 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
 /// fetched later would have newer heartbeats.
 fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
     let own_id = view.own_id.as_ref().filter(|_| views.len() > 2)?;
-    let ahead = offset_from_median(views, own_id).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
+    let ahead_secs = offset_from_median(views, own_id).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
     let others = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
     let ages: Vec<_> = others.filter_map(|id| view.heartbeat_age(id)).collect();
     let do_ages_match = ages.len() > 1
-        && ages.iter().all(|age| (ahead - MAX_NORMAL_SKEW_SECS..ahead + HEARTBEAT_SPREAD_SECS).contains(age));
-    do_ages_match.then(|| (Arc::clone(own_id), ahead))
+        && ages.iter().all(|age| (ahead_secs - MAX_NORMAL_SKEW_SECS..ahead_secs + HEARTBEAT_SPREAD_SECS).contains(age));
+    do_ages_match.then(|| (Arc::clone(own_id), ahead_secs))
 }
 
 /// Detects a clock that is behind all others, which agree with each other. The process sees their heartbeats
 /// in the future, which it wouldn't if its response had merely been fetched earlier.
 fn detect_clock_behind(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
     let own_id = view.own_id.as_ref().filter(|_| has_third_clock(views))?;
-    let others = other_clocks(views, own_id, view);
-    let (earliest, latest) = (others.first()?, others.last()?);
+    let other_times = other_clock_times(views, own_id, view);
+    let (earliest, latest) = (other_times.first()?, other_times.last()?);
     let now = view.now.unix_secs();
     let mut ids = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
     let sees_future = ids.any(|id| view.heartbeat_age(id).is_some_and(|age| age < -MAX_NORMAL_SKEW_SECS));
@@ -129,51 +128,52 @@ fn detect_clock_behind(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Opt
 /// Assumes that the responses were fetched together.
 fn offset_from_median(views: &[ProcessView<'_>], id: &Arc<str>) -> Option<i64> {
     let own_view = views.iter().find(|view| view.own_id.as_ref() == Some(id))?;
-    let others = other_clocks(views, id, own_view);
-    Some(own_view.now.unix_secs() - others.get(others.len() / 2)?)
+    let other_times = other_clock_times(views, id, own_view);
+    Some(own_view.now.unix_secs() - other_times.get(other_times.len() / 2)?)
 }
 
 /// The times on all other clocks when this instance responded, earliest first.
-fn other_clocks(views: &[ProcessView<'_>], id: &Arc<str>, own_view: &ProcessView<'_>) -> Vec<i64> {
-    let others =
+fn other_clock_times(views: &[ProcessView<'_>], id: &Arc<str>, own_view: &ProcessView<'_>) -> Vec<i64> {
+    let other_times =
         views.iter().filter(|view| view.own_id.as_ref() != Some(id)).map(|view| view.now.unix_secs());
-    let mut others: Vec<_> = others.chain(local_clock(views, own_view)).collect();
-    others.sort_unstable();
-    others
+    let mut other_times: Vec<_> = other_times.chain(local_clock_time(views, own_view)).collect();
+    other_times.sort_unstable();
+    other_times
 }
 
 /// Whether there are more than two clocks, so that two can outvote one.
 pub(crate) fn has_third_clock(views: &[ProcessView<'_>]) -> bool {
-    views.len() > 2 || views.first().is_some_and(|view| local_clock(views, view).is_some())
+    views.len() > 2 || views.first().is_some_and(|view| local_clock_time(views, view).is_some())
 }
 
-/// The time on this machine when a process responded. It only counts if all responses were fetched together
-/// and at least one process's clock agrees with it.
-fn local_clock(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Option<i64> {
+/// The time on this machine when a process responded. `None` unless all responses were fetched together and
+/// at least one process's clock agrees with this machine's.
+fn local_clock_time(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Option<i64> {
     let fetched_at = |view: &ProcessView<'_>| {
         let pages = view.process.answer.as_ref().ok().filter(|_| view.process.host.is_some())?;
         pages.at.filter(|_| view.page.now.is_some()).map(WallTime::unix_secs)
     };
     let fetch_times = views.iter().map(fetched_at).collect::<Option<Vec<_>>>()?;
     let are_together = fetch_times.iter().max()? - fetch_times.iter().min()? <= HEARTBEAT_SPREAD_SECS;
-    let is_confirmed = views
+    let is_local_clock_confirmed = views
         .iter()
         .zip(&fetch_times)
         .any(|(view, fetch_time)| (view.now.unix_secs() - fetch_time).abs() <= MAX_NORMAL_SKEW_SECS);
-    fetched_at(own_view).filter(|_| are_together && is_confirmed)
+    fetched_at(own_view).filter(|_| are_together && is_local_clock_confirmed)
 }
 
 /// Detects a single process that lost all others at about the same time. If the source of the response is
 /// unknown, it is attributed to the only instance with a recent heartbeat.
 fn detect_isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> Option<ClockSkew> {
-    let mut fresh = view
+    let mut fresh_ids = view
         .page
         .desc
         .ingesters
         .keys()
         .filter(|id| view.heartbeat_age(id).is_some_and(|age| age < HEARTBEAT_SPREAD_SECS));
-    let own_id = view.own_id.as_ref().or_else(|| fresh.next().filter(|_| fresh.next().is_none()))?;
-    // If a process also fails to respond from here, the old heartbeats are real.
+    let own_id = view.own_id.as_ref().or_else(|| fresh_ids.next().filter(|_| fresh_ids.next().is_none()))?;
+    // If some process also fails to respond to this machine, the old heartbeats are real and not caused by a
+    // clock.
     if processes.iter().any(|process| process.is_unresponsive()) {
         return None;
     }
@@ -196,16 +196,16 @@ fn detect_isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_
         }
     }
     let mut states = view.page.desc.ingesters.values().map(|desc| desc.state);
-    let has_left = states.any(|state| state == InstanceState::Leaving);
+    let is_any_leaving = states.any(|state| state == InstanceState::Leaving);
     // Memberlist drops dead members within half a minute.
     let isolation = match (member_count, lost_count) {
         (0, 0) => Isolation::Possible,
         (_, 0) => Isolation::HeartbeatsMissing,
         // The others were shutting down, so there is no reason to assume that this process is cut off.
-        (0, _) if has_left => return None,
+        (0, _) if is_any_leaving => return None,
         (0, _) => Isolation::Confirmed,
-        // Some are gone, and the heartbeats of the rest are old for another reason.
+        // Some members are gone, and the heartbeats of the rest are old for another reason.
         _ => return None,
     };
-    Some(ClockSkew { id: Arc::clone(own_id), seconds: min_age, isolation })
+    Some(ClockSkew { id: Arc::clone(own_id), offset_secs: min_age, isolation })
 }

@@ -13,7 +13,7 @@ use crate::doctor::rings::wording::{fetch_all_rings_step, format_names, shell_sa
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
-/// Clocks that differ by no more than this plus a round trip count as equal.
+/// Clocks that differ by no more than this count as equal. It allows for the request's round trip.
 const CLOCK_TOLERANCE_SECS: u64 = 5;
 /// An instance flaps if its state changes this often within [`FLAPPING_WINDOW`].
 const MIN_FLAPPING_CHANGES: usize = 4;
@@ -22,11 +22,11 @@ const FLAPPING_WINDOW: Duration = Duration::from_secs(600);
 const OSCILLATION_WINDOW: Duration = Duration::from_secs(120);
 /// The next heartbeat, or the one after it, arrives within this time.
 const TWO_HEARTBEATS_SECS: i64 = 30;
-/// The number of responses with the same timestamp that rules out a coincidence.
+/// The minimum number of responses with the same timestamp. Fewer could be a coincidence.
 const MIN_FROZEN_RESPONSES: usize = 3;
 
-/// States that normally end by themselves. Each row has the state, the key of the finding, the limit in
-/// seconds, and the explanation.
+/// States that normally end by themselves. Each row has the state, the key of the finding, the maximum normal
+/// duration in seconds, and the explanation.
 const TRANSIENT_STATES: [(InstanceState, &str, u64, &str); 3] = [
     (
         InstanceState::Pending,
@@ -83,10 +83,10 @@ fn recent_changes<'h>(
 pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> BTreeMap<Arc<str>, i64> {
     let mut ages_by_id = BTreeMap::<Arc<str>, Vec<i64>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
-        let to_unhealthy = matches!(change.what, ChangeKind::State { to: DisplayedState::Unhealthy, .. });
-        let changed_frame = history.frame_at(change.at).filter(|_| to_unhealthy);
-        let age = changed_frame.and_then(|changed| {
-            Some(changed.now().unix_secs() - changed.heartbeat(changed.roster.index_of(&change.id)?))
+        let turned_unhealthy = matches!(change.what, ChangeKind::State { to: DisplayedState::Unhealthy, .. });
+        let changed_frame = history.frame_at(change.at).filter(|_| turned_unhealthy);
+        let age = changed_frame.and_then(|snapshot| {
+            Some(snapshot.now().unix_secs() - snapshot.heartbeat(snapshot.roster.index_of(&change.id)?))
         });
         if let Some(age) = age.filter(|age| *age < TWO_HEARTBEATS_SECS) {
             ages_by_id.entry(Arc::clone(&change.id)).or_default().push(age);
@@ -98,25 +98,26 @@ pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> 
 
 /// Reports an entry whose address alternates. A pod that has moved doesn't return to its old address.
 fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
-    let mut previous_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
+    let mut previous_addrs_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
         if let ChangeKind::Address { from, to } = &change.what {
-            let previous = previous_by_id.entry(&change.id).or_default();
-            if previous.contains(&**to) {
+            let previous_addrs = previous_addrs_by_id.entry(&change.id).or_default();
+            if previous_addrs.contains(&**to) {
                 return Some(duplicate_id_finding(&change.id, [&**from, &**to]));
             }
-            previous.insert(from);
+            previous_addrs.insert(from);
         }
     }
     None
 }
 
-/// Reports a cached response, which is the only way in which a process's clock can appear to stand still.
+/// Reports a response whose timestamp never changes. Only a cache can make a process's clock appear to stand
+/// still.
 fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let server_time = frame.server_now?;
-    let earlier = history.frames().rev().skip_while(|other| other.at > frame.at);
+    let earlier_frames = history.frames().rev().skip_while(|other| other.at > frame.at);
     let fetch_times: Vec<_> =
-        earlier.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at).collect();
+        earlier_frames.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at).collect();
     let elapsed = frame.at.since(*fetch_times.last()?)?;
     (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10)).then(|| {
         Finding::new(
@@ -166,23 +167,23 @@ fn check_stuck_state(
         let since = in_state_since(history, frame, &entry.id);
         // If the change wasn't observed, the instance has had its state since it registered, or for an
         // unknown time.
-        let registered = (state != InstanceState::Leaving && entry.registered_timestamp > 0)
+        let registered_at = (state != InstanceState::Leaving && entry.registered_timestamp > 0)
             .then(|| WallTime::from_unix_secs(entry.registered_timestamp));
         let elapsed = match since {
             Some(since) => frame.at.since(since)?,
-            None => frame.now().since(registered?)?,
+            None => frame.now().since(registered_at?)?,
         };
         (elapsed > Duration::from_secs(max_secs)).then_some((elapsed, &*entry.id))
     });
     let mut stuck: Vec<_> = stuck.into_iter().collect();
     stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
-    let (longest, id) = *stuck.first()?;
+    let (longest_duration, id) = *stuck.first()?;
     let ids = format_names(stuck.iter().map(|(_, id)| *id));
-    let have = if stuck.len() == 1 { "has" } else { "have" };
+    let has_or_have = if stuck.len() == 1 { "has" } else { "have" };
     let finding = Finding::new(
         key,
         Verdict::Act,
-        format!("{ids} {have} been {state} for {}.", format_age(longest)),
+        format!("{ids} {has_or_have} been {state} for {}.", format_age(longest_duration)),
         explanation,
         NextStep::with_command(
             format!("See what {id} is doing"),
@@ -202,12 +203,12 @@ fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Optio
     let change = changes.find(|change| *change.id == *id && starts_state(&change.what));
     change.map(|change| change.at).or_else(|| {
         // The instance already had the state in the first frame, so the duration is a lower bound.
-        let first = history.frames().next()?;
-        let first_index = first.roster.index_of(id)?;
+        let first_frame = history.frames().next()?;
+        let first_index = first_frame.roster.index_of(id)?;
         let current_index = frame.roster.index_of(id)?;
-        (first.state(first_index) == frame.state(current_index)
-            && first.roster.entries()[first_index].registered_timestamp == 0)
-            .then_some(first.at)
+        (first_frame.state(first_index) == frame.state(current_index)
+            && first_frame.roster.entries()[first_index].registered_timestamp == 0)
+            .then_some(first_frame.at)
     })
 }
 
@@ -221,14 +222,14 @@ fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding>
     }
     // If the reading process's timeout is too short, that is reported instead.
     let premature = premature_timeouts(history, frame);
-    let flaps = |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
-    let ids: Vec<_> = counts.into_iter().filter(flaps).map(|(id, _)| id).collect();
+    let is_flapping = |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
+    let ids: Vec<_> = counts.into_iter().filter(is_flapping).map(|(id, _)| id).collect();
     let id = *ids.first()?;
-    let keep = if ids.len() == 1 { "keeps" } else { "keep" };
+    let keeps_or_keep = if ids.len() == 1 { "keeps" } else { "keep" };
     let finding = Finding::new(
         "flapping",
         Verdict::Act,
-        format!("{} {keep} turning UNHEALTHY and recovering.", format_names(&ids)),
+        format!("{} {keeps_or_keep} turning UNHEALTHY and recovering.", format_names(&ids)),
         "The heartbeats arrive late. Possible causes are too little CPU, long pauses, a slow ring store, or gossip that barely reaches \
          this process. Each time, pushes and queries lose a copy.",
         NextStep::with_command(
@@ -247,11 +248,13 @@ mod tests {
     use super::*;
     use crate::cluster::endpoints::ring;
 
+    /// Builds a history from one (fetch time, response time, state, registration time) tuple per response, in
+    /// Unix seconds.
     fn history_of(pages: &[(i64, i64, &str, i64)]) -> SourceHistory {
         let mut history = SourceHistory::default();
-        for (fetched_at, now, state, registered) in pages {
+        for (fetched_at, now, state, registered_at) in pages {
             let text = format!(
-                r#"{{"shards":[{{"id":"loki-0","state":"{state}","timestamp":{now},"registered_timestamp":{registered},"tokens":[1]}}],"now":{now}}}"#
+                r#"{{"shards":[{{"id":"loki-0","state":"{state}","timestamp":{now},"registered_timestamp":{registered_at},"tokens":[1]}}],"now":{now}}}"#
             );
             let page = ring::parse(&text).unwrap();
             history.record(WallTime::from_unix_secs(*fetched_at), &page, Duration::from_secs(30));
@@ -260,13 +263,13 @@ mod tests {
     }
 
     fn finding_keys(history: &SourceHistory) -> Vec<&'static str> {
-        let latest = history.latest().unwrap();
+        let latest = history.latest_frame().unwrap();
         findings_at("loki-0", history, latest).into_iter().map(|finding| finding.key).collect()
     }
 
     /// Whether the headline of the first finding contains `text`.
     fn headline_contains(history: &SourceHistory, text: &str) -> bool {
-        findings_at("loki-0", history, history.latest().unwrap())[0].what.contains(text)
+        findings_at("loki-0", history, history.latest_frame().unwrap())[0].what.contains(text)
     }
 
     #[test]

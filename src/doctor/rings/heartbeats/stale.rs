@@ -21,7 +21,8 @@ use crate::loki::service::Availability;
 /// The key of the finding about a heartbeat timeout that is too short.
 pub(crate) const SHORT_TIMEOUT_KEY: &str = "time-out";
 
-/// Schedulers and compactors drop an instance after this many heartbeat timeouts without a heartbeat.
+/// The rings of schedulers and compactors auto-forget an instance after this many heartbeat timeouts without
+/// a heartbeat.
 const AUTO_FORGET_TIMEOUTS: i64 = 10;
 
 /// Reports two clocks that differ, when there is no third clock to show which one is wrong.
@@ -46,7 +47,7 @@ impl ClusterEvidence<'_> {
     }
 
     fn clock_finding(&self, skew: &ClockSkew) -> Finding {
-        let ClockSkew { id, seconds, isolation } = skew;
+        let ClockSkew { id, offset_secs: seconds, isolation } = skew;
         let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
         let ambiguity = match isolation {
             Isolation::Connected => None,
@@ -59,21 +60,21 @@ impl ClusterEvidence<'_> {
             )),
             Isolation::Confirmed => Some(("alone", "Either it’s cut off, or all others are down.")),
         };
-        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        let is_harmful = seconds.abs() * 2 >= timeout;
+        let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        let is_harmful = seconds.abs() * 2 >= timeout_secs;
         if let Some((key, explanation)) = ambiguity {
             return self.isolation_finding(skew, key, explanation, is_harmful);
         }
-        let is_gone = self.instances.iter().any(|instance| instance.id == *id && instance.is_down());
+        let is_down = self.instances.iter().any(|instance| instance.id == *id && instance.is_down());
         let others = self.instances_where(|instance| {
             instance.id != *id && !instance.is_down() && instance.connection_failure().is_none()
         });
-        if let ([other], false, false) = (&others[..], is_gone, has_third_clock(&self.views)) {
+        if let ([other], false, false) = (&others[..], is_down, has_third_clock(&self.views)) {
             return two_clocks_finding(id, &other.id, &offset_text, is_harmful);
         }
         let direction = if *seconds > 0 { "ahead" } else { "behind" };
-        let consequence = self.skew_consequence(skew, &offset_text, is_gone);
-        let scheduler_note = if *seconds > AUTO_FORGET_TIMEOUTS * timeout {
+        let consequence = self.skew_consequence(skew, &offset_text, is_down);
+        let scheduler_note = if *seconds > AUTO_FORGET_TIMEOUTS * timeout_secs {
             format!(
                 " Because its clock is so far ahead, it also removes all other query schedulers from their ring. Queries then \
                  depend on the scheduler of {id} alone, and hang while {id} is down."
@@ -87,7 +88,7 @@ impl ClusterEvidence<'_> {
             None => String::new(),
         };
         // The heartbeat of a dead process keeps ageing, so the measured skew is a lower bound.
-        let verb = if is_gone { "was at least" } else { "is" };
+        let verb = if is_down { "was at least" } else { "is" };
         Finding::new(
             "clock",
             if is_harmful { Verdict::Act } else { Verdict::Harmless },
@@ -102,7 +103,7 @@ impl ClusterEvidence<'_> {
             },
         )
         .with_instances([id])
-        .with_warning(if is_gone {
+        .with_warning(if is_down {
             "Fix its clock before you start it again."
         } else {
             "Leave its entry in the ring, and don’t restart it."
@@ -117,7 +118,7 @@ impl ClusterEvidence<'_> {
         explanation: &str,
         is_harmful: bool,
     ) -> Finding {
-        let ClockSkew { id, seconds, .. } = skew;
+        let ClockSkew { id, offset_secs: seconds, .. } = skew;
         let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
         // A log may be newer than the `/ring` response.
         let others = self.instances.iter().filter(|instance| instance.id != *id);
@@ -157,11 +158,12 @@ impl ClusterEvidence<'_> {
             .with_warning("Don’t restart pods or remove ring entries until you know whether the others are running.")
     }
 
-    fn skew_consequence(&self, skew: &ClockSkew, offset_text: &str, is_gone: bool) -> String {
-        let ClockSkew { id, seconds, .. } = skew;
-        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        // Beyond the timeout, the heartbeats of one side always look expired to the other.
-        let exceeds_timeout = seconds.abs() > timeout;
+    fn skew_consequence(&self, skew: &ClockSkew, offset_text: &str, is_down: bool) -> String {
+        let ClockSkew { id, offset_secs: seconds, .. } = skew;
+        let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        // If the skew exceeds the timeout, the side whose clock is ahead always sees the other side's
+        // heartbeats as expired.
+        let exceeds_timeout = seconds.abs() > timeout_secs;
         let is_unready = self.views.iter().any(|view| {
             view.own_id.as_ref() == Some(id) && view.process.readiness == Some(Readiness::NotYet)
         });
@@ -180,7 +182,7 @@ impl ClusterEvidence<'_> {
             "its entry shows as ACTIVE for {offset_text} longer than usual, and can’t be forgotten before that."
         );
         if *seconds > 0 {
-            if is_gone {
+            if is_down {
                 format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}")
             } else {
                 format!("{impact} If it crashes, {stale_entry_note}")
@@ -195,14 +197,15 @@ impl ClusterEvidence<'_> {
         }
     }
 
-    /// Checks a process whose clock was so far ahead that it removed all other schedulers from their ring.
-    /// Returns `Some(true)` if it is certainly down, and `Some(false)` if it may be down. `None` if it is
-    /// running, or if its clock wasn't that far ahead.
+    /// Whether a process is down that is the only remaining query scheduler, because its clock was so far
+    /// ahead that it removed all others from their ring. Returns `Some(true)` if it is certainly down, and
+    /// `Some(false)` if it may be down. Returns `None` if it is running, or if its clock wasn't that far
+    /// ahead.
     pub(crate) fn is_sole_scheduler_down(&self, skew: &ClockSkew) -> Option<bool> {
-        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
         let instance =
             self.instances.iter().find(|instance| instance.id == skew.id && instance.may_be_down())?;
-        (skew.seconds > AUTO_FORGET_TIMEOUTS * timeout).then(|| instance.is_down())
+        (skew.offset_secs > AUTO_FORGET_TIMEOUTS * timeout_secs).then(|| instance.is_down())
     }
 
     /// Reports a process that marks running ingesters UNHEALTHY because its timeout is no longer than the
@@ -212,24 +215,24 @@ impl ClusterEvidence<'_> {
             |view: &&ProcessView<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
         let unskewed_views = self.views.iter().filter(|view| !has_skew(view));
         let timeout = self.assumptions.ring.heartbeat_timeout;
-        // A timeout is premature if the view shows a running ingester as UNHEALTHY before the assumed
-        // timeout.
-        let period = self.assumptions.heartbeat_period.as_secs() as i64;
+        // An instance times out prematurely if the view shows it as UNHEALTHY although it is running and its
+        // heartbeat is younger than the assumed timeout.
+        let period_secs = self.assumptions.heartbeat_period.as_secs() as i64;
         let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
-            let age = view.unhealthy_after(&instance.id, timeout)?;
-            ((instance.is_responding || age < period) && age < timeout.as_secs() as i64).then_some(age)
+            let age = view.unhealthy_after_secs(&instance.id, timeout)?;
+            ((instance.is_responding || age < period_secs) && age < timeout.as_secs() as i64).then_some(age)
         };
         let min_premature_age = |view| {
             Some((self.instances.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
         };
         let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
         let name = &view.name;
-        let age = format_age(Duration::from_secs(age.max(0) as u64));
+        let age_text = format_age(Duration::from_secs(age.max(0) as u64));
         let finding = Finding::new(
             SHORT_TIMEOUT_KEY,
             Verdict::Act,
             format!(
-                "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after {age} or less."
+                "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after {age_text} or less."
             ),
             "Heartbeats come every heartbeat_period. If heartbeat_timeout is close to that, running ingesters show as UNHEALTHY \
              until their next heartbeat, and requests may fail. Set heartbeat_timeout to at least 4 times heartbeat_period, and \
@@ -256,7 +259,7 @@ impl ClusterEvidence<'_> {
             instance.is_responding
                 && !self.is_rejoining(instance)
                 && (is_expired_in_own_ring(instance)
-                    || instance.down_evidence.iter().any(|sign| match sign {
+                    || instance.down_evidence.iter().any(|evidence| match evidence {
                         DownEvidence::Unhealthy(age) => *age >= timeout,
                         DownEvidence::LateHeartbeat(_) => true,
                         _ => false,
@@ -264,7 +267,7 @@ impl ClusterEvidence<'_> {
         };
         let affected = self.instances_where(lacks_heartbeats);
         let first_affected = affected.first()?;
-        let late_by = first_affected.down_evidence.iter().find_map(|sign| match sign {
+        let late_heartbeat_age = first_affected.down_evidence.iter().find_map(|evidence| match evidence {
             DownEvidence::LateHeartbeat(age) => Some(*age),
             _ => None,
         });
@@ -275,7 +278,7 @@ impl ClusterEvidence<'_> {
             self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
         };
         let are_all_expired = self.instances.len() > 1 && self.instances.iter().all(is_expired_everywhere);
-        let headline = match late_by {
+        let headline = match late_heartbeat_age {
             Some(age) => Headline::new(
                 format!("{ids} {verb} running, but {possessive} heartbeats are late."),
                 &format!(
@@ -324,12 +327,12 @@ impl ClusterEvidence<'_> {
 
     fn explain_missing_heartbeats(&self, instance: &InstanceEvidence) -> &'static str {
         let timeout = self.assumptions.ring.heartbeat_timeout;
-        let never_sent = instance.heartbeat_at - instance.registered_at < 5;
+        let never_sent_heartbeat = instance.heartbeat_at - instance.registered_at < 5;
         // A process's own copy of the ring has every heartbeat that it wrote.
         let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
-        let is_written = own_views
+        let has_recent_own_heartbeat = own_views
             .any(|view| view.heartbeat_age(&instance.id).is_some_and(|age| age < timeout.as_secs() as i64));
-        match (never_sent, is_written) {
+        match (never_sent_heartbeat, has_recent_own_heartbeat) {
             (true, _) => {
                 "None has arrived since the ingester registered: either its heartbeat_period is 0, or it’s longer than \
                  the heartbeat_timeout."
@@ -349,7 +352,7 @@ impl ClusterEvidence<'_> {
         let is_late = instance
             .down_evidence
             .iter()
-            .any(|sign| matches!(sign, DownEvidence::LateHeartbeat(_) | DownEvidence::Unhealthy(_)));
+            .any(|evidence| matches!(evidence, DownEvidence::LateHeartbeat(_) | DownEvidence::Unhealthy(_)));
         let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
         is_late && own_views.any(|view| view.process.readiness == Some(Readiness::NotYet))
     }
@@ -364,11 +367,11 @@ impl ClusterEvidence<'_> {
                     && !view.marks_unhealthy(&instance.id, timeout)
             })
         };
-        let hangs = |instance: &InstanceEvidence| {
+        let is_hung = |instance: &InstanceEvidence| {
             instance.connection_failure() == Some(ConnectionFailure::TimedOut)
                 && still_gets_requests(instance)
         };
-        let hanging = self.instances_where(hangs);
+        let hanging = self.instances_where(is_hung);
         let first_hanging = hanging.first()?;
         let ids = format_names(&hanging);
         let (pronoun, hung_clause, node_down_clause, blocked_clause) = match hanging.len() {
@@ -386,11 +389,11 @@ impl ClusterEvidence<'_> {
         let do_pushes_fail = worst.outcome.push == Availability::Fails || self.log_failures.pushes_fail;
         let push_note =
             if do_pushes_fail { String::new() } else { format!("Pushes don’t wait for {pronoun}. ") };
-        let remaining = self.format_time_to_unhealthy(first_hanging);
-        let expiry_note = remaining.map_or(String::new(), |remaining| {
-            format!(" The ring marks {} UNHEALTHY in {remaining}.", first_hanging.id)
+        let time_to_unhealthy = self.format_time_to_unhealthy(first_hanging);
+        let expiry_note = time_to_unhealthy.map_or(String::new(), |time_left| {
+            format!(" The ring marks {} UNHEALTHY in {time_left}.", first_hanging.id)
         });
-        // Without further evidence, the connection from here may be the problem.
+        // Without further evidence, the problem may be the connection from this machine.
         let reasons = if hanging.iter().all(|instance| instance.is_down()) {
             format!("either {hung_clause}, or {node_down_clause}")
         } else {

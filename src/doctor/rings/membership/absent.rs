@@ -11,7 +11,7 @@ use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Readiness, Verdic
 impl ClusterEvidence<'_> {
     /// Reports processes that respond and are named like ingesters, but have no ring entry. They may be using
     /// another ingester's entry.
-    pub(crate) fn check_running_unregistered(&self) -> Option<Finding> {
+    pub(crate) fn check_running_without_entry(&self) -> Option<Finding> {
         let is_named_like_ingester =
             |name: &str| self.instances.iter().any(|instance| is_same_statefulset(&instance.id, name));
         let unlisted = self.views.iter().filter(|view| {
@@ -40,21 +40,21 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that neither respond nor have a ring entry. They were shut down for good, or fail
     /// before they join.
-    pub(crate) fn check_down_unregistered(&self) -> Option<Finding> {
+    pub(crate) fn check_down_without_entry(&self) -> Option<Finding> {
         let addresses: Vec<_> = self
             .instances
             .iter()
             .flat_map(|instance| instance.addrs.iter().map(move |addr| (&instance.id, &**addr)))
             .collect();
-        let is_down_ring_member =
+        let is_down_loki_process =
             |process: &&ProcessEvidence| process.is_unresponsive() && role::runs_loki(&process.name);
-        let unresponsive = self.processes.iter().filter(is_down_ring_member);
+        let unresponsive = self.processes.iter().filter(is_down_loki_process);
         let absent =
             unresponsive.filter(|process| instance_id_of(process, addresses.iter().copied()).is_none());
         let names = PodNames::new(self);
         let absent: Vec<_> = absent.map(|process| (names.resolve(&process.name), process.pod())).collect();
         let (first_name, pod) = absent.first()?;
-        let ids = || absent.iter().map(|(name, _)| *name);
+        let absent_names = || absent.iter().map(|(name, _)| *name);
         let (verb_phrase, explanation) = match absent.len() {
             1 => (
                 "isn’t responding and isn’t in any ring",
@@ -70,7 +70,7 @@ impl ClusterEvidence<'_> {
         let finding = Finding::new(
             "absent",
             Verdict::CantTell,
-            format!("{} {verb_phrase}.", format_names(ids())),
+            format!("{} {verb_phrase}.", format_names(absent_names())),
             explanation,
             pod.and_then(|pod| step_for_pod(pod, first_name)).unwrap_or_else(|| {
                 NextStep::with_command(
@@ -82,6 +82,6 @@ impl ClusterEvidence<'_> {
                 )
             }),
         );
-        Some(finding.with_instances(ids()))
+        Some(finding.with_instances(absent_names()))
     }
 }

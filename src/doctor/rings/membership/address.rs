@@ -16,21 +16,21 @@ impl ClusterEvidence<'_> {
         let find_mismatch = |view: &ProcessView<'_>| {
             let id = view.own_id.clone()?;
             let advertised = host_of(&view.page.desc.ingesters.get(&id)?.addr).to_owned();
-            let (is_elsewhere, actual) = match view.process.host.as_deref().and_then(machine_ip) {
+            let (ip_differs, actual) = match view.process.host.as_deref().and_then(machine_ip) {
                 Some(actual) => (
                     machine_ip(&advertised).is_some_and(|advertised| advertised != actual),
                     actual.to_owned(),
                 ),
                 None => (false, String::new()),
             };
-            (is_elsewhere || self.is_local_only(&advertised)).then_some((id, advertised, actual))
+            (ip_differs || self.is_misplaced_loopback(&advertised)).then_some((id, advertised, actual))
         };
-        let is_settled = |view: &&ProcessView<'_>| {
+        let has_finished_joining = |view: &&ProcessView<'_>| {
             self.instances
                 .iter()
                 .any(|instance| Some(&instance.id) == view.own_id.as_ref() && !self.is_rejoining(instance))
         };
-        let mismatches: Vec<_> = self.views.iter().filter(is_settled).filter_map(find_mismatch).collect();
+        let mismatches: Vec<_> = self.views.iter().filter(has_finished_joining).filter_map(find_mismatch).collect();
         let (id, advertised, actual) = mismatches.first()?;
         let has_wrong_address =
             |instance: &InstanceEvidence| mismatches.iter().any(|(id, ..)| *id == instance.id);
@@ -63,7 +63,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Whether `advertised` is a local address, such as 127.0.0.1, in a cluster that spans several machines.
-    fn is_local_only(&self, advertised: &str) -> bool {
+    fn is_misplaced_loopback(&self, advertised: &str) -> bool {
         let is_local = |host: &str| matches!(host, "127.0.0.1" | "localhost" | "[::1]" | "0.0.0.0");
         let mut addrs = self.instances.iter().flat_map(|instance| &instance.addrs);
         is_local(advertised) && addrs.any(|addr| !is_local(host_of(addr)))

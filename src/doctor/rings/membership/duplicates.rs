@@ -45,7 +45,8 @@ impl ClusterEvidence<'_> {
             .into_iter()
             .find(|(_, hosts)| hosts.len() > 1)
             .or_else(|| self.entry_with_two_writers());
-        // A single response shows the entry of only one of the two processes, but the history shows both.
+        // A single response shows only one of the two addresses, but a watched source's history may show
+        // both.
         let mut history_findings = self.processes.iter().flat_map(|process| &process.over_time);
         match duplicate {
             Some((id, addrs)) => Some(duplicate_id_finding(id, addrs)),
@@ -55,28 +56,28 @@ impl ClusterEvidence<'_> {
 
     /// Finds an entry that has recent heartbeats under two addresses.
     fn entry_with_two_writers(&self) -> Option<(&Arc<str>, BTreeSet<&str>)> {
-        let period = self.assumptions.heartbeat_period.as_secs() as i64;
+        let period_secs = self.assumptions.heartbeat_period.as_secs() as i64;
         let duplicate = self.instances.iter().find(|instance| {
             // After a restart, the old address has no recent heartbeat.
             let entries = self.views.iter().filter_map(|view| view.page.desc.ingesters.get(&instance.id));
             let is_fresh = |addr: &Arc<str>| {
                 let newest_heartbeat =
                     entries.clone().filter(|desc| desc.addr == *addr).map(|desc| desc.timestamp).max();
-                newest_heartbeat.is_some_and(|heartbeat| instance.heartbeat_at - heartbeat < 2 * period)
+                newest_heartbeat.is_some_and(|heartbeat| instance.heartbeat_at - heartbeat < 2 * period_secs)
             };
             instance.addrs.len() > 1 && instance.addrs.iter().all(is_fresh)
         })?;
         Some((&duplicate.id, duplicate.addrs.iter().map(|addr| &**addr).collect()))
     }
 
-    pub(crate) fn check_factor_mismatch(&self) -> Option<Finding> {
-        let mut factors = BTreeMap::<usize, Vec<&str>>::new();
+    pub(crate) fn check_replication_factor_mismatch(&self) -> Option<Finding> {
+        let mut names_by_factor = BTreeMap::<usize, Vec<&str>>::new();
         for view in &self.views {
-            let names = view.replication_factor().map(|factor| factors.entry(factor).or_default());
+            let names = view.replication_factor().map(|factor| names_by_factor.entry(factor).or_default());
             names.into_iter().for_each(|names| names.push(&view.name));
         }
-        let (lowest, lowest_names) = factors.pop_first()?;
-        let (highest, highest_names) = factors.pop_last()?;
+        let (lowest, lowest_names) = names_by_factor.pop_first()?;
+        let (highest, highest_names) = names_by_factor.pop_last()?;
         let finding = Finding::new(
             "factors",
             Verdict::Act,
@@ -98,17 +99,18 @@ impl ClusterEvidence<'_> {
     /// Reports two processes with one memberlist name. Each member knows only one of them by that name.
     pub(crate) fn check_duplicate_member(&self) -> Option<Finding> {
         let memberlists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
-        let mut addrs = BTreeMap::<&str, BTreeSet<&str>>::new();
+        let mut addrs_by_name = BTreeMap::<&str, BTreeSet<&str>>::new();
         for member in
             memberlists.flat_map(|memberlist| &memberlist.members).filter(|member| !member.addr.is_empty())
         {
-            addrs.entry(&member.name).or_default().insert(&member.addr);
+            addrs_by_name.entry(&member.name).or_default().insert(&member.addr);
         }
         let responding = self.processes.iter().filter(|process| process.pages().is_some());
         let responding_hosts: BTreeSet<_> =
             responding.filter_map(|process| machine_ip(process.host.as_deref()?)).collect();
-        // After a restart, no process responds at the old address.
-        let (name, addrs) = addrs
+        // Both addresses must respond, because a pod that has restarted may still be listed under its old
+        // address.
+        let (name, addrs) = addrs_by_name
             .into_iter()
             .find(|(_, addrs)| addrs.len() > 1 && addrs.iter().all(|addr| responding_hosts.contains(addr)))?;
         let finding = Finding::new(

@@ -11,8 +11,8 @@ use crate::dskit::lifecycle::RingKind;
 pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
     let read_only = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only);
     let read_only: Vec<_> = read_only.into_iter().collect();
-    let oldest = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
-    let since = (oldest > 0).then(|| WallTime::from_unix_secs(oldest));
+    let oldest_update = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
+    let since = (oldest_update > 0).then(|| WallTime::from_unix_secs(oldest_update));
     let age = since.and_then(|since| now.since(since));
     let ids = format_names(read_only.iter().map(|(id, _)| id));
     let headline = match age {

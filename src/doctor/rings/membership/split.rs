@@ -26,23 +26,23 @@ impl ClusterEvidence<'_> {
     /// The sides of a split cluster, largest first. A cluster that isn't split has one side.
     pub(crate) fn split_sides(&self) -> Vec<Vec<&ProcessView<'_>>> {
         let mut sides = Vec::<Vec<&ProcessView<'_>>>::new();
-        // The others may not know a new process yet, and a new process must not merge two sides that have
-        // lost each other.
-        let is_settled = |view: &&ProcessView<'_>| match view.process.readiness {
+        // New processes are assigned last: the others may not know them yet, and they must not merge two
+        // sides that have lost each other.
+        let is_established = |view: &&ProcessView<'_>| match view.process.readiness {
             Some(Readiness::Ready) => true,
             Some(Readiness::Starting) => false,
-            _ => !is_new(view),
+            _ => !registered_recently(view),
         };
-        let (settled, new) = self.views.iter().partition::<Vec<_>, _>(is_settled);
-        for view in settled.iter().chain(&new).copied() {
+        let (established_views, new_views) = self.views.iter().partition::<Vec<_>, _>(is_established);
+        for view in established_views.iter().chain(&new_views).copied() {
             let is_connected = |side: &Vec<&ProcessView<'_>>| {
                 side.iter()
                     .any(|other| self.receives_gossip(view, other) && self.receives_gossip(other, view))
             };
             let (mut connected, disconnected) = sides.into_iter().partition::<Vec<_>, _>(is_connected);
             sides = disconnected;
-            if !is_settled(&view) {
-                connected.sort_by_key(|side| !side.iter().any(|other| show_same_ring(view, other)));
+            if !is_established(&view) {
+                connected.sort_by_key(|side| !side.iter().any(|other| rings_overlap(view, other)));
                 sides.extend(connected.split_off(connected.len().min(1)));
             }
             sides.push(connected.into_iter().flatten().chain([view]).collect());
@@ -53,31 +53,32 @@ impl ClusterEvidence<'_> {
 
     /// Whether gossip from `other` reaches `view`, according to their responses.
     fn receives_gossip(&self, view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
-        let max_age = max_heartbeat_age(self.assumptions).as_secs() as i64;
-        // A process that is starting or was paused catches up in a moment.
+        let max_age_secs = max_heartbeat_age(self.assumptions).as_secs() as i64;
+        // A process that is starting or was paused hasn't received recent gossip yet, but will catch up
+        // shortly.
         let is_starting = view.process.readiness == Some(Readiness::Starting);
-        let is_awake = !is_starting
+        let is_up_to_date = !is_starting
             && view
                 .own_id
                 .as_ref()
-                .is_none_or(|own_id| view.heartbeat_age(own_id).is_none_or(|age| age <= max_age));
+                .is_none_or(|own_id| view.heartbeat_age(own_id).is_none_or(|age| age <= max_age_secs));
         let are_ready =
             [view, other].iter().all(|side_view| side_view.process.readiness == Some(Readiness::Ready));
-        let Some(id) = other.own_id.as_ref().filter(|_| is_awake) else {
-            return view.own_id.is_some() || other.own_id.is_some() || show_same_ring(view, other);
+        let Some(id) = other.own_id.as_ref().filter(|_| is_up_to_date) else {
+            return view.own_id.is_some() || other.own_id.is_some() || rings_overlap(view, other);
         };
         // An instance that isn't ACTIVE in its own ring is joining or leaving.
         let Some(own_entry) = other.page.desc.ingesters.get(id) else { return true };
-        let is_settled =
-            other.page.shown_state(id) == DisplayedState::ACTIVE && (are_ready || !is_new(other));
+        let is_established =
+            other.page.shown_state(id) == DisplayedState::ACTIVE && (are_ready || !registered_recently(other));
         match view.page.desc.ingesters.get(id) {
-            _ if !is_settled => true,
+            _ if !is_established => true,
             None => false,
             Some(_) if are_ready && let Some(is_disconnected) = is_cut_off(view, other) => !is_disconnected,
             // Allow for responses that were fetched at different times, or for clock skew, but not for both.
-            Some(received) => {
-                own_entry.timestamp - received.timestamp <= max_age
-                    || view.heartbeat_age(id).is_some_and(|age| age <= max_age)
+            Some(received_entry) => {
+                own_entry.timestamp - received_entry.timestamp <= max_age_secs
+                    || view.heartbeat_age(id).is_some_and(|age| age <= max_age_secs)
             }
         }
     }
@@ -101,29 +102,29 @@ impl ClusterEvidence<'_> {
     /// Reports a split cluster and names its sides.
     pub(crate) fn check_split_brain(&self) -> Option<Finding> {
         let sides = self.split_sides();
-        let (largest_side, others) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
-        let names = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
-        let headline = match others {
+        let (largest_side, other_sides) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
+        let format_side = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
+        let headline = match other_sides {
             [other] => format!(
                 "There are 2 rings: {} {} in one, {} in the other.",
-                names(largest_side),
+                format_side(largest_side),
                 is_or_are(largest_side.len()),
-                names(other)
+                format_side(other)
             ),
             _ => {
-                let (shared, alone) = sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
+                let (multi_process_sides, single_process_sides) = sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
                 let mut clauses: Vec<_> =
-                    shared.iter().take(MAX_NAMES).map(|side| format!("{} share one", names(side))).collect();
-                if shared.len() > MAX_NAMES {
-                    clauses.push(format!("{} more are shared", shared.len() - MAX_NAMES));
+                    multi_process_sides.iter().take(MAX_NAMES).map(|side| format!("{} share one", format_side(side))).collect();
+                if multi_process_sides.len() > MAX_NAMES {
+                    clauses.push(format!("{} more are shared", multi_process_sides.len() - MAX_NAMES));
                 }
-                let verb_phrase = if alone.len() == 1 { "is" } else { "are each" };
-                let ids = format_names(alone.iter().flat_map(|side| side.iter().map(|view| &view.name)));
-                clauses.extend((!alone.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
+                let verb_phrase = if single_process_sides.len() == 1 { "is" } else { "are each" };
+                let ids = format_names(single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)));
+                clauses.extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
                 format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
             }
         };
-        let has_new_process = self.views.iter().any(is_new);
+        let has_new_process = self.views.iter().any(registered_recently);
         let blocked_port = self.blocked_gossip_port();
         let reason = match self.views.iter().find_map(|view| Some((view, advertised_addr_mismatch(view)?))) {
             Some((view, (advertised, actual))) => format!(
@@ -147,9 +148,9 @@ impl ClusterEvidence<'_> {
                 ),
             )
         } else {
-            let smaller: Vec<_> = others.iter().flatten().copied().collect();
-            let restart_advice = match (self.tolerates_restarts(largest_side), &smaller[..]) {
-                (true, _) if others.len() == 1 => "restart the pods in the smaller ring".to_owned(),
+            let smaller_side_views: Vec<_> = other_sides.iter().flatten().copied().collect();
+            let restart_advice = match (self.tolerates_restarts(largest_side), &smaller_side_views[..]) {
+                (true, _) if other_sides.len() == 1 => "restart the pods in the smaller ring".to_owned(),
                 (true, _) => "restart the pods in the smaller rings".to_owned(),
                 (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
                 (false, views) => {
@@ -167,7 +168,7 @@ impl ClusterEvidence<'_> {
             );
             (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
         };
-        // A port that is known to be closed takes priority over a search for causes.
+        // If a port is known to be closed, testing it takes priority over searching for other causes.
         let next_step = blocked_port.map(|(_, next_step)| next_step).unwrap_or_else(|| {
             NextStep::with_command(
                 step_text,
@@ -197,22 +198,23 @@ impl ClusterEvidence<'_> {
     }
 }
 
-/// Whether two processes show the same ring. For processes without an entry, such as distributors, this is
-/// the only evidence.
-fn show_same_ring(view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
-    let (ids, others) = (&view.page.desc.ingesters, &other.page.desc.ingesters);
-    ids.is_empty() && others.is_empty() || ids.keys().any(|id| others.contains_key(id))
+/// Whether the rings of two processes have an entry in common, or are both empty. For processes without an
+/// entry of their own, such as distributors, this is the only evidence that they gossip.
+fn rings_overlap(view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
+    let (entries, other_entries) = (&view.page.desc.ingesters, &other.page.desc.ingesters);
+    entries.is_empty() && other_entries.is_empty() || entries.keys().any(|id| other_entries.contains_key(id))
 }
 
 /// Whether a process registered so recently that the others may not know it yet.
-fn is_new(view: &ProcessView<'_>) -> bool {
+fn registered_recently(view: &ProcessView<'_>) -> bool {
     let own_entry = view.own_id.as_ref().and_then(|id| view.page.desc.ingesters.get(id));
     own_entry.is_some_and(|entry| view.now.unix_secs() - entry.registered_timestamp <= PROPAGATION_SECS)
 }
 
-/// Whether `view` is cut off from `other` according to memberlist, which notices that sooner than the ring:
-/// each has dropped the other, or `view` has dropped all other members. A process that was paused isn't cut
-/// off: it still lists the others, and they will list it again in a moment. `None` if each lists the other.
+/// Whether `view` is cut off from `other` according to memberlist, which notices a split sooner than the ring
+/// does. That is the case if each has dropped the other, or if `view` has dropped all other members. A
+/// process that was paused isn't cut off: it still lists the others, and they will soon list it again.
+/// Returns `None` if each lists the other, or if their members aren't known.
 fn is_cut_off(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
     let (lists_other, is_listed_by_other) = (has_member(view, other)?, has_member(other, view)?);
     let memberlist = view.process.memberlist()?;
@@ -225,7 +227,7 @@ fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
     let memberlist = view.process.memberlist()?;
     let id = other.own_id.as_ref()?;
     let addr = other.page.desc.ingesters.get(id).map_or("", |entry| &entry.addr);
-    // If the ring is in another store, there is no gossip.
+    // The member list is empty if the ring is in another store, such as Consul, so it proves nothing.
     (!memberlist.members.is_empty()).then(|| memberlist.member_of(id, addr).is_some())
 }
 

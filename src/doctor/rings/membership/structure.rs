@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::read_only;
-use crate::base::text::{capitalize, format_short_percent, is_or_are, plain_plural, plural};
+use crate::base::text::{capitalize, format_short_percent, is_or_are, plural_without_separators, plural};
 use crate::base::time::{WallTime, format_age};
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::pods::next_step::progress_step;
@@ -21,11 +21,11 @@ use crate::loki::tally;
 /// A new ingester may need this long to resolve token conflicts with the others.
 const TOKEN_SETTLE_SECS: i64 = 60;
 
-/// Products that use the same ring code, as substrings of their instances' names.
+/// Products that use the same ring code, as they appear in their instances' names.
 const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "enterprise-logs"];
 
-/// Reports a ring that is empty, or a response that may be old and has no timestamp. This finding replaces
-/// any other verdict.
+/// Reports a ring that is empty, or a response that has no timestamp and only old heartbeats. This finding
+/// replaces all others about the ingester ring.
 pub(crate) fn check_empty_or_stale_ring(
     views: &[ProcessView<'_>],
     assumptions: &RingAssumptions,
@@ -62,11 +62,11 @@ pub(crate) fn check_empty_or_stale_ring(
         let age = view.now.since(heartbeats.max()?)?;
         (view.page.now.is_none() && age > assumptions.ring.heartbeat_timeout).then_some(age)
     };
-    let age = format_age(views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?);
+    let age_text = format_age(views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?);
     let finding = Finding::new(
         "old-copy",
         Verdict::CantTell,
-        format!("The last heartbeat was {age} ago: all ingesters are down, or this page is that old."),
+        format!("The last heartbeat was {age_text} ago: all ingesters are down, or this page is that old."),
         "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
         NextStep::with_command(
             "Get the ring together with its time",
@@ -76,7 +76,7 @@ pub(crate) fn check_empty_or_stale_ring(
     Some(finding.with_warning("Leave all entries in the ring."))
 }
 
-/// The faults in the largest copy of the ring: causes first, then informational findings.
+/// The faults in the largest view of the ring: causes first, then informational findings.
 pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptions) -> Vec<Finding> {
     let Some(view) = views.iter().max_by_key(|view| view.page.desc.ingesters.len()) else {
         return Vec::new();
@@ -98,16 +98,16 @@ pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptio
 /// Reports instances that are named after a different product than the majority.
 fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let ids = || view.page.desc.ingesters.keys();
-    let product = |id: &str| PRODUCTS.into_iter().find(|home| id.to_ascii_lowercase().contains(home));
-    let count = |wanted: &str| ids().filter(|id| product(id) == Some(wanted)).count();
+    let product_of = |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
+    let instance_count = |wanted: &str| ids().filter(|id| product_of(id) == Some(wanted)).count();
     let main_product = PRODUCTS
         .into_iter()
         .rev()
-        .max_by_key(|product| count(product))
-        .filter(|product| count(product) > 0)?;
-    let foreign_ids = ids().filter(|id| product(id).is_some_and(|other| other != main_product));
+        .max_by_key(|product| instance_count(product))
+        .filter(|product| instance_count(product) > 0)?;
+    let foreign_ids = ids().filter(|id| product_of(id).is_some_and(|other| other != main_product));
     let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
-    let foreign_product = product(foreign_ids.first()?)?;
+    let foreign_product = product_of(foreign_ids.first()?)?;
     let (foreign_product, main_product) = (capitalize(foreign_product), capitalize(main_product));
     let verb_phrase = match foreign_ids.len() {
         1 => format!("is in {main_product}’s ring but has the name of a {foreign_product} pod"),
@@ -135,8 +135,8 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
     /// A process may take this long to move to another address.
     const MAX_MOVE_SECS: u64 = 600;
 
-    let addressed = view.page.desc.ingesters.iter().filter(|(_, desc)| !desc.addr.is_empty());
-    let mut entries: Vec<_> = addressed.into_iter().collect();
+    let entries_with_addr = view.page.desc.ingesters.iter().filter(|(_, desc)| !desc.addr.is_empty());
+    let mut entries: Vec<_> = entries_with_addr.into_iter().collect();
     entries.sort_by_key(|(_, desc)| (&desc.addr, desc.timestamp));
     let pair = entries.windows(2).find(|pair| pair[0].1.addr == pair[1].1.addr)?;
     let ((old_id, old_entry), (new_id, new_entry)) = (pair[0], pair[1]);
@@ -156,7 +156,7 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
         return Some(finding.with_instances([old_id, new_id]));
     }
     let is_unhealthy = view.page.shown_state(old_id) == DisplayedState::Unhealthy;
-    // A process that moves corrects its entry within minutes.
+    // A process that moves to another address corrects its entry within minutes.
     let reason = match view
         .heartbeat_age(old_id)
         .and_then(|age| u64::try_from(age).ok())
@@ -173,7 +173,7 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
     };
     let finding = Finding::new(
         "shared-address",
-        // A leftover entry costs one replica, which can wait until working hours.
+        // A leftover entry only costs one replica, so fixing it can wait until working hours.
         if is_unhealthy { Verdict::NoSpare } else { Verdict::Wait },
         format!("{new_id} now has the old address of {old_id}, {}.", old_entry.addr),
         format!("{reason} Forget the old entry only if you know that its process is gone for good."),
@@ -211,20 +211,20 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
     if contested_count == 0 {
         return None;
     }
-    let owner = |token: u32| {
+    let owner_of = |token: u32| {
         ring.topology().tokens().binary_search(&token).map(|index| ring.topology().owners()[index])
     };
-    let loser = entries().find_map(|(id, desc)| {
-        let winner = desc.tokens.iter().filter_map(|token| owner(*token).ok()).map(|owner| ring.id(owner));
-        winner.into_iter().find(|winner| *winner != id).map(|winner| (id, desc, winner))
+    let conflict = entries().find_map(|(id, desc)| {
+        let owner_ids = desc.tokens.iter().filter_map(|token| owner_of(*token).ok()).map(|owner| ring.id(owner));
+        owner_ids.into_iter().find(|owner_id| *owner_id != id).map(|owner_id| (id, desc, owner_id))
     });
-    let (id, desc, other) = loser?;
+    let (id, desc, owner_id) = conflict?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
-    let is_settling = is_new(desc) || view.page.desc.ingesters.get(other).is_some_and(is_new);
+    let is_settling = is_new(desc) || view.page.desc.ingesters.get(owner_id).is_some_and(is_new);
     let finding = Finding::new(
         "contested-tokens",
         if is_settling { Verdict::Wait } else { Verdict::Harmless },
-        format!("{id} and {other} claim the same {}.", if contested_count == 1 { "token" } else { "tokens" }),
+        format!("{id} and {owner_id} claim the same {}.", if contested_count == 1 { "token" } else { "tokens" }),
         format!(
             "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s normal for seconds \
              after 2 ingesters start at once. If it stays, they started with copies of one token file.",
@@ -233,22 +233,22 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
         ),
         NextStep::with_command("Look again in a minute", fetch_ring_command(Some(view.process))),
     );
-    Some(finding.with_instances([&**id, &**other]))
+    Some(finding.with_instances([&**id, &**owner_id]))
 }
 
 /// Reports zones that are missing or differ in size. Only relevant with zone awareness.
 fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
-    let mut zones = BTreeMap::<&str, Vec<&str>>::new();
+    let mut ids_by_zone = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
-        zones.entry(&desc.zone).or_default().push(id);
+        ids_by_zone.entry(&desc.zone).or_default().push(id);
     }
-    let factor = ring.config().replication_factor;
+    let replication_factor = ring.config().replication_factor;
     let next_step = NextStep::with_command(
         "See which zone each ingester has been given",
         // Each process only knows its own zone.
         all_pods_command("echo $pod $(", "config", " | grep -E '^ +availability_zone:|^Error|^Unable')"),
     );
-    if let Some(zoneless) = zones.get("") {
+    if let Some(zoneless) = ids_by_zone.get("") {
         let finding = Finding::new(
             "zones",
             Verdict::Act,
@@ -263,8 +263,8 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
         );
         return Some(finding.with_instances(zoneless));
     }
-    if zones.len() < factor {
-        let (verdict, push_outcome_text) = match zones.len().checked_sub(push_quorum(factor)) {
+    if ids_by_zone.len() < replication_factor {
+        let (verdict, push_outcome_text) = match ids_by_zone.len().checked_sub(push_quorum(replication_factor)) {
             None => (Verdict::Act, "fail"),
             Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
             Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
@@ -273,9 +273,9 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
             "zones",
             verdict,
             format!(
-                "There {} only {} for replication factor {factor}: pushes {push_outcome_text}.",
-                is_or_are(zones.len()),
-                plain_plural(zones.len(), "zone")
+                "There {} only {} for replication factor {replication_factor}: pushes {push_outcome_text}.",
+                is_or_are(ids_by_zone.len()),
+                plural_without_separators(ids_by_zone.len(), "zone")
             ),
             "With zone awareness, a stream gets only 1 copy in each zone, so it has fewer copies than configured. Either a whole \
              zone is down, or there should be more zones.",
@@ -283,12 +283,12 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
         ));
     }
     // With more zones than replicas, the load depends on the tokens alone.
-    if zones.len() > factor {
+    if ids_by_zone.len() > replication_factor {
         return None;
     }
     let size_and_name = |(zone, ids): (&&str, &Vec<&str>)| (ids.len(), (*zone).to_owned());
     let (smallest, largest) =
-        (zones.iter().map(size_and_name).min()?, zones.iter().map(size_and_name).max()?);
+        (ids_by_zone.iter().map(size_and_name).min()?, ids_by_zone.iter().map(size_and_name).max()?);
     (largest.0 * 2 > smallest.0 * 3).then(|| {
         Finding::new(
             "uneven-zones",
@@ -296,7 +296,7 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
             format!(
                 "{} has {}, {} has {}.",
                 smallest.1,
-                plain_plural(smallest.0, "ingester"),
+                plural_without_separators(smallest.0, "ingester"),
                 largest.1,
                 largest.0
             ),
@@ -312,11 +312,11 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
 
 /// Reports an ingester that owns far more than its fair share of the ring.
 fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
-    let shares = tally::instance_stats(ring, view.now);
-    let ratio = |share: &tally::InstanceStats| share.percent / share.expected_percent;
-    let candidates = shares.iter().filter(|share| share.expected_percent > 0.0);
-    let largest = candidates.max_by(|a, b| ratio(a).total_cmp(&ratio(b)))?;
-    (ratio(largest) > 1.5).then(|| {
+    let instance_stats = tally::instance_stats(ring, view.now);
+    let ownership_ratio = |stats: &tally::InstanceStats| stats.percent / stats.expected_percent;
+    let candidates = instance_stats.iter().filter(|stats| stats.expected_percent > 0.0);
+    let largest = candidates.max_by(|a, b| ownership_ratio(a).total_cmp(&ownership_ratio(b)))?;
+    (ownership_ratio(largest) > 1.5).then(|| {
         Finding::new(
             "uneven",
             Verdict::Healthy,
@@ -324,7 +324,7 @@ fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
                 "{} owns {} of the ring, {:.1} times its fair share.",
                 ring.id(largest.index),
                 format_short_percent(largest.percent),
-                ratio(largest)
+                ownership_ratio(largest)
             ),
             "Tokens are random, and with few of them the shares differ more. The load depends more on how big the streams are.",
             NextStep::default(),
@@ -369,7 +369,7 @@ mod tests {
         ("loki-2", "c:1", "", 3, &[500_000_000, 2_000_000_000, 4_000_000_000]),
     ];
 
-    fn expected(
+    fn expected_fault(
         verdict: Verdict,
         key: &'static str,
         instance_ids: &[&str],
@@ -378,7 +378,7 @@ mod tests {
     }
 
     /// `HEALTHY_ROWS` with the last row replaced.
-    fn with_last(last: Row) -> [Row; 3] {
+    fn with_last_row(last: Row) -> [Row; 3] {
         [HEALTHY_ROWS[0], HEALTHY_ROWS[1], last]
     }
 
@@ -388,35 +388,35 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_of_another_product_is_named() {
+    fn a_pod_of_another_product_is_reported_as_foreign() {
         let findings = faults_in(
-            &with_last(("mimir-ingester-0", "c:1", "", 1, &[7, 2_000_000_000])),
+            &with_last_row(("mimir-ingester-0", "c:1", "", 1, &[7, 2_000_000_000])),
             &RingAssumptions::default(),
         );
-        assert_eq!(findings[0], expected(Verdict::Act, "foreign", &["mimir-ingester-0"]));
+        assert_eq!(findings[0], expected_fault(Verdict::Act, "foreign", &["mimir-ingester-0"]));
     }
 
     #[test]
     fn shared_address_is_a_takeover_or_a_misconfiguration() {
         let first_fault = |age| {
             faults_in(
-                &with_last(("loki-2", "a:1", "", age, &[7, 2_000_000_000])),
+                &with_last_row(("loki-2", "a:1", "", age, &[7, 2_000_000_000])),
                 &RingAssumptions::default(),
             )[0]
             .clone()
         };
-        assert_eq!(first_fault(1), expected(Verdict::Act, "shared-address", &["loki-0", "loki-2"]));
-        assert_eq!(first_fault(50), expected(Verdict::Wait, "shared-address", &["loki-2", "loki-0"]));
+        assert_eq!(first_fault(1), expected_fault(Verdict::Act, "shared-address", &["loki-0", "loki-2"]));
+        assert_eq!(first_fault(50), expected_fault(Verdict::Wait, "shared-address", &["loki-2", "loki-0"]));
         assert_eq!(first_fault(90).0, Verdict::NoSpare, "an old entry can wait");
     }
 
     #[test]
     fn missing_and_contested_tokens_are_reported() {
-        let tokenless = faults_in(&with_last(("loki-2", "c:1", "", 1, &[])), &RingAssumptions::default());
-        assert_eq!(tokenless[0], expected(Verdict::NoSpare, "without-tokens", &["loki-2"]));
+        let tokenless = faults_in(&with_last_row(("loki-2", "c:1", "", 1, &[])), &RingAssumptions::default());
+        assert_eq!(tokenless[0], expected_fault(Verdict::NoSpare, "without-tokens", &["loki-2"]));
         let contested =
-            faults_in(&with_last(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])), &RingAssumptions::default());
-        assert_eq!(contested[0], expected(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"]));
+            faults_in(&with_last_row(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])), &RingAssumptions::default());
+        assert_eq!(contested[0], expected_fault(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"]));
     }
 
     #[test]
@@ -429,9 +429,9 @@ mod tests {
         let mut assumptions = RingAssumptions::default();
         assert_eq!(faults_in(&zoned, &assumptions), []);
         assumptions.ring.zone_awareness_enabled = true;
-        assert_eq!(faults_in(&zoned, &assumptions)[0], expected(Verdict::Act, "zones", &["loki-2"]));
+        assert_eq!(faults_in(&zoned, &assumptions)[0], expected_fault(Verdict::Act, "zones", &["loki-2"]));
         let two_zones = [zoned[0], zoned[1], ("loki-2", "c:1", "y", 1, HEALTHY_ROWS[2].4)];
-        assert_eq!(faults_in(&two_zones, &assumptions)[0], expected(Verdict::NoSpare, "zones", &[]));
+        assert_eq!(faults_in(&two_zones, &assumptions)[0], expected_fault(Verdict::NoSpare, "zones", &[]));
         assumptions.ring.replication_factor = 5;
         let extra_rows: [Row; 2] =
             [("loki-2", "c:1", "z", 1, HEALTHY_ROWS[2].4), ("loki-3", "d:1", "w", 1, &[7, 3_500_000_000])];
@@ -439,7 +439,7 @@ mod tests {
         for (count, verdict) in [(2, Verdict::Act), (3, Verdict::NoSpare), (4, Verdict::Healthy)] {
             assert_eq!(
                 faults_in(&rows[..count], &assumptions)[0],
-                expected(verdict, "zones", &[]),
+                expected_fault(verdict, "zones", &[]),
                 "{count} zones"
             );
         }
@@ -448,10 +448,10 @@ mod tests {
     #[test]
     fn uneven_ownership_is_only_informational() {
         let findings = faults_in(
-            &with_last(("loki-2", "c:1", "", 1, &[3_900_000_000, 999_000_000])),
+            &with_last_row(("loki-2", "c:1", "", 1, &[3_900_000_000, 999_000_000])),
             &RingAssumptions::default(),
         );
-        assert_eq!(findings, [expected(Verdict::Healthy, "uneven", &["loki-2"])]);
+        assert_eq!(findings, [expected_fault(Verdict::Healthy, "uneven", &["loki-2"])]);
     }
 
     #[test]

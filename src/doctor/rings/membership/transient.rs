@@ -31,11 +31,11 @@ impl ClusterEvidence<'_> {
         {
             return None;
         }
-        let age = |view: &ProcessView<'_>| {
+        let secs_since_registration = |view: &ProcessView<'_>| {
             let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
             Some(view.now.unix_secs() - own_entry.registered_timestamp)
         };
-        let max_age = self.views.iter().filter_map(age).max();
+        let max_age = self.views.iter().filter_map(secs_since_registration).max();
         let names = || self.views.iter().map(|view| view.name.as_str());
         let (not_ready_phrase, until_phrase) = match self.views.len() {
             1 => ("isn’t ready yet and gets", "it is"),
@@ -124,7 +124,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Whether there are instances in a transient state, and all of them have only just registered.
-    pub(crate) fn is_joining(&self) -> bool {
+    pub(crate) fn has_only_fresh_joins(&self) -> bool {
         const MAX_JOIN_SECS: i64 = 60;
 
         let now = self.now().map_or(0, WallTime::unix_secs);
@@ -139,21 +139,21 @@ impl ClusterEvidence<'_> {
     /// Reports instances that are joining or leaving.
     pub(crate) fn check_transient_states(&self) -> Option<Finding> {
         let instances = self.transient_instances();
-        let first = instances.first()?;
-        let reason = |state| match state {
+        let first_instance = instances.first()?;
+        let explanation_for = |state| match state {
             InstanceState::Leaving => LEAVING_EXPLANATION,
             InstanceState::Joining | InstanceState::Pending => {
                 "A joining ingester becomes ACTIVE within seconds, or once it has replayed its write-ahead log."
             }
             _ => "",
         };
-        let mut reasons: Vec<_> = instances.iter().map(|instance| reason(instance.state)).collect();
+        let mut reasons: Vec<_> = instances.iter().map(|instance| explanation_for(instance.state)).collect();
         reasons.sort_unstable();
         reasons.dedup();
         let explanation = Some(join_sentences(reasons)).filter(|explanation| !explanation.is_empty())?;
         let headline = format!("{}.", describe_states(&instances));
         Some(
-            Finding::new("passing", Verdict::Wait, headline, explanation, progress_step(&first.id))
+            Finding::new("passing", Verdict::Wait, headline, explanation, progress_step(&first_instance.id))
                 .with_instances(&instances),
         )
     }
@@ -164,17 +164,17 @@ pub(crate) fn describe_states(instances: &[&InstanceEvidence]) -> String {
     join_clauses(&state_clauses(instances))
 }
 
-/// Like `describe_states`, with `last` as an additional clause.
-pub(crate) fn describe_states_and(instances: &[&InstanceEvidence], last: String) -> String {
-    let mut parts = state_clauses(instances);
-    parts.push(last);
-    join_clauses(&parts)
+/// Returns the clauses of `describe_states`, followed by `extra_clause`.
+pub(crate) fn describe_states_with_clause(instances: &[&InstanceEvidence], extra_clause: String) -> String {
+    let mut clauses = state_clauses(instances);
+    clauses.push(extra_clause);
+    join_clauses(&clauses)
 }
 
 /// Joins clauses as in `a, and b` or `a, b, and c`.
 fn join_clauses(clauses: &[String]) -> String {
     match clauses {
-        [first @ .., last] if !first.is_empty() => format!("{}, and {last}", first.join(", ")),
+        [leading @ .., last] if !leading.is_empty() => format!("{}, and {last}", leading.join(", ")),
         _ => clauses.concat(),
     }
 }

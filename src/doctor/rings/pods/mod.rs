@@ -16,7 +16,7 @@ use crate::doctor::finding::Headline;
 /// A pod together with the evidence about its process.
 type PodEvidence<'w> = (&'w ProcessEvidence, &'w ListedPod);
 
-const NEEDS_RING_PAGES: &str = "Only ring pages show whether pushes and queries work.";
+const NEEDS_RING_PAGES_NOTE: &str = "Only ring pages show whether pushes and queries work.";
 
 fn listed_pods(processes: &[ProcessEvidence]) -> impl Iterator<Item = PodEvidence<'_>> {
     processes.iter().filter_map(|process| Some((process, process.pod()?)))
@@ -28,9 +28,9 @@ fn pod_names<'w>(pods: &'w [PodEvidence<'w>]) -> impl Iterator<Item = &'w str> {
 
 /// Reports the pods that aren't running, and why.
 pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
-    let (down, others) = listed_pods(processes).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
-    // Rank starting pods last, because they may be up in a moment, and optional pods such as caches after
-    // required ones.
+    let (down, running) = listed_pods(processes).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
+    // Pods that are starting rank last, because they may be up shortly. Optional pods, such as caches, rank
+    // after required ones.
     let rank = |(process, pod): &PodEvidence<'_>| {
         let is_needed = role::impact_of_loss(&process.name).is_none_or(|(is_needed, _)| is_needed);
         (reasons::lookup(pod).at == CauseLocation::Start, !is_needed)
@@ -55,11 +55,11 @@ pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Finding
         Some((is_needed, consequence)) => {
             (if is_needed { Verdict::Act } else { Verdict::CantTell }, consequence)
         }
-        None if reason.at == CauseLocation::Start => (Verdict::Wait, NEEDS_RING_PAGES),
-        None if others.is_empty() => {
+        None if reason.at == CauseLocation::Start => (Verdict::Wait, NEEDS_RING_PAGES_NOTE),
+        None if running.is_empty() => {
             (Verdict::Act, "If no other Loki pod is running, pushes and queries fail.")
         }
-        None => (Verdict::Act, NEEDS_RING_PAGES),
+        None => (Verdict::Act, NEEDS_RING_PAGES_NOTE),
     };
     let step = step_for_pod(pod, &first_down.name).unwrap_or_else(fetch_all_rings_step);
     let finding = Finding::new(
@@ -100,7 +100,7 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding
              shows why it restarted.",
             format_args!("kubectl -n loki logs {} --previous --tail=50", shell_safe_name(&process.name))
         );
-        let headline = Headline::new(headline, NEEDS_RING_PAGES);
+        let headline = Headline::new(headline, NEEDS_RING_PAGES_NOTE);
         let finding =
             Finding::new("listed", Verdict::CantTell, headline, explanation, progress_step(&process.name));
         return Some(finding.with_instances(pod_names(&starting)));
@@ -123,7 +123,7 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding
             (None, None) => format!("{name} is running again."),
         };
         let step = step_for_pod(pod, name).unwrap_or_else(fetch_all_rings_step);
-        let headline = Headline::new(headline, NEEDS_RING_PAGES);
+        let headline = Headline::new(headline, NEEDS_RING_PAGES_NOTE);
         let finding =
             Finding::new("listed", Verdict::CantTell, headline, reasons::lookup(pod).explain(name), step);
         return Some(finding.with_instances(pod_names(&restarted_pods)));
@@ -140,12 +140,12 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding
             Verdict::CantTell,
             Headline::new(
                 format!("{names} {} running but not ready.", is_or_are(unready.len())),
-                NEEDS_RING_PAGES,
+                NEEDS_RING_PAGES_NOTE,
             ),
             "That’s normal while a process starts or replays its write-ahead log.",
             NextStep::with_command(
                 format!("See what {} is waiting for", process.name),
-                pod.platform().localize_commands(&command),
+                pod.platform().adapt_to_platform(&command),
             ),
         );
         return Some(finding.with_instances(pod_names(&unready)));
@@ -155,7 +155,7 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding
     Some(Finding::new(
         "listed",
         Verdict::CantTell,
-        Headline::new(headline, NEEDS_RING_PAGES),
+        Headline::new(headline, NEEDS_RING_PAGES_NOTE),
         "A running pod may be hung, cut off from the others, or refusing requests.",
         fetch_all_rings_step(),
     ))

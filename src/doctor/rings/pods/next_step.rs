@@ -7,7 +7,8 @@ use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::wording::{fetch_all_rings_step, shell_safe_name};
 use crate::doctor::rings::{NextStep, ProcessEvidence};
 
-/// The step that reveals more than the pod's status in Kubernetes. `None` if the pod wasn't down.
+/// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
+/// is running and hasn't restarted.
 pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
     if pod.is_down.is_none() && !pod.has_restarted() {
         return None;
@@ -40,7 +41,7 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
         }
         CauseLocation::List => "kubectl -n loki get pods -o wide".to_owned(),
     };
-    Some(NextStep::with_command(description, pod.platform().localize_commands(&command)))
+    Some(NextStep::with_command(description, pod.platform().adapt_to_platform(&command)))
 }
 
 pub(crate) fn describe_pod_command(name: &str) -> String {
@@ -48,7 +49,7 @@ pub(crate) fn describe_pod_command(name: &str) -> String {
 }
 
 impl ClusterEvidence<'_> {
-    /// A step that looks for a missing ingester that no response names.
+    /// The next step when an ingester seems to be missing, but no response says which one.
     pub(crate) fn missing_pods_step(&self) -> NextStep {
         if !self.processes.iter().any(ProcessEvidence::is_only_listed) {
             return NextStep::with_command(
@@ -86,8 +87,8 @@ pub(crate) fn is_same_statefulset(a: &str, b: &str) -> bool {
         .is_some_and(|((a_prefix, _), (b_prefix, _))| a_prefix == b_prefix)
 }
 
-/// The next step for a lost ingester: find the cause before trying a fix. If the ingester wasn't queried, it
-/// may not be lost, so query it first.
+/// The next step for a lost ingester, which is to find the cause before trying a fix. An ingester that wasn't
+/// queried may not really be lost, so in that case the step is to query it.
 pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
     if !instance.is_down() && instance.connection_failure().is_none() && !instance.is_starting() {
         return fetch_all_rings_step();

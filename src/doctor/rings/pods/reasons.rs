@@ -16,7 +16,7 @@ struct ReasonTable {
     reasons: Vec<PodReason>,
     /// For a pod that its liveness probe keeps killing.
     killed_by_probe: PodReason,
-    /// For a restart whose reason isn't in the pod list.
+    /// For a pod that has restarted, if the pod list doesn't say why.
     restarted: PodReason,
     /// For any other status.
     other: PodReason,
@@ -43,16 +43,16 @@ pub(crate) struct PodReason {
 pub(crate) enum CauseLocation {
     /// In the container's log from before it exited.
     Log,
-    /// In that log and in the container's resource limits.
+    /// In the container's log and in its resource limits.
     LogAndLimits,
     /// In the pod's events, because no container has run.
     #[default]
     Events,
-    /// In the pod's events, but the pod may just be starting.
+    /// In the pod's events. There may be no fault, because the pod may just be starting.
     Start,
     /// On the pod's node.
     Node,
-    /// In the list of pods, because the name is wrong.
+    /// In the list of pods, because no pod has this name.
     List,
 }
 
@@ -60,8 +60,8 @@ static REASONS: LazyLock<ReasonTable> =
     LazyLock::new(|| serde_json::from_str(REASONS_JSON).unwrap_or_default());
 
 impl PodReason {
-    pub(crate) fn explain(&self, pod: &str) -> String {
-        self.means.replace("{}", pod)
+    pub(crate) fn explain(&self, pod_name: &str) -> String {
+        self.means.replace("{}", pod_name)
     }
 }
 

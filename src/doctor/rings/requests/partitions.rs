@@ -1,5 +1,5 @@
-//! Diagnoses a Loki that ingests through Kafka, where a push goes to one partition and a query asks an owner
-//! of every partition.
+//! Diagnoses a Loki that ingests through Kafka, where a push goes to one partition and a query goes to one
+//! owner of every partition.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -33,6 +33,7 @@ const NO_OWNER_EXPLANATION: &str = "A query asks an owner of every partition. Ne
 enum OwnerHealth {
     Down,
     MaybeDown,
+    /// The owner wasn't queried, so only its heartbeat shows that it is alive.
     Unverified,
     Responding,
 }
@@ -44,8 +45,8 @@ impl ClusterEvidence<'_> {
     }
 
     /// The finding on whether requests work when they are routed by partition. `None` if no response shows
-    /// partitions, or if a log contradicts the result.
-    pub(crate) fn partition_availability(&self) -> Option<Finding> {
+    /// partitions, or if requests should work but a log shows that they fail.
+    pub(crate) fn check_partition_availability(&self) -> Option<Finding> {
         let now = self.now()?;
         let mut partition_sets: Vec<_> = self.processes.iter().filter_map(ingester_partitions).collect();
         // Most processes show the same partitions.
@@ -60,23 +61,23 @@ impl ClusterEvidence<'_> {
             return finding;
         }
         let queried: Vec<_> = partitions.iter().filter(|partition| is_queried(partition, now)).collect();
-        let best_owner = |partition: &Partition| {
+        let best_owner_health = |partition: &Partition| {
             partition.owners().iter().map(|id| self.owner_health(id)).max().unwrap_or(OwnerHealth::Down)
         };
-        let with_best_owner = |health: OwnerHealth| {
+        let partitions_with_best_owner = |health: OwnerHealth| {
             queried
                 .iter()
                 .copied()
-                .filter(move |partition| best_owner(partition) == health)
+                .filter(move |partition| best_owner_health(partition) == health)
                 .collect::<Vec<_>>()
         };
-        let names: BTreeSet<_> =
+        let owner_ids: BTreeSet<_> =
             partitions.iter().flat_map(Partition::owners).map(|id| owner_instance_id(id)).collect();
-        let owners = || self.instances.iter().filter(|instance| names.contains(&*instance.id));
+        let owners = || self.instances.iter().filter(|instance| owner_ids.contains(&*instance.id));
         let down: Vec<_> = owners().filter(|instance| instance.is_unreachable()).collect();
         let loss_text = (!down.is_empty()).then(|| self.describe_lost(&down));
 
-        let unserved = with_best_owner(OwnerHealth::Down);
+        let unserved = partitions_with_best_owner(OwnerHealth::Down);
         if let Some(first_unserved) = unserved.first() {
             let query_text =
                 format!("Queries fail: no healthy ingester reads {}.", format_partitions(&unserved));
@@ -93,7 +94,7 @@ impl ClusterEvidence<'_> {
                 Finding::new("service", Verdict::Act, headline, explanation, step.unwrap_or_default());
             return self.with_loss_details(finding, &down);
         }
-        let at_risk = with_best_owner(OwnerHealth::MaybeDown);
+        let at_risk = partitions_with_best_owner(OwnerHealth::MaybeDown);
         if !at_risk.is_empty() {
             let maybe_down: Vec<_> = owners()
                 .filter(|instance| !instance.is_unreachable() && instance.may_be_unreachable())
@@ -109,7 +110,7 @@ impl ClusterEvidence<'_> {
             return finding.with_instances(&maybe_down);
         }
         // Owners that weren't queried may have died a moment ago.
-        if !with_best_owner(OwnerHealth::Unverified).is_empty()
+        if !partitions_with_best_owner(OwnerHealth::Unverified).is_empty()
             && let Some(mut finding) = self.check_unverified_ingesters(Availability::Works)
         {
             if !down.is_empty() {
@@ -138,10 +139,10 @@ impl ClusterEvidence<'_> {
         down: &[&InstanceEvidence],
         loss_text: Option<String>,
     ) -> Finding {
-        let has_no_spare = |partition: &&&Partition| {
+        let has_no_spare_owner = |partition: &&&Partition| {
             partition.owners().iter().filter(|id| self.owner_health(id) > OwnerHealth::Down).count() < 2
         };
-        let without_spare: Vec<_> = queried.iter().filter(has_no_spare).copied().collect();
+        let without_spare: Vec<_> = queried.iter().filter(has_no_spare_owner).copied().collect();
         let availability = if without_spare.is_empty() { Availability::Works } else { Availability::NoSpare };
         let availability_text = match availability {
             Availability::Works => "Pushes and queries work.".to_owned(),
@@ -196,7 +197,7 @@ impl ClusterEvidence<'_> {
         }
     }
 
-    /// The findings that a process's partition ring response supports by itself, each with its key.
+    /// The findings that follow from a process's partition ring response alone, each with its key.
     pub(crate) fn partition_findings(
         &self,
         process: &ProcessEvidence,
@@ -204,23 +205,24 @@ impl ClusterEvidence<'_> {
         let now = process.answer.as_ref().ok().and_then(|pages| pages.at);
         let now = self.now().or(now);
         let process_partitions = ingester_partitions(process);
-        // If there is an ingester ring, `partition_availability` gives a better answer.
-        let standalone = process_partitions
+        // If there is an ingester ring, `check_partition_availability` gives a better result.
+        let standalone_finding = process_partitions
             .filter(|_| self.views.is_empty())
             .map(|partitions| diagnose_without_ring(partitions, now, process));
         let anomalies = process_partitions.into_iter().flat_map(move |partitions| {
             [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]
         });
-        standalone.into_iter().chain(anomalies.flatten()).map(|finding| (finding.key, finding))
+        standalone_finding.into_iter().chain(anomalies.flatten()).map(|finding| (finding.key, finding))
     }
 }
 
-/// The partitions that a process shows, unless their owners aren't ingesters.
+/// The partitions that a process shows. `None` if they belong to the dataobj consumers, whose partition ring
+/// looks the same as the ingesters'.
 fn ingester_partitions(process: &ProcessEvidence) -> Option<&[Partition]> {
     let partitions = process.answer.as_ref().ok()?.partitions.as_deref()?;
     let mut owners = partitions.iter().flat_map(Partition::owners).peekable();
-    let are_owners_dataobj = owners.peek().is_some() && owners.all(|owner| owner.contains("dataobj"));
-    (!are_owners_dataobj).then_some(partitions)
+    let are_dataobj_consumers = owners.peek().is_some() && owners.all(|owner| owner.contains("dataobj"));
+    (!are_dataobj_consumers).then_some(partitions)
 }
 
 /// Returns text such as `partition 2` or `partitions 2, 5 and 7`.
@@ -292,14 +294,14 @@ fn diagnose_without_ring(
 
 /// A step that checks the ingester that should own a partition. The ingester's name ends in the partition's
 /// number.
-fn owner_step(partitions: &[Partition], lost: &Partition) -> Option<NextStep> {
-    let registered_name = lost.owners().first().map(|owner| owner_instance_id(owner).to_owned());
+fn owner_step(partitions: &[Partition], partition: &Partition) -> Option<NextStep> {
+    let registered_name = partition.owners().first().map(|owner| owner_instance_id(owner).to_owned());
     let guess_name = || {
-        let other = partitions
+        let other_owner = partitions
             .iter()
             .flat_map(Partition::owners)
             .find(|owner| extract_partition_id(owner).is_some())?;
-        Some(format!("{}-{}", other.rsplit_once('-')?.0, lost.id))
+        Some(format!("{}-{}", other_owner.rsplit_once('-')?.0, partition.id))
     };
     let name = registered_name.or_else(guess_name)?;
     Some(NextStep::with_command(format!("See whether {name} is running"), describe_pod_command(&name)))

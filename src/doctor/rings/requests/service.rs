@@ -13,7 +13,7 @@ use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::heartbeats::clock::Isolation;
 use crate::doctor::rings::heartbeats::stale::SHORT_TIMEOUT_KEY;
 use crate::doctor::rings::membership::transient::{
-    LEAVING_EXPLANATION, describe_states, describe_states_and,
+    LEAVING_EXPLANATION, describe_states, describe_states_with_clause,
 };
 use crate::doctor::rings::pods::down_reason;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
@@ -35,25 +35,26 @@ const RESTART_WARNING: &str = "Don’t restart other ingesters until this is fix
 const WAIT_WARNING: &str = "Don’t restart other ingesters meanwhile.";
 
 /// Whether requests work, and which ingesters may be the reason.
-struct ServiceState<'a> {
+struct AvailabilityState<'a> {
     availability: Availability,
-    /// Whether `service` assumes that the ingesters in `maybe_down` are down.
+    /// Whether `availability` assumes that the ingesters in `maybe_down` are down.
     is_uncertain: bool,
     /// Failures that a log shows and the rings don’t explain.
     logged_failure: Option<&'static str>,
     down: Vec<&'a InstanceEvidence>,
     maybe_down: Vec<&'a InstanceEvidence>,
+    /// A clause that says whether pushes and queries work.
     request_text: String,
 }
 
-impl ServiceState<'_> {
-    /// Describes the ingesters that may be down and aren’t named yet.
-    fn describe_others(&self, named: &[String]) -> String {
+impl AvailabilityState<'_> {
+    /// Describes the ingesters that may be down, except those in `already_named`.
+    fn describe_maybe_down(&self, already_named: &[String]) -> String {
         let unnamed = self
             .maybe_down
             .iter()
             .copied()
-            .filter(|instance| named.iter().all(|name| **name != *instance.id));
+            .filter(|instance| already_named.iter().all(|name| **name != *instance.id));
         let (unresponsive, suspected) = unnamed
             .partition::<Vec<&InstanceEvidence>, _>(|instance| instance.connection_failure().is_some());
         let also = if self.down.is_empty() { "" } else { "also " };
@@ -66,18 +67,18 @@ impl ServiceState<'_> {
 }
 
 impl ClusterEvidence<'_> {
-    /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If no ingester is
-    /// lost, `cause` explains the failing requests, so their description is appended to it and the result is
-    /// `None`.
+    /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If requests are
+    /// affected although no ingester is lost, `cause` explains that, so the effect on requests is appended to
+    /// it and `None` is returned.
     pub(crate) fn check_availability(&self, cause: Option<&mut Finding>) -> Option<Finding> {
         // Once a log shows failing requests, unknown settings are irrelevant.
-        let depends_on_settings = || {
-            self.check_unknown_factor()
+        let check_unknown_settings = || {
+            self.check_unknown_replication_factor()
                 .or_else(|| self.check_unknown_zone_awareness())
                 .filter(|_| !self.log_failures.do_requests_fail())
         };
         let special_case =
-            self.check_none_ready().or_else(|| self.partition_availability()).or_else(depends_on_settings);
+            self.check_none_ready().or_else(|| self.check_partition_availability()).or_else(check_unknown_settings);
         if special_case.is_some() {
             return special_case;
         }
@@ -101,7 +102,7 @@ impl ClusterEvidence<'_> {
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let request_text = logged_failure.map_or_else(|| worst.describe(), str::to_owned);
         let state =
-            ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, request_text };
+            AvailabilityState { availability, is_uncertain, logged_failure, down, maybe_down, request_text };
         let headline = match (is_uncertain, state.down.is_empty()) {
             (true, _) => self.uncertain_headline(&state.down, &state.maybe_down, &state.request_text),
             (false, false) => self.headline_with_losses(&state),
@@ -121,8 +122,8 @@ impl ClusterEvidence<'_> {
         Some(self.finding_with_advice(state, &worst.outcome, headline))
     }
 
-    fn headline_with_losses(&self, state: &ServiceState<'_>) -> Headline {
-        let ServiceState { availability, ref down, ref request_text, .. } = *state;
+    fn headline_with_losses(&self, state: &AvailabilityState<'_>) -> Headline {
+        let AvailabilityState { availability, ref down, ref request_text, .. } = *state;
         let starting: Vec<_> = down.iter().filter(|instance| instance.is_starting()).collect();
         let ids = format_names(&starting);
         // The outcome that remains once the starting ingesters are ready.
@@ -136,7 +137,7 @@ impl ClusterEvidence<'_> {
                 format_until("they are ready", request_text)
             }
             (1.., _)
-                if let Some(lasting_text) = lasting_outcome().filter(|lasting| lasting != request_text) =>
+                if let Some(lasting_text) = lasting_outcome().filter(|text| text != request_text) =>
             {
                 format!(
                     "{}. Until {ids} {} ready, {request_text}",
@@ -150,15 +151,15 @@ impl ClusterEvidence<'_> {
             if availability == Availability::Fails { self.describe_other_causes() } else { String::new() };
         Headline::new(
             self.describe_lost(down),
-            &join_sentences([&*other_causes, &state.describe_others(&[]), &format!("{request_text}.")]),
+            &join_sentences([&*other_causes, &state.describe_maybe_down(&[]), &format!("{request_text}.")]),
         )
     }
 
     /// Describes what `cause` does to requests while no ingester is lost.
-    fn consequence_of(&self, cause: &Finding, state: &ServiceState<'_>) -> String {
-        let ServiceState { availability, ref request_text, .. } = *state;
-        let with_others =
-            |text: &str| join_sentences([&*state.describe_others(&cause.about), &format!("{text}.")]);
+    fn consequence_of(&self, cause: &Finding, state: &AvailabilityState<'_>) -> String {
+        let AvailabilityState { availability, ref request_text, .. } = *state;
+        let with_maybe_down_note =
+            |text: &str| join_sentences([&*state.describe_maybe_down(&cause.about), &format!("{text}.")]);
         // Each ring answers queries, but only with the logs that were pushed to it.
         let misses_logs = cause.key == "split" && availability != Availability::Fails;
         match cause.verdict {
@@ -168,7 +169,7 @@ impl ClusterEvidence<'_> {
             }
             _ if misses_logs => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
             Verdict::Wait => format!("{}.", format_until("the rings merge", request_text)),
-            // An isolated process shows nothing about requests through the others.
+            // An isolated process only shows what happens to requests through itself.
             _ if availability == Availability::Fails
                 && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) =>
             {
@@ -177,27 +178,28 @@ impl ClusterEvidence<'_> {
             // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each
             // heartbeat.
             _ if availability == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
-                with_others(&format!("While it does, {request_text}"))
+                with_maybe_down_note(&format!("While it does, {request_text}"))
             }
-            // A process whose clock is far ahead refuses pushes, so this sentence is about the
-            // others.
+            // A process whose clock is far ahead refuses pushes, so requests only work through the other
+            // pods.
             _ if availability != Availability::Fails && self.is_any_clock_far_ahead() => {
                 let request_text = request_text.replacen(" work", " through other pods work", 1);
-                with_others(&self.with_shortage_note(availability, &request_text))
+                with_maybe_down_note(&self.with_shortage_note(availability, &request_text))
             }
-            _ => with_others(&self.with_shortage_note(availability, request_text)),
+            _ => with_maybe_down_note(&self.with_shortage_note(availability, request_text)),
         }
     }
 
     /// Completes a headline with the verdict, the explanation, the warnings and the next step.
     fn finding_with_advice(
         &self,
-        state: ServiceState<'_>,
+        state: AvailabilityState<'_>,
         outcome: &RequestOutcome,
         headline: Headline,
     ) -> Finding {
-        let ServiceState { availability, is_uncertain, logged_failure, down, maybe_down, .. } = state;
-        // Requests survive a process that is down, but time out on one that is hung.
+        let AvailabilityState { availability, is_uncertain, logged_failure, down, maybe_down, .. } = state;
+        // Requests survive a process that is down, but time out on one that is hung. An ingester that wasn't
+        // queried may be either.
         let may_hang =
             is_uncertain && maybe_down.iter().any(|instance| instance.connection_failure().is_none());
         let lost: Vec<_> = down.into_iter().chain(maybe_down.into_iter().filter(|_| is_uncertain)).collect();
@@ -214,11 +216,11 @@ impl ClusterEvidence<'_> {
             }
             None => (self.explain_losses(&lost), self.warnings(availability, !lost.is_empty()).collect()),
         };
-        // A starting process will be up in a moment.
+        // If all lost ingesters are starting, they will be up shortly, so the verdict may be to wait.
         let verdict = match lost.iter().all(|instance| instance.is_starting()) {
             true if is_uncertain => Verdict::Wait,
             true if availability == Availability::Fails
-                && (self.is_joining()
+                && (self.has_only_fresh_joins()
                     || !self.rejoining_instances().is_empty()
                     || !self.newly_joined_instances().is_empty()) =>
             {
@@ -259,7 +261,7 @@ impl ClusterEvidence<'_> {
 
     /// The next step if requests fail and no ring shows why.
     fn unexplained_failure_step(&self) -> NextStep {
-        let RecentLogFailures { last_failure_at, newest_page_at, .. } = self.log_failures;
+        let RecentLogFailures { last_failure_at, newest_response_at: newest_page_at, .. } = self.log_failures;
         let fetch_all_step = fetch_all_rings_step();
         if last_failure_at > newest_page_at {
             NextStep {
@@ -291,18 +293,18 @@ impl ClusterEvidence<'_> {
 
     /// Explains why a ring may show an ingester as healthy although it takes no requests.
     fn explain_logged_failure(&self) -> String {
-        let unhealthy = self.instances.iter().filter(|instance| {
+        let unhealthy_instances = self.instances.iter().filter(|instance| {
             self.log_failures
                 .unhealthy
                 .iter()
                 .any(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
         });
-        let unhealthy = format_names(unhealthy);
-        let unhealthy_note = if unhealthy.is_empty() {
+        let unhealthy_names = format_names(unhealthy_instances);
+        let unhealthy_note = if unhealthy_names.is_empty() {
             String::new()
         } else {
             format!(
-                " The process that logged them sees {unhealthy} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
+                " The process that logged them sees {unhealthy_names} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
             )
         };
         format!(
@@ -312,7 +314,8 @@ impl ClusterEvidence<'_> {
         )
     }
 
-    /// The headline if some ingesters may be down and that would change the outcome.
+    /// The headline for the case that some ingesters may be down, and the outcome of requests depends on
+    /// that.
     pub(crate) fn uncertain_headline(
         &self,
         down: &[&InstanceEvidence],
@@ -367,10 +370,10 @@ impl ClusterEvidence<'_> {
         availability: Availability,
         is_any_lost: bool,
     ) -> impl Iterator<Item = String> + use<> {
-        let factor = self.assumptions.ring.replication_factor;
+        let replication_factor = self.assumptions.ring.replication_factor;
         let has_no_spare = availability == Availability::NoSpare
-            && factor > 2
-            && (is_any_lost || self.instances.len() < factor);
+            && replication_factor > 2
+            && (is_any_lost || self.instances.len() < replication_factor);
         let candidates = [has_no_spare.then_some(RESTART_WARNING), is_any_lost.then_some(FORGET_WARNING)];
         candidates.into_iter().flatten().map(str::to_owned)
     }
@@ -393,11 +396,12 @@ impl ClusterEvidence<'_> {
 
     /// Whether a process sees all others as UNHEALTHY because its clock is ahead.
     fn is_any_clock_far_ahead(&self) -> bool {
-        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        self.skews.iter().any(|skew| skew.isolation == Isolation::Connected && skew.seconds > timeout)
+        let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        self.skews.iter().any(|skew| skew.isolation == Isolation::Connected && skew.offset_secs > timeout_secs)
     }
 
-    /// Describes what, apart from the lost ingesters, makes requests fail, such as `loki-3 is JOINING.`
+    /// Describes anything other than the lost ingesters that makes requests fail, such as
+    /// `loki-3 is JOINING.`
     fn describe_other_causes(&self) -> String {
         // While ingesters are starting, the headline attributes the failure to them alone.
         if self.instances.iter().any(InstanceEvidence::is_starting) {
@@ -405,7 +409,7 @@ impl ClusterEvidence<'_> {
         }
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let is_expired_everywhere = |instance: &InstanceEvidence| {
-            self.views.iter().all(|view| view.unhealthy_after(&instance.id, timeout).is_some())
+            self.views.iter().all(|view| view.unhealthy_after_secs(&instance.id, timeout).is_some())
         };
         let running_unhealthy = self.instances_where(|instance| {
             instance.is_responding && (instance.is_marked_unhealthy() || is_expired_everywhere(instance))
@@ -419,20 +423,20 @@ impl ClusterEvidence<'_> {
         let transient = self.transient_instances();
         let has_too_few = self.instances.len() < self.assumptions.ring.replication_factor;
         let shortage = format!("{} {}", is_or_are(self.instances.len()), self.shortage_text());
-        let rest = match (transient.is_empty(), has_too_few) {
+        let state_and_shortage_text = match (transient.is_empty(), has_too_few) {
             (true, false) => String::new(),
             (true, true) => format!("There {shortage}."),
             (false, false) => format!("{}.", describe_states(&transient)),
-            (false, true) => format!("{}.", describe_states_and(&transient, format!("there {shortage}"))),
+            (false, true) => format!("{}.", describe_states_with_clause(&transient, format!("there {shortage}"))),
         };
-        join_sentences([&*unhealthy_text, &rest])
+        join_sentences([&*unhealthy_text, &state_and_shortage_text])
     }
 
     /// Returns text such as `only 2 ingesters for replication factor 3`.
     fn shortage_text(&self) -> String {
-        let (total, factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
+        let (total, replication_factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
         let noun = if total == 1 { "ingester" } else { "ingesters" };
-        format!("only {total} {noun} for replication factor {factor}")
+        format!("only {total} {noun} for replication factor {replication_factor}")
     }
 
     /// The instances that have just restarted after the ring marked them UNHEALTHY.
@@ -442,12 +446,12 @@ impl ClusterEvidence<'_> {
 
     /// The headline if no ingester is known to be down.
     fn headline_without_losses(&self, worst: &WorstOutcome<'_>, request_text: &str) -> Headline {
-        let (total, factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
-        let all_active = || {
+        let (total, replication_factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
+        let all_active_sentence = || {
             format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total))
         };
         if worst.outcome.worst() == Availability::Works {
-            return Headline::new(all_active(), "Pushes and queries work.");
+            return Headline::new(all_active_sentence(), "Pushes and queries work.");
         }
         let newcomers = self.newly_joined_instances();
         if worst.outcome.worst() == Availability::Fails && !newcomers.is_empty() {
@@ -461,8 +465,8 @@ impl ClusterEvidence<'_> {
         let states_text = || format!("{}.", describe_states(&transient));
         if !transient.is_empty()
             && worst.outcome.worst() == Availability::Fails
-            && self.is_joining()
-            && total >= push_quorum(factor)
+            && self.has_only_fresh_joins()
+            && total >= push_quorum(replication_factor)
         {
             let subject_and_verb = if transient.len() == 1 { "it is" } else { "they are" };
             return Headline::new(
@@ -478,7 +482,7 @@ impl ClusterEvidence<'_> {
         if !other_causes.is_empty() {
             return Headline::new(other_causes, &format!("{}.", capitalize(request_text)));
         }
-        if total < factor {
+        if total < replication_factor {
             return Headline::new(
                 format!("There {} {}.", is_or_are(total), self.shortage_text()),
                 &format!("{}.", capitalize(request_text)),
@@ -497,7 +501,7 @@ impl ClusterEvidence<'_> {
         if !transient.is_empty() {
             return Headline::new(states_text(), &format!("{}.", capitalize(request_text)));
         }
-        if factor < 3 && worst.is_everywhere() && worst.outcome.worst() == Availability::NoSpare {
+        if replication_factor < 3 && worst.is_same_everywhere() && worst.outcome.worst() == Availability::NoSpare {
             let object_phrase = match total {
                 1 => "it",
                 2 => "either of them",
@@ -505,8 +509,8 @@ impl ClusterEvidence<'_> {
             };
             let affected = requests_at_risk(&worst.outcome, "pushes and queries");
             let consequence =
-                format!("With replication factor {factor}, losing {object_phrase} breaks {affected}.");
-            return Headline::new(all_active(), &consequence);
+                format!("With replication factor {replication_factor}, losing {object_phrase} breaks {affected}.");
+            return Headline::new(all_active_sentence(), &consequence);
         }
         format!("{}.", capitalize(request_text)).into()
     }
@@ -514,8 +518,8 @@ impl ClusterEvidence<'_> {
     /// Describes the evidence that these ingesters are lost, and what happens next.
     pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
         if lost.is_empty() {
-            let factor = self.assumptions.ring.replication_factor;
-            let missing_note = if self.instances.len() < factor {
+            let replication_factor = self.assumptions.ring.replication_factor;
+            let missing_note = if self.instances.len() < replication_factor {
                 "An ingester that was shut down or forgotten is no longer in the ring. "
             } else {
                 ""
@@ -526,15 +530,15 @@ impl ClusterEvidence<'_> {
             );
         }
         let evidence_texts = lost.iter().take(MAX_NAMES).map(|instance| {
-            let remaining = self
+            let time_to_unhealthy_note = self
                 .format_time_to_unhealthy(instance)
-                .map(|remaining| format!("; the ring marks it UNHEALTHY in {remaining}"));
+                .map(|time_left| format!("; the ring marks it UNHEALTHY in {time_left}"));
             let entry_note = if instance.down_evidence.contains(&DownEvidence::Leaving) {
                 " With unregister_on_shutdown off, its entry stays."
             } else {
                 ""
             };
-            format!("{}{}.{entry_note}", describe_down_evidence(instance), remaining.unwrap_or_default())
+            format!("{}{}.{entry_note}", describe_down_evidence(instance), time_to_unhealthy_note.unwrap_or_default())
         });
         let evidence_text = evidence_texts.into_iter().collect::<Vec<_>>().join(" ");
         let is_shown_active = |instance: &&&InstanceEvidence| {
@@ -546,7 +550,7 @@ impl ClusterEvidence<'_> {
             _ => " Until then they still show as ACTIVE, because the ring only sees heartbeats.",
         };
         // Kubernetes shows a hung pod as running. A pod that merely can't be reached from here must not be
-        // restarted.
+        // restarted, so it also has to be UNHEALTHY to count as hung.
         let is_hung = |instance: &&&InstanceEvidence| {
             instance.connection_failure() == Some(ConnectionFailure::TimedOut)
                 && instance.is_marked_unhealthy()
@@ -581,7 +585,7 @@ impl ClusterEvidence<'_> {
         {
             return None;
         }
-        // Ingesters that weren't queried may also have died.
+        // Ingesters that weren't queried may also have died, so they count as down here.
         let outcome_after = |zone_awareness_enabled: bool| {
             let ring = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
             let view_outcome = |view: &ProcessView<'_>| {

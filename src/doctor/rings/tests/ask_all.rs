@@ -20,24 +20,25 @@ case "$*" in
 esac
 "#;
 
-/// Runs `command` in bash with its output redirected to a file, and returns the file's content.
-fn run(folder: &Path, command: &str) -> String {
+/// Runs `command` in bash, with the fake `kubectl` and with its output redirected to a file. Returns the
+/// file's content.
+fn run_with_fake_kubectl(folder: &Path, command: &str) -> String {
     let executable = folder.join("kubectl");
     std::fs::write(&executable, FAKE_KUBECTL).unwrap();
-    let output = folder.join("rings.txt");
+    let output_path = folder.join("rings.txt");
     let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap_or_default());
-    let script = format!("chmod +x kubectl; {command} > {}", output.display());
+    let script = format!("chmod +x kubectl; {command} > {}", output_path.display());
     let status =
         Command::new("bash").args(["-c", &script]).current_dir(folder).env("PATH", path).status().unwrap();
     assert!(status.success());
-    std::fs::read_to_string(&output).unwrap()
+    std::fs::read_to_string(&output_path).unwrap()
 }
 
 #[test]
 fn fetch_all_rings_command_writes_errors_to_its_output() {
     let folder = std::env::temp_dir().join(format!("ringside-asked-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
-    let output = run(&folder, &fetch_all_rings_step().command.unwrap());
+    let output = run_with_fake_kubectl(&folder, &fetch_all_rings_step().command.unwrap());
     std::fs::remove_dir_all(&folder).unwrap();
     let mut processes = Vec::new();
     assert!(gather::add_pages(&mut processes, "rings.txt", &output));
@@ -53,13 +54,13 @@ fn fetch_all_rings_command_writes_errors_to_its_output() {
 #[test]
 fn empty_output_counts_as_down_only_if_another_pod_responded() {
     let ring = "{\"shards\":[{\"id\":\"loki-0\",\"state\":\"ACTIVE\",\"tokens\":[1]}],\"now\":\"2026-11-22T10:11:36Z\"}";
-    let responses = |text: &str| {
+    let response_statuses = |text: &str| {
         let mut processes = Vec::new();
         assert!(gather::add_pages(&mut processes, "rings.txt", text));
         processes.iter().map(|process| (process.name.clone(), process.answer.is_ok())).collect::<Vec<_>>()
     };
     let one_empty = format!("==> pod/loki-0 <==\n{ring}\n\n==> pod/loki-1 <==\n\n");
-    assert_eq!(responses(&one_empty), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);
-    // If no pod returns a response, the user may lack permission.
-    assert_eq!(responses("==> pod/loki-0 <==\n\n==> pod/loki-1 <==\n\n"), []);
+    assert_eq!(response_statuses(&one_empty), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);
+    // If no pod returns a response, the cause may be that the user lacks permission.
+    assert_eq!(response_statuses("==> pod/loki-0 <==\n\n==> pod/loki-1 <==\n\n"), []);
 }

@@ -1,15 +1,15 @@
 //! Snapshots of the diagnosis for three ingesters in every combination of conditions, for the auxiliary
-//! rings, and for every count in metrics. The snapshots are laid out for review, so that wrong quorum
-//! calculations stand out.
+//! rings, and for various ingester counts in metrics. The snapshots are laid out for review, so that wrong
+//! quorum calculations stand out.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::situations::{
-    HEALTHY_RING, Row, process_with_response, process_with_ring, process_with_ring_at, process_with_skew,
+    HEALTHY_RING, RingRow, process_with_response, process_with_ring, process_with_ring_at, process_with_skew,
     unresponsive_process, with_members,
 };
-use super::snapshots::{format_reason, without_digits};
+use super::snapshots::{format_finding_details, without_digits};
 use crate::base::snapshots::assert_snapshots;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
@@ -21,7 +21,7 @@ struct IngesterCondition {
     state: Option<&'static str>,
     heartbeat_age_secs: i64,
     skew_secs: i64,
-    is_member: bool,
+    is_in_memberlist: bool,
 }
 
 impl IngesterCondition {
@@ -31,19 +31,19 @@ impl IngesterCondition {
         state: &'static str,
         heartbeat_age_secs: i64,
     ) -> Self {
-        Self { name, error, state: Some(state), heartbeat_age_secs, skew_secs: 0, is_member: error.is_none() }
+        Self { name, error, state: Some(state), heartbeat_age_secs, skew_secs: 0, is_in_memberlist: error.is_none() }
     }
 }
 
 const REFUSED: Option<&str> = Some("connection refused");
-const HANGS: Option<&str> = Some("timed out");
+const TIMED_OUT: Option<&str> = Some("timed out");
 
 const CONDITIONS: [IngesterCondition; 12] = [
     IngesterCondition::new("well", None, "ACTIVE", 4),
-    IngesterCondition { is_member: true, ..IngesterCondition::new("just killed", REFUSED, "ACTIVE", 9) },
+    IngesterCondition { is_in_memberlist: true, ..IngesterCondition::new("just killed", REFUSED, "ACTIVE", 9) },
     IngesterCondition::new("dead for 40 s", REFUSED, "ACTIVE", 40),
     IngesterCondition::new("dead for 5 min", REFUSED, "ACTIVE", 300),
-    IngesterCondition { is_member: true, ..IngesterCondition::new("hanging", HANGS, "ACTIVE", 25) },
+    IngesterCondition { is_in_memberlist: true, ..IngesterCondition::new("hanging", TIMED_OUT, "ACTIVE", 25) },
     IngesterCondition::new("unheard", None, "ACTIVE", 70),
     IngesterCondition::new("leaving", None, "LEAVING", 4),
     IngesterCondition::new("gone while leaving", REFUSED, "LEAVING", 50),
@@ -55,8 +55,8 @@ const CONDITIONS: [IngesterCondition; 12] = [
 
 const NAMES: [&str; 3] = ["loki-1", "loki-2", "loki-3"];
 
-/// The responses of the first `count` of the three ingesters.
-fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<ProcessEvidence> {
+/// The responses of the first `queried_count` of the three ingesters.
+fn query_ingesters(conditions: [&IngesterCondition; 3], queried_count: usize) -> Vec<ProcessEvidence> {
     let to_process = |(name, own_condition): (&str, &IngesterCondition)| {
         if let Some(error) = own_condition.error {
             return unresponsive_process(name, error);
@@ -67,21 +67,22 @@ fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<Pro
             Some((id, if age > 60 { "UNHEALTHY" } else { state }, age))
         });
         let members =
-            NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_member).map(|(name, _)| name);
+            NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_in_memberlist).map(|(name, _)| name);
         with_members(
-            process_with_skew(name, own_condition.skew_secs, &rows.into_iter().collect::<Vec<Row>>()),
+            process_with_skew(name, own_condition.skew_secs, &rows.into_iter().collect::<Vec<RingRow>>()),
             &members.into_iter().collect::<Vec<_>>(),
         )
     };
-    NAMES.into_iter().zip(conditions).take(count).map(to_process).collect()
+    NAMES.into_iter().zip(conditions).take(queried_count).map(to_process).collect()
 }
 
-/// A table of diagnoses for each family of cases. Many rows share their explanations, so those have a snapshot of their own.
+/// A table of diagnoses for each family of cases. Many rows share their explanations, so the explanations are
+/// collected in a separate snapshot.
 #[derive(Default)]
 struct SnapshotTables {
     /// The name and the rows of each family.
     families: Vec<(String, String)>,
-    reasons: BTreeSet<String>,
+    explanations: BTreeSet<String>,
 }
 
 impl SnapshotTables {
@@ -97,14 +98,14 @@ impl SnapshotTables {
         let has_warning =
             |explanation: &str| ["Don’t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix));
         assert!(!diagnosis.findings.iter().any(|finding| has_warning(&finding.why)), "{diagnosis:?}");
-        let reasons = diagnosis.findings.iter().map(|finding| (finding.key, format_reason(finding)));
-        self.reasons.extend(reasons.map(|(key, reason)| without_digits(&format!("[{key}] {reason}"))));
+        let explanations = diagnosis.findings.iter().map(|finding| (finding.key, format_finding_details(finding)));
+        self.explanations.extend(explanations.map(|(key, explanation)| without_digits(&format!("[{key}] {explanation}"))));
     }
 
     #[track_caller]
     fn assert_match(mut self, area: &str) {
-        let reasons = self.reasons.into_iter().collect::<Vec<_>>().join("\n");
-        self.families.push(("reasons without numbers".to_owned(), reasons));
+        let explanations = self.explanations.into_iter().collect::<Vec<_>>().join("\n");
+        self.families.push(("reasons without numbers".to_owned(), explanations));
         assert_snapshots(area, self.families);
     }
 }
@@ -118,11 +119,11 @@ fn diagnoses_of_three_ingesters_in_every_mix_of_faults_match_their_snapshots() {
             for third in &CONDITIONS[second_index..] {
                 let conditions = [first, second, third];
                 let mix = conditions.map(|condition| condition.name).join(", ");
-                for count in [3, 2, 1] {
-                    let processes = query_ingesters(conditions, count);
+                for queried_count in [3, 2, 1] {
+                    let processes = query_ingesters(conditions, queried_count);
                     let diagnosis =
                         diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes));
-                    tables.add(format_args!("{mix}; {count} asked"), &diagnosis);
+                    tables.add(format_args!("{mix}; {queried_count} asked"), &diagnosis);
                 }
             }
         }
@@ -133,13 +134,13 @@ fn diagnoses_of_three_ingesters_in_every_mix_of_faults_match_their_snapshots() {
 #[test]
 fn diagnoses_of_every_count_in_metrics_match_their_snapshots() {
     let mut tables = SnapshotTables::default();
-    for (factor, is_zone_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
+    for (replication_factor, is_zone_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
         let mut assumptions =
             RingAssumptions { is_factor_known: true, is_awareness_known: true, ..RingAssumptions::default() };
         (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) =
-            (factor, is_zone_aware);
+            (replication_factor, is_zone_aware);
         tables.begin_family(format_args!(
-            "replication factor {factor}{}",
+            "replication factor {replication_factor}{}",
             if is_zone_aware { ", with zones" } else { "" }
         ));
         for active in 0..=4 {
@@ -170,10 +171,10 @@ fn diagnoses_of_other_rings_alone_and_beside_ingesters_match_their_snapshots() {
 
     let mut tables = SnapshotTables::default();
     let rings = ["compactor", "scheduler", "indexgateway", "ruler", "distributor", "pattern"];
-    for (ring, factor) in rings.map(|ring| (ring, 3)).into_iter().chain([("indexgateway", 1)]) {
-        tables.begin_family(format_args!("{ring}, replication factor {factor}"));
+    for (ring, replication_factor) in rings.map(|ring| (ring, 3)).into_iter().chain([("indexgateway", 1)]) {
+        tables.begin_family(format_args!("{ring}, replication factor {replication_factor}"));
         let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
-        assumptions.ring.replication_factor = factor;
+        assumptions.ring.replication_factor = replication_factor;
         for (alive, dead) in [(0, 0), (1, 0), (3, 0), (0, 1), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2)] {
             let rows = (0..alive + dead).map(|index| {
                 if index < dead { (NAMES[index], "UNHEALTHY", 300) } else { (NAMES[index], "ACTIVE", 5) }
@@ -182,7 +183,7 @@ fn diagnoses_of_other_rings_alone_and_beside_ingesters_match_their_snapshots() {
                 "loki-1",
                 &format!("/{ring}/ring"),
                 0,
-                &rows.into_iter().collect::<Vec<Row>>(),
+                &rows.into_iter().collect::<Vec<RingRow>>(),
             );
             let mut with_ingesters =
                 ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));

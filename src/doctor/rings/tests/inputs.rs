@@ -1,12 +1,12 @@
 //! Tests small inputs of a few lines each, as users paste them. Each case in `tests/fixtures/inputs` starts
-//! with what its output must contain: the verdict, the key of a finding, names or commands. Text after
-//! `never:` must not appear.
+//! with a line that lists what its output must contain: the verdict, the key of a finding, names or commands.
+//! Text after `never:` must not appear.
 
 use std::fmt::Write as _;
 use std::fs;
 
 use super::recorded::incidents::render_diagnosis;
-use super::situations::{NOW, keys_of};
+use super::situations::{NOW, finding_keys};
 use super::snapshots::{file_name, fixtures_path, sorted_entries};
 use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
@@ -18,7 +18,7 @@ struct DiagnosedInput {
     title: String,
     expected: String,
     verdict: Verdict,
-    keys: Vec<&'static str>,
+    finding_keys: Vec<&'static str>,
     output: String,
 }
 
@@ -36,7 +36,7 @@ fn diagnose_inputs() -> Vec<DiagnosedInput> {
                 title: format!("{} {title}", file_name(&file).trim_end_matches(".txt")),
                 expected: expected.trim_start_matches("> ").to_owned(),
                 verdict: diagnosis.verdict,
-                keys: keys_of(&diagnosis),
+                finding_keys: finding_keys(&diagnosis),
                 output: render_diagnosis(&diagnosis),
             });
         }
@@ -52,7 +52,7 @@ fn diagnoses_of_small_inputs_match_their_snapshots() {
 #[test]
 fn small_inputs_get_the_expected_diagnosis() {
     let mut failures = String::new();
-    for DiagnosedInput { title, expected, verdict, keys, output } in diagnose_inputs() {
+    for DiagnosedInput { title, expected, verdict, finding_keys: keys, output } in diagnose_inputs() {
         let is_satisfied = |part: &&str| match part.strip_prefix("never: ") {
             Some(forbidden) => !output.contains(forbidden),
             None => *part == verdict.key() || keys.contains(part) || output.contains(*part),

@@ -1,5 +1,5 @@
-//! Tests small responses that are easy to misdiagnose: percentages must be shares of the key space, and no
-//! sentence may claim more than its numbers show.
+//! Tests the diagnosis of small responses that are easy to misdiagnose: percentages must be shares of the key
+//! space, and no sentence may claim more than its numbers show.
 
 use crate::base::text::format_percent;
 use crate::base::time::WallTime;
@@ -24,7 +24,7 @@ const UNEVEN_RING: &str = r#"{"shards": [
     "now": "2026-01-02T00:10:00Z"}"#;
 
 #[test]
-fn failing_share_counts_keys_and_working_queries_are_not_reported() {
+fn headline_reports_the_failing_share_of_the_key_space() {
     let diagnosis = diagnose_text(UNEVEN_RING);
     let page = crate::cluster::endpoints::ring::parse(UNEVEN_RING).unwrap();
     let failing_percentages = [true, false].map(|zone_awareness_enabled| {
@@ -34,7 +34,7 @@ fn failing_share_counts_keys_and_working_queries_are_not_reported() {
         format_percent(stats.writes.failing_percent())
     });
     assert!(
-        failing_percentages.iter().all(|share| diagnosis.headline.contains(share)),
+        failing_percentages.iter().all(|percentage| diagnosis.headline.contains(percentage)),
         "no {failing_percentages:?} in {}",
         diagnosis.headline
     );
@@ -43,15 +43,15 @@ fn failing_share_counts_keys_and_working_queries_are_not_reported() {
 
 #[test]
 fn process_without_memberlist_is_reported() {
-    let page = "This instance doesn't use memberlist.";
-    let diagnosis = diagnose_text(page);
+    let body = "This instance doesn't use memberlist.";
+    let diagnosis = diagnose_text(body);
     assert_eq!((diagnosis.verdict, diagnosis.findings[0].key), (Verdict::CantTell, "no-memberlist"));
 }
 
 #[test]
 fn disabled_ring_response_is_not_mistaken_for_a_login_page() {
-    let page = "<!DOCTYPE html><html><body><h1>Ruler Status</h1><p>Ruler running with shards disabled</p></body></html>";
-    let error = ClusterInputs::default().add_input("ruler", page.as_bytes()).unwrap_err();
+    let body = "<!DOCTYPE html><html><body><h1>Ruler Status</h1><p>Ruler running with shards disabled</p></body></html>";
+    let error = ClusterInputs::default().add_input("ruler", body.as_bytes()).unwrap_err();
     assert!(
         matches!(&error, UnusableInput::Page(PageError::Unused(reason)) if reason.contains("ruler.enable_sharding")),
         "{error}"

@@ -1,5 +1,5 @@
-//! Snapshots of the complete diagnosis of recorded, simulated and saved clusters. Their diff shows every
-//! effect of a change to the doctor.
+//! Snapshot tests of the complete diagnosis of recorded, simulated and saved clusters. A diff of the
+//! snapshots shows every effect of a change to the doctor.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -21,28 +21,28 @@ use crate::sim::{Simulation, WorkloadOptions};
 
 /// Accumulates the diagnoses of one cluster, without repetitions.
 #[derive(Default)]
-struct Snapshot {
+struct DiagnosisSnapshot {
     text: String,
     /// The previous diagnosis, without its digits.
     last_fingerprint: String,
-    /// Explanations and advice that are already in `text`.
-    seen: BTreeSet<String>,
+    /// The explanations and advice that are already in `text`, without their digits.
+    written_details: BTreeSet<String>,
 }
 
-/// Numbers change from second to second, so they are ignored when texts are compared.
+/// Removes the digits, so that a comparison of texts ignores numbers, which change from second to second.
 pub(super) fn without_digits(text: &str) -> String {
     text.replace(|c: char| c.is_ascii_digit(), "")
 }
 
 /// Formats a finding's explanation, its first step and its follow-up on one line.
-pub(super) fn format_reason(finding: &Finding) -> String {
+pub(super) fn format_finding_details(finding: &Finding) -> String {
     let (explanation, NextStep { what: step_description, command }) =
-        (finding.reason_without(None), &finding.first);
+        (finding.explanation_without_warning(None), &finding.first);
     let follow_up = finding.follow_up().map_or_else(String::new, |(label, fix)| format!(" > {label}: {fix}"));
     format!("{explanation} > {step_description}: {}{follow_up}", command.as_deref().unwrap_or("-"))
 }
 
-impl Snapshot {
+impl DiagnosisSnapshot {
     /// Adds a diagnosis, unless it only differs from the previous one in its numbers.
     fn add(&mut self, label: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
         let findings = diagnosis.findings.iter();
@@ -59,14 +59,14 @@ impl Snapshot {
         for finding in &diagnosis.findings {
             let Finding { key, verdict, what: headline, since, .. } = finding;
             let headline = if *headline == diagnosis.headline { "" } else { headline };
-            let since = if since.is_some() { " since" } else { "" };
-            let _ = writeln!(self.text, "  [{key}] {}{since} {headline}", verdict.key());
-            let details = format_reason(finding);
-            if self.seen.insert(without_digits(&details)) {
+            let since_marker = if since.is_some() { " since" } else { "" };
+            let _ = writeln!(self.text, "  [{key}] {}{since_marker} {headline}", verdict.key());
+            let details = format_finding_details(finding);
+            if self.written_details.insert(without_digits(&details)) {
                 let _ = writeln!(self.text, "    {details}");
             }
         }
-        if self.seen.insert(without_digits(&diagnosis.rests_on)) {
+        if self.written_details.insert(without_digits(&diagnosis.rests_on)) {
             let _ = writeln!(self.text, "  {}", diagnosis.rests_on);
         }
     }
@@ -79,9 +79,9 @@ pub(super) fn fixtures_path() -> &'static Path {
 #[test]
 fn diagnoses_of_recorded_clusters_match_their_snapshots() {
     let cases = replay::replay_paths(&fixtures_path().join("replays")).into_iter().map(|path| {
-        let (replay, mut snapshot) = (read_replay(&path), Snapshot::default());
+        let (replay, mut snapshot) = (read_replay(&path), DiagnosisSnapshot::default());
         for probe in &replay.probes {
-            let processes = replay::query_all(&replay, probe.at);
+            let processes = replay::responses_at(&replay, probe.at);
             snapshot
                 .add(probe.at, &diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
         }
@@ -92,9 +92,9 @@ fn diagnoses_of_recorded_clusters_match_their_snapshots() {
 
 #[test]
 fn diagnoses_of_simulated_clusters_match_their_snapshots() {
-    const SEEDS: u64 = 40;
+    const SEED_COUNT: u64 = 40;
 
-    let cases = (0..SEEDS).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
+    let cases = (0..SEED_COUNT).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
     assert_snapshots("doctor/simulated", cases);
 }
 
@@ -108,18 +108,18 @@ fn diagnose_random_cluster(seed: u64) -> String {
     };
     let mut prng = Prng::stream(seed, "said", 0);
     let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
-    let mut snapshots = [Snapshot::default(), Snapshot::default()];
+    let mut snapshots = [DiagnosisSnapshot::default(), DiagnosisSnapshot::default()];
     for second in (10..scenario.until.0.as_secs()).step_by(13) {
         simulation.run_until(Instant::START + Duration::from_secs(second));
-        for (snapshot, is_all) in snapshots.iter_mut().zip([true, false]) {
+        for (snapshot, queries_all_pods) in snapshots.iter_mut().zip([true, false]) {
             let is_queried =
-                |pod: u32| is_all || is_queried.get(pod as usize).is_some_and(|is_asked| *is_asked);
+                |pod: u32| queries_all_pods || is_queried.get(pod as usize).is_some_and(|is_selected| *is_selected);
             let processes = query_pods(&mut simulation, is_queried);
             snapshot.add(second, &diagnose(&processes, &assumptions_for(&scenario)));
         }
     }
-    let [all, some] = snapshots;
-    format!("## all asked\n{}\n## some asked\n{}", all.text, some.text)
+    let [full_snapshot, partial_snapshot] = snapshots;
+    format!("## all asked\n{}\n## some asked\n{}", full_snapshot.text, partial_snapshot.text)
 }
 
 pub(super) fn sorted_entries(path: &Path) -> BTreeSet<PathBuf> {
@@ -133,8 +133,8 @@ pub(super) fn file_name(path: &Path) -> &str {
 /// Reads all saved responses in a folder and groups them by process.
 fn read_processes(folder: &Path) -> Vec<ProcessEvidence> {
     let mut processes = Vec::new();
-    for page in sorted_entries(folder) {
-        gather::add_pages(&mut processes, file_name(&page), &std::fs::read_to_string(&page).unwrap());
+    for path in sorted_entries(folder) {
+        gather::add_pages(&mut processes, file_name(&path), &std::fs::read_to_string(&path).unwrap());
     }
     processes
 }
@@ -143,14 +143,14 @@ fn read_processes(folder: &Path) -> Vec<ProcessEvidence> {
 fn diagnoses_of_saved_pages_match_their_snapshots() {
     let mut cases = Vec::new();
     for folder in sorted_entries(&fixtures_path().join("pages")).into_iter().filter(|path| path.is_dir()) {
-        let mut snapshot = Snapshot::default();
-        for page in sorted_entries(&folder) {
-            let mut single = Vec::new();
-            gather::add_pages(&mut single, file_name(&page), &std::fs::read_to_string(&page).unwrap());
-            if !single.is_empty() {
+        let mut snapshot = DiagnosisSnapshot::default();
+        for path in sorted_entries(&folder) {
+            let mut file_processes = Vec::new();
+            gather::add_pages(&mut file_processes, file_name(&path), &std::fs::read_to_string(&path).unwrap());
+            if !file_processes.is_empty() {
                 snapshot.add(
-                    file_name(&page),
-                    &diagnose(&single, &RingAssumptions::from_evidence([].iter(), &single)),
+                    file_name(&path),
+                    &diagnose(&file_processes, &RingAssumptions::from_evidence([].iter(), &file_processes)),
                 );
             }
         }
@@ -165,7 +165,7 @@ fn diagnoses_of_saved_pages_match_their_snapshots() {
 fn diagnoses_of_logs_with_and_without_pages_match_their_snapshots() {
     let mut cases = Vec::new();
     for folder in sorted_entries(&fixtures_path().join("captures")).into_iter().filter(|path| path.is_dir()) {
-        let mut snapshot = Snapshot::default();
+        let mut snapshot = DiagnosisSnapshot::default();
         let mut analyzer = LogAnalyzer::new();
         for file in sorted_entries(&folder).iter().filter(|file| file_name(file).starts_with("log-")) {
             analyzer.begin_file(file_name(file));

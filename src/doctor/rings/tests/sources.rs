@@ -1,4 +1,4 @@
-//! Tests the evidence that a watched source gives at each point in time.
+//! Tests the `ProcessEvidence` that is derived from a polled source at each point in time.
 
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::{memberlist, metrics, ring};
@@ -13,15 +13,15 @@ fn polled_source(response_times: &[i64], failure_times: &[i64]) -> Source {
     let mut source = Source::new("loki-1", "http://10.0.0.1:3100/ring", SourceKind::Polled);
     for &second in response_times {
         let page = format!(r#"{{"shards":[],"now":{}}}"#, time_at(second).unix_secs());
-        let gap = max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout);
-        source.history.record(time_at(second), &ring::parse(&page).unwrap(), gap);
+        let max_heartbeat_gap = max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout);
+        source.history.record(time_at(second), &ring::parse(&page).unwrap(), max_heartbeat_gap);
     }
     failure_times.iter().for_each(|second| source.history.record_failure(time_at(*second), "no answer"));
     source
 }
 
 #[test]
-fn unresponsive_process_counts_for_as_long_as_it_is_polled() {
+fn unresponsive_process_stays_in_the_evidence_while_it_is_polled() {
     let responds_at = |source: &Source, second| {
         ProcessEvidence::from_source(source, time_at(second)).map(|process| process.answer.is_ok())
     };
@@ -31,9 +31,9 @@ fn unresponsive_process_counts_for_as_long_as_it_is_polled() {
         [Some(true), Some(true), Some(false), Some(false), Some(false)]
     );
     assert_eq!(responds_at(&dying, 300), None, "it wasn't asked for minutes");
-    let was_down_before = polled_source(&[], &[0, 5, 60]);
+    let never_responded = polled_source(&[], &[0, 5, 60]);
     assert_eq!(
-        [-1, 1, 61].map(|second| responds_at(&was_down_before, second)),
+        [-1, 1, 61].map(|second| responds_at(&never_responded, second)),
         [None, Some(false), Some(false)]
     );
     assert_eq!(responds_at(&polled_source(&[], &[]), 5), None);
@@ -48,8 +48,8 @@ fn saved_pages_are_kept_but_readiness_is_dropped_when_polling() {
     let summarize = |source: &Source| {
         let process = ProcessEvidence::from_source(source, time_at(0)).unwrap();
         let pages = process.answer.unwrap();
-        let has_all = pages.partitions.is_some() && pages.memberlist.is_some() && pages.metrics.is_some();
-        (has_all, process.readiness)
+        let has_all_pages = pages.partitions.is_some() && pages.memberlist.is_some() && pages.metrics.is_some();
+        (has_all_pages, process.readiness)
     };
     assert_eq!(summarize(&source), (true, Some(Readiness::NotYet)));
     source.kind = SourceKind::Polled;

@@ -1,12 +1,12 @@
 //! Tests the warning that accompanies the first step of a diagnosis.
 
-use super::situations::{HEALTHY_RING, Row, process_with_ring};
+use super::situations::{HEALTHY_RING, RingRow, process_with_ring};
 use crate::doctor::finding::Urgency;
 use crate::doctor::logs::LogReport;
 use crate::doctor::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
 
 /// Diagnoses a cluster whose third ingester has this entry.
-fn diagnose_with_third(row: Row) -> ClusterDiagnosis {
+fn diagnose_with_third_row(row: RingRow) -> ClusterDiagnosis {
     let rows = [HEALTHY_RING[0], HEALTHY_RING[1], row];
     diagnose(
         &[process_with_ring("loki-1", &rows), process_with_ring("loki-2", &rows)],
@@ -16,14 +16,14 @@ fn diagnose_with_third(row: Row) -> ClusterDiagnosis {
 
 #[test]
 fn warns_against_restarts_while_there_is_no_spare() {
-    let diagnosis = diagnose_with_third(("loki-3", "UNHEALTHY", 90));
+    let diagnosis = diagnose_with_third_row(("loki-3", "UNHEALTHY", 90));
     let warning = diagnosis.avoid.clone().unwrap();
     assert!(diagnosis.findings[0].avoid.contains(&warning), "{diagnosis:?}");
     assert!(
-        diagnosis.findings[0].reason().contains(&warning),
+        diagnosis.findings[0].explanation_and_advice().contains(&warning),
         "a script has the whole reason: {diagnosis:?}"
     );
-    let reason = diagnosis.reason(&diagnosis.findings[0]);
+    let reason = diagnosis.explanation_for(&diagnosis.findings[0]);
     assert!(!reason.contains(&warning) && reason.starts_with("loki-3 "), "{reason}");
 }
 
@@ -38,13 +38,13 @@ fn warning_from_a_log_appears_once() {
     };
     let diagnosis = diagnose_all(&[], &RingAssumptions::default(), Some(&report), &[]);
     assert_eq!(diagnosis.avoid.as_deref(), Some(warning));
-    assert_eq!(diagnosis.reason(&diagnosis.findings[0]), report.why);
-    assert_eq!(diagnosis.findings[0].reason(), report.reason());
+    assert_eq!(diagnosis.explanation_for(&diagnosis.findings[0]), report.why);
+    assert_eq!(diagnosis.findings[0].explanation_and_advice(), report.explanation_and_advice());
 }
 
 #[test]
 fn healthy_cluster_has_no_warning() {
-    let diagnosis = diagnose_with_third(HEALTHY_RING[2]);
+    let diagnosis = diagnose_with_third_row(HEALTHY_RING[2]);
     assert_eq!(diagnosis.avoid, None, "{diagnosis:?}");
-    assert_eq!(diagnosis.reason(&diagnosis.findings[0]), diagnosis.findings[0].reason());
+    assert_eq!(diagnosis.explanation_for(&diagnosis.findings[0]), diagnosis.findings[0].explanation_and_advice());
 }

@@ -1,9 +1,10 @@
-//! Tests what configs and logs add to `/ring` responses, and when a cluster counts as all clear.
+//! Tests how configs and logs affect the diagnosis of `/ring` responses, and when a cluster counts as all
+//! clear.
 
 use std::fmt::Write as _;
 
 use super::situations::{
-    HEALTHY_RING, NOW, Row, assert_top_finding, diagnose_with_log, process_with_ring, unresponsive_process,
+    HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring, unresponsive_process,
 };
 use crate::base::time::WallTime;
 use crate::doctor::config;
@@ -18,34 +19,34 @@ fn config_is_only_reported_if_it_needs_action() {
         let diagnosis = diagnose_all(&[], &RingAssumptions::default(), None, &[&config]);
         (diagnosis.verdict, diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>())
     };
-    let memberlist = "common:\n  ring:\n    kvstore: {store: memberlist}\nmemberlist:\n  join_members: [dns+gossip:7946]\n";
-    assert_eq!(verdict_and_keys(memberlist), (Verdict::CantTell, vec![]));
-    let without_heartbeats = format!("{memberlist}ingester:\n  lifecycler:\n    heartbeat_period: 0s\n");
+    let memberlist_yaml = "common:\n  ring:\n    kvstore: {store: memberlist}\nmemberlist:\n  join_members: [dns+gossip:7946]\n";
+    assert_eq!(verdict_and_keys(memberlist_yaml), (Verdict::CantTell, vec![]));
+    let without_heartbeats = format!("{memberlist_yaml}ingester:\n  lifecycler:\n    heartbeat_period: 0s\n");
     assert_eq!(verdict_and_keys(&without_heartbeats), (Verdict::Act, vec!["config"]));
 }
 
 #[test]
 fn uninformative_log_adds_no_finding_to_pages() {
-    let keys = |processes: &[ProcessEvidence]| {
+    let finding_keys_for = |processes: &[ProcessEvidence]| {
         let diagnosis = diagnose_with_log(processes, "log", "hello\n");
         diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>()
     };
-    assert_eq!(keys(&[]), ["log"]);
-    assert!(!keys(&[process_with_ring("loki-1", &HEALTHY_RING)]).contains(&"log"));
+    assert_eq!(finding_keys_for(&[]), ["log"]);
+    assert!(!finding_keys_for(&[process_with_ring("loki-1", &HEALTHY_RING)]).contains(&"log"));
 }
 
 #[test]
 fn failed_fast_join_counts_as_resolved_once_all_are_in_one_ring() {
     let line = "level=info caller=memberlist_client.go:782 msg=\"fast-joining node failed\" node=10.0.0.2:7946 \
                 err=\"failed to join 10.0.0.2:7946: dial tcp 10.0.0.2:7946: connect: connection refused\"\n";
-    let verdicts = |processes: &[ProcessEvidence]| {
+    let summarize = |processes: &[ProcessEvidence]| {
         let diagnosis = diagnose_with_log(processes, "log", line);
         let log_finding = diagnosis.findings.iter().find(|finding| finding.key == "log").unwrap();
         (diagnosis.verdict, diagnosis.first.command.is_some(), log_finding.verdict)
     };
-    assert_eq!(verdicts(&[]), (Verdict::Wait, true, Verdict::Wait));
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    assert_eq!(verdicts(&three), (Verdict::Healthy, false, Verdict::Healthy));
+    assert_eq!(summarize(&[]), (Verdict::Wait, true, Verdict::Wait));
+    let healthy_processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    assert_eq!(summarize(&healthy_processes), (Verdict::Healthy, false, Verdict::Healthy));
 }
 
 #[test]
@@ -64,8 +65,8 @@ fn ingester_like_process_without_an_entry_is_reported() {
 fn cluster_is_all_clear_even_if_only_some_processes_were_queried() {
     let is_all_clear =
         |processes: &[ProcessEvidence]| diagnose(processes, &RingAssumptions::default()).is_all_clear();
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    assert!(is_all_clear(&three) && is_all_clear(&three[..1]));
+    let healthy_processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    assert!(is_all_clear(&healthy_processes) && is_all_clear(&healthy_processes[..1]));
     assert!(
         !is_all_clear(&[])
             && !is_all_clear(&[
@@ -84,13 +85,13 @@ fn assumptions_come_from_the_config() {
     let (ring, defaults) = (&assumptions.ring, RingAssumptions::from_evidence([].iter(), &[]));
     assert_eq!((ring.replication_factor, assumptions.is_factor_known), (5, true));
     assert_eq!((ring.zone_awareness_enabled, assumptions.is_awareness_known), (true, true));
-    assert_eq!([ring.heartbeat_timeout, assumptions.heartbeat_period].map(|time| time.as_secs()), [120, 20]);
+    assert_eq!([ring.heartbeat_timeout, assumptions.heartbeat_period].map(|duration| duration.as_secs()), [120, 20]);
     assert_eq!((defaults.is_factor_known, defaults.is_awareness_known), (false, false));
 }
 
 #[test]
 fn verdict_keys_are_stable() {
-    let all = [
+    let verdicts = [
         Verdict::Act,
         Verdict::NoSpare,
         Verdict::Wait,
@@ -98,7 +99,7 @@ fn verdict_keys_are_stable() {
         Verdict::Harmless,
         Verdict::Healthy,
     ];
-    assert_eq!(all.map(Verdict::key), ["act", "no-spare", "wait", "cant-tell", "harmless", "healthy"]);
+    assert_eq!(verdicts.map(Verdict::key), ["act", "no-spare", "wait", "cant-tell", "harmless", "healthy"]);
 }
 
 /// Diagnoses the processes together with a distributor's log, in which `pods` refuse connections during
@@ -126,39 +127,39 @@ fn diagnose_with_refused_connections(
 
 #[test]
 fn refused_connections_after_the_last_heartbeat_override_active() {
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    let diagnosis = diagnose_with_refused_connections(&three, 4..9, &["loki-2", "loki-3"]);
+    let healthy_processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    let diagnosis = diagnose_with_refused_connections(&healthy_processes, 4..9, &["loki-2", "loki-3"]);
     assert_top_finding(&diagnosis, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[]);
-    let one_down = diagnose_with_refused_connections(&three, 4..9, &["loki-3"]);
+    let one_down = diagnose_with_refused_connections(&healthy_processes, 4..9, &["loki-3"]);
     assert_top_finding(&one_down, Verdict::NoSpare, ("service", &["loki-3"]), &[]);
 }
 
 #[test]
 fn briefly_refused_connections_count_as_a_restart() {
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    let diagnosis = diagnose_with_refused_connections(&three, -60..-45, &["loki-2", "loki-3"]);
+    let healthy_processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    let diagnosis = diagnose_with_refused_connections(&healthy_processes, -60..-45, &["loki-2", "loki-3"]);
     assert_eq!(diagnosis.verdict, Verdict::Healthy, "{diagnosis:#?}");
     // The ingesters wrote heartbeats while they refused connections.
-    let diagnosis = diagnose_with_refused_connections(&three, -40..0, &["loki-2", "loki-3"]);
+    let diagnosis = diagnose_with_refused_connections(&healthy_processes, -40..0, &["loki-2", "loki-3"]);
     assert_top_finding(&diagnosis, Verdict::Act, ("unreached", &["loki-2", "loki-3"]), &[]);
 }
 
 #[test]
 fn third_clock_decides_which_of_two_is_wrong() {
-    let rows: [Row; 2] = [("loki-1", "ACTIVE", 5), ("loki-2", "ACTIVE", 97)];
+    let rows: [RingRow; 2] = [("loki-1", "ACTIVE", 5), ("loki-2", "ACTIVE", 97)];
     // The ring of a process whose clock is 90 seconds behind.
-    let behind: [Row; 2] = [("loki-1", "ACTIVE", -85), ("loki-2", "ACTIVE", 7)];
-    let two =
-        [process_with_ring("loki-1", &rows), super::situations::process_with_skew("loki-2", -90, &behind)];
-    let blamed = |processes: &[ProcessEvidence]| {
+    let skewed_rows: [RingRow; 2] = [("loki-1", "ACTIVE", -85), ("loki-2", "ACTIVE", 7)];
+    let ingesters =
+        [process_with_ring("loki-1", &rows), super::situations::process_with_skew("loki-2", -90, &skewed_rows)];
+    let blamed_ids = |processes: &[ProcessEvidence]| {
         diagnose(processes, &RingAssumptions::default()).findings[0].about.join(" ")
     };
-    assert_eq!(blamed(&two).split(' ').count(), 2, "it may be either");
-    let with_distributor = [&two[..], &[process_with_ring("distributor-7", &rows)]].concat();
-    assert_eq!(blamed(&with_distributor), "loki-2");
-    // Responses that were fetched just now also record this machine's clock.
-    let mut live = two.clone();
-    live.iter_mut()
+    assert_eq!(blamed_ids(&ingesters).split(' ').count(), 2, "it may be either");
+    let with_distributor = [&ingesters[..], &[process_with_ring("distributor-7", &rows)]].concat();
+    assert_eq!(blamed_ids(&with_distributor), "loki-2");
+    // Responses that were fetched live also record the local machine's time, which serves as a third clock.
+    let mut fetched_live = ingesters.clone();
+    fetched_live.iter_mut()
         .for_each(|process| process.answer.as_mut().unwrap().at = Some(WallTime::from_unix_secs(NOW)));
-    assert_eq!(blamed(&live), "loki-2");
+    assert_eq!(blamed_ids(&fetched_live), "loki-2");
 }

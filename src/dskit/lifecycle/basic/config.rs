@@ -24,17 +24,17 @@ pub struct BasicLifecyclerConfig {
 }
 
 impl BasicLifecyclerConfig {
-    /// Loki's defaults. `common_ring` says whether `common.ring` is set. Rings that have no basic lifecycler
-    /// in Loki are treated like the distributor ring.
-    pub const fn new(kind: RingKind, common_ring: bool) -> Self {
-        let preset = kind.preset(common_ring);
-        let (starter, forget_periods) = match preset.lifecycler {
-            LifecyclerKind::Basic { starter, forget_periods } => (starter, forget_periods),
+    /// Loki's defaults. `uses_common_ring` says whether `common.ring` is set. Rings that have no basic
+    /// lifecycler in Loki are treated like the distributor ring.
+    pub const fn new(kind: RingKind, uses_common_ring: bool) -> Self {
+        let preset = kind.preset(uses_common_ring);
+        let (start_mode, forget_periods) = match preset.lifecycler {
+            LifecyclerKind::Basic { starter: start_mode, forget_periods } => (start_mode, forget_periods),
             LifecyclerKind::Ingester => (StartMode::Direct, 2),
         };
         Self {
             kind,
-            starter,
+            starter: start_mode,
             num_tokens: preset.num_tokens,
             heartbeat_period: preset.heartbeat_period,
             heartbeat_timeout: preset.heartbeat_timeout,
@@ -43,7 +43,7 @@ impl BasicLifecyclerConfig {
         }
     }
 
-    /// Age at which an entry is forgotten.
+    /// The heartbeat age at which an entry is forgotten.
     pub const fn forget_period(&self) -> Duration {
         self.heartbeat_timeout.saturating_mul(self.forget_periods)
     }

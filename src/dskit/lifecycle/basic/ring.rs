@@ -9,7 +9,7 @@ use crate::dskit::lifecycle::{Effect, LifecyclerContext, RingKind, StartMode};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
 impl BasicLifecycler {
-    /// `registerInstance`: writes the instance's entry, whether or not one already exists.
+    /// Writes the instance's entry, whether or not one already exists (`registerInstance`).
     pub(super) fn register(
         &self,
         view: Option<DescView<'_>>,
@@ -17,18 +17,18 @@ impl BasicLifecycler {
         effects: &mut Vec<Effect>,
     ) -> (InstanceDesc, CasDecision) {
         let id = &self.identity.id;
-        let existing = view.and_then(|view| view.entry(id));
+        let existing = view.and_then(|view| view.get_cloned(id));
         let existing = existing.as_ref();
         let text =
             if existing.is_some() { "instance found in the ring" } else { "instance not found in the ring" };
         let caller = if existing.is_some() { "basic_lifecycler.go:322" } else { "basic_lifecycler.go:324" };
         let mut line =
-            self.info(caller, text).with("instance", id.to_string()).with("ring", self.ring_name());
+            self.info_line(caller, text).with_field("instance", id.to_string()).with_field("ring", self.ring_name());
         if let Some(existing) = existing {
             line =
-                line.with("state", existing.state.name()).with("tokens", existing.tokens.len().to_string());
-            line = line.with("registered_at", format_optional_time(existing.registered_timestamp));
-            line = line.with("last_heartbeat_at", format_optional_time(existing.timestamp));
+                line.with_field("state", existing.state.name()).with_field("tokens", existing.tokens.len().to_string());
+            line = line.with_field("registered_at", format_optional_time(existing.registered_timestamp));
+            line = line.with_field("last_heartbeat_at", format_optional_time(existing.timestamp));
         }
         effects.push(line.into());
 
@@ -61,9 +61,9 @@ impl BasicLifecycler {
         } else if !ring_tokens.is_empty() {
             ("basic_lifecycler_delegates.go:69", "not loading tokens from file, instance already in the ring")
         } else {
-            return self.tokens_file.clone().unwrap_or_default();
+            return self.tokens_from_file.clone().unwrap_or_default();
         };
-        effects.push(self.info(caller_and_text.0, caller_and_text.1).into());
+        effects.push(self.info_line(caller_and_text.0, caller_and_text.1).into());
         ring_tokens
     }
 
@@ -75,29 +75,29 @@ impl BasicLifecycler {
         ctx: &LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> (InstanceDesc, CasDecision) {
-        let (mut entry, existed) = self.own_entry(view, ctx.wall, effects);
+        let (mut entry, existed) = self.get_or_rebuild_own_entry(view, ctx.wall, effects);
         let forget_threshold = HeartbeatHealth::at(ctx.wall, self.config.forget_period());
         let health = HeartbeatHealth::at(ctx.wall, self.config.heartbeat_timeout);
-        let counts_instances = self.config.kind == RingKind::Distributor;
-        let is_counted = |instance: &InstanceDesc, heartbeat| is_counted(instance, heartbeat, health);
+        let should_count_instances = self.config.kind == RingKind::Distributor;
+        let counts_as_healthy = |instance: &InstanceDesc, heartbeat| is_active_and_healthy(instance, heartbeat, health);
         let mut edit = RingEdit::default();
-        let mut healthy_instances =
-            usize::from(counts_instances && !existed && is_counted(&entry, entry.timestamp));
-        for (id, instance, heartbeat) in view.into_iter().flat_map(DescView::heartbeats) {
+        let mut healthy_count =
+            usize::from(should_count_instances && !existed && counts_as_healthy(&entry, entry.timestamp));
+        for (id, instance, heartbeat) in view.into_iter().flat_map(DescView::iter_with_heartbeats) {
             if forget_threshold.is_recent(heartbeat) {
-                healthy_instances += usize::from(counts_instances && is_counted(instance, heartbeat));
+                healthy_count += usize::from(should_count_instances && counts_as_healthy(instance, heartbeat));
                 continue;
             }
             let text = "auto-forgetting instance from the ring because it is unhealthy for a long time";
-            let line = self.warn("basic_lifecycler_delegates.go:147", text).with("instance", id.to_string());
-            let line = line.with("last_heartbeat", format_unix_time(heartbeat));
-            effects.push(line.with("forget_period", duration::format(self.config.forget_period())).into());
-            // The instance's own entry is restored by this same write.
+            let line = self.warn_line("basic_lifecycler_delegates.go:147", text).with_field("instance", id.to_string());
+            let line = line.with_field("last_heartbeat", format_unix_time(heartbeat));
+            effects.push(line.with_field("forget_period", duration::format(self.config.forget_period())).into());
+            // The instance's own entry is not removed, because this same write refreshes its heartbeat.
             if *id != self.identity.id {
                 edit.remove.push(id.clone());
             }
         }
-        self.healthy_instances = healthy_instances;
+        self.healthy_instance_count = healthy_count;
         entry.timestamp = ctx.wall.unix_secs();
         edit.put = Some((self.identity.id.clone(), entry.clone()));
         (entry, CasDecision::Edit(edit))
@@ -108,8 +108,8 @@ impl BasicLifecycler {
         let health = HeartbeatHealth::at(now, self.config.heartbeat_timeout);
         match self.config.kind {
             RingKind::Distributor => {
-                let entries = view.heartbeats();
-                entries.filter(|(_, instance, heartbeat)| is_counted(instance, *heartbeat, health)).count()
+                let entries = view.iter_with_heartbeats();
+                entries.filter(|(_, instance, heartbeat)| is_active_and_healthy(instance, *heartbeat, health)).count()
             }
             _ => 0,
         }
@@ -123,7 +123,7 @@ impl BasicLifecycler {
         ctx: &LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> (InstanceDesc, CasDecision) {
-        let (mut entry, existed) = self.own_entry(view, ctx.wall, effects);
+        let (mut entry, existed) = self.get_or_rebuild_own_entry(view, ctx.wall, effects);
         if entry.state == state && existed {
             return (entry, CasDecision::Unchanged);
         }
@@ -142,18 +142,18 @@ impl BasicLifecycler {
 
     /// The instance's entry, and whether it was in the ring. If it wasn't, the entry is rebuilt from memory
     /// with the current time as its registration (`updateInstance`).
-    fn own_entry(
+    fn get_or_rebuild_own_entry(
         &self,
         view: Option<DescView<'_>>,
         now: WallTime,
         effects: &mut Vec<Effect>,
     ) -> (InstanceDesc, bool) {
-        if let Some(existing) = view.and_then(|view| view.entry(&self.identity.id)) {
+        if let Some(existing) = view.and_then(|view| view.get_cloned(&self.identity.id)) {
             return (existing, true);
         }
         let text = "instance is missing in the ring (e.g. the ring backend storage has been reset), \
                     registering the instance with an updated registration timestamp";
-        effects.push(self.warn("basic_lifecycler.go:480", text).with("ring", self.ring_name()).into());
+        effects.push(self.warn_line("basic_lifecycler.go:480", text).with_field("ring", self.ring_name()).into());
         let read_only_entry = self.own_instance.as_ref().filter(|entry| entry.read_only);
         let entry = InstanceDesc {
             addr: self.identity.addr.clone(),
@@ -169,8 +169,9 @@ impl BasicLifecycler {
     }
 }
 
-/// Whether an instance counts when global limits are divided.
-fn is_counted(instance: &InstanceDesc, heartbeat: i64, health: HeartbeatHealth) -> bool {
+/// Whether an instance is ACTIVE and has a recent heartbeat. Only such instances count when global limits are
+/// divided.
+fn is_active_and_healthy(instance: &InstanceDesc, heartbeat: i64, health: HeartbeatHealth) -> bool {
     instance.state == InstanceState::Active && health.is_recent(heartbeat)
 }
 
@@ -182,7 +183,7 @@ fn format_optional_time(unix_secs: i64) -> String {
     }
 }
 
-/// `time.Unix(unix_secs, 0).String()` on a machine in UTC.
+/// Formats a timestamp like Go's `time.Unix(unix_secs, 0).String()` on a machine in UTC.
 fn format_unix_time(unix_secs: i64) -> String {
     WallTime::from_unix_secs(unix_secs).to_rfc3339().replace('T', " ").replace('Z', " +0000 UTC")
 }

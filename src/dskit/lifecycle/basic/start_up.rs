@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{BasicLifecycler, Phase};
+use super::{BasicLifecycler, BasicLifecyclerPhase};
 use crate::base::logfmt::Level;
 use crate::base::prng::Ratio;
 use crate::dskit::backoff::Backoff;
@@ -14,18 +14,18 @@ use crate::dskit::ring::InstanceState;
 /// Estimated from real logs.
 const IMMEDIATE_SYNC_CHANCE: Ratio = Ratio::from_millionths(250_000);
 
-/// Progress of `starting` in the ring manager or compactor.
+/// The progress of the `starting` function of the ring manager or compactor.
 #[derive(Debug, Clone)]
 pub(super) enum StartUpState {
     /// Not started, or waiting for the registration.
     NotStarted,
-    /// Polls the ring client for this state.
+    /// Polling the ring client until it shows this instance in `state`.
     Waiting {
         state: InstanceState,
-        poll: Alarm,
+        poll_timer: Alarm,
         backoff: Backoff,
     },
-    /// The loop should change the state to ACTIVE.
+    /// The lifecycler's loop is about to change the state to ACTIVE.
     Activating,
     Succeeded,
     Failed(String),
@@ -35,13 +35,13 @@ impl BasicLifecycler {
     /// Continues after the registration, which ends dskit's `starting`.
     pub(super) fn on_registered(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         self.save_tokens(effects);
-        self.phase = Phase::Looping;
+        self.phase = BasicLifecyclerPhase::Looping;
         self.heartbeat_ticker =
             Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
-        match self.parent_service() {
-            None => self.start_up_succeeded(effects),
-            Some(service) if self.stop_requested => {
-                self.fail_start_up(format!("unable to start {service} subservices: context canceled"));
+        match self.parent_service_name() {
+            None => self.complete_start_up(effects),
+            Some(service_name) if self.stop_requested => {
+                self.fail_start_up(format!("unable to start {service_name} subservices: context canceled"));
             }
             Some(_) => self.wait_for_state(InstanceState::Joining, ctx, effects),
         }
@@ -56,14 +56,14 @@ impl BasicLifecycler {
 
     pub(super) fn on_register_failed(&mut self, error: &str, effects: &mut Vec<Effect>) {
         let error = format!("register instance in the ring: {error}");
-        let error = match self.parent_service() {
+        let error = match self.parent_service_name() {
             None => error,
-            Some(service) if self.stop_requested => {
-                format!("unable to start {service} subservices: context canceled")
+            Some(service_name) if self.stop_requested => {
+                format!("unable to start {service_name} subservices: context canceled")
             }
-            Some(service) => {
+            Some(service_name) => {
                 format!(
-                    "unable to start {service} subservices: not healthy, 0 terminated, 1 failed: [{error}]"
+                    "unable to start {service_name} subservices: not healthy, 0 terminated, 1 failed: [{error}]"
                 )
             }
         };
@@ -83,9 +83,9 @@ impl BasicLifecycler {
         };
         let mut line = self.log_line(Level::Error, caller_and_text.0, caller_and_text.1);
         if self.config.starter == StartMode::RingManager {
-            line = line.with("name", ring);
+            line = line.with_field("name", ring);
         }
-        effects.push(line.with("err", error).into());
+        effects.push(line.with_field("err", error).into());
         self.terminate(Effect::Failed(start_error), effects);
     }
 
@@ -103,14 +103,15 @@ impl BasicLifecycler {
             _ => "ringmanager.go:199",
         };
         let text = format!("waiting until {} is {state} in the ring", self.ring_name());
-        effects.push(self.info(caller, text).into());
+        effects.push(self.info_line(caller, text).into());
         if self.stop_requested {
             return self.fail_start_up("context canceled".to_owned());
         }
         let backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(1));
-        self.start_up = StartUpState::Waiting { state, poll: Alarm::off(LifecyclerTimer::Poll), backoff };
-        // The ring client sees a state change a moment later, usually too late for the first check. It has
-        // always seen the registration by the time both services run.
+        self.start_up = StartUpState::Waiting { state, poll_timer: Alarm::disabled(LifecyclerTimer::Poll), backoff };
+        // The ring client sees a state change a moment after it is written, usually too late for the first
+        // check. The registration (JOINING) is the exception: the client has always seen it by the time both
+        // the lifecycler and the client are running.
         if state == InstanceState::Joining || ctx.prng.chance(IMMEDIATE_SYNC_CHANCE) {
             self.poll_state(state, ctx, effects);
         } else {
@@ -124,7 +125,7 @@ impl BasicLifecycler {
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        if ctx.watched.entry(&self.identity.id).is_none_or(|entry| entry.state != target_state) {
+        if ctx.watched.get_cloned(&self.identity.id).is_none_or(|entry| entry.state != target_state) {
             return self.schedule_poll(ctx, effects);
         }
         let is_joining = target_state == InstanceState::Joining;
@@ -135,17 +136,17 @@ impl BasicLifecycler {
             (_, false) => "ringmanager.go:203",
         };
         let text = format!("{} is {target_state} in the ring", self.ring_name());
-        effects.push(self.info(caller, text).into());
-        if is_joining { self.start_up = StartUpState::Activating } else { self.start_up_succeeded(effects) }
+        effects.push(self.info_line(caller, text).into());
+        if is_joining { self.start_up = StartUpState::Activating } else { self.complete_start_up(effects) }
     }
 
     fn schedule_poll(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        if let StartUpState::Waiting { poll, backoff, .. } = &mut self.start_up {
+        if let StartUpState::Waiting { poll_timer: poll, backoff, .. } = &mut self.start_up {
             *poll = Alarm::after(LifecyclerTimer::Poll, backoff.next_delay(ctx.prng), ctx.now, effects);
         }
     }
 
-    fn start_up_succeeded(&mut self, effects: &mut Vec<Effect>) {
+    fn complete_start_up(&mut self, effects: &mut Vec<Effect>) {
         self.start_up = StartUpState::Succeeded;
         if !self.stop_requested {
             effects.push(Effect::Running);
@@ -159,7 +160,7 @@ impl BasicLifecycler {
     }
 
     /// The name of the service that starts this lifecycler, for error messages.
-    fn parent_service(&self) -> Option<String> {
+    fn parent_service_name(&self) -> Option<String> {
         match self.config.starter {
             StartMode::Direct => None,
             StartMode::RingManager => Some(format!("{} ring manager", self.ring_name())),

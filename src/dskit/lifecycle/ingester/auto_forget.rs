@@ -18,16 +18,16 @@ use crate::dskit::ring::HeartbeatHealth;
 pub(super) struct AutoForget {
     ticker: Alarm,
     is_cas_pending: bool,
-    forget_list: Vec<Arc<str>>,
+    ids_to_forget: Vec<Arc<str>>,
     forgotten_count: u64,
 }
 
 impl AutoForget {
     pub(super) const fn new() -> Self {
         Self {
-            ticker: Alarm::off(LifecyclerTimer::AutoForget),
+            ticker: Alarm::disabled(LifecyclerTimer::AutoForget),
             is_cas_pending: false,
-            forget_list: Vec::new(),
+            ids_to_forget: Vec::new(),
             forgotten_count: 0,
         }
     }
@@ -60,7 +60,7 @@ impl AutoForget {
         self.start_cas_if_due(effects);
     }
 
-    pub(super) fn attempt(
+    pub(super) fn attempt_cas(
         &mut self,
         config: &IngesterLifecyclerConfig,
         identity: &InstanceIdentity,
@@ -68,13 +68,13 @@ impl AutoForget {
         ctx: &LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
-        self.forget_list.clear();
+        self.ids_to_forget.clear();
         let Some(view) = view else { return CasDecision::Unchanged };
         let health = HeartbeatHealth::at(ctx.wall, config.heartbeat_timeout);
-        let unhealthy = || view.heartbeats().filter(|(.., heartbeat)| !health.is_recent(*heartbeat));
+        let unhealthy_instances = || view.iter_with_heartbeats().filter(|(.., heartbeat)| !health.is_recent(*heartbeat));
         let mut warn =
             |caller, text: String| effects.push(config.kind.log_line(Level::Warn, caller, text).into());
-        if unhealthy().any(|(id, ..)| *id == identity.id) {
+        if unhealthy_instances().any(|(id, ..)| *id == identity.id) {
             let text = format!(
                 "autoforget has seen our ID `{}` as unhealthy in the ring, network may be partitioned, \
                  skip forgeting ingesters this round",
@@ -83,7 +83,7 @@ impl AutoForget {
             warn("ingester.go:497", text);
             return CasDecision::Unchanged;
         }
-        let (unhealthy_count, total) = (unhealthy().count(), view.len());
+        let (unhealthy_count, total) = (unhealthy_instances().count(), view.len());
         if unhealthy_count + 1 == total {
             let text = format!(
                 "autoforget have seen {unhealthy_count} unhealthy ingesters out of {total}, network may be partioned, \
@@ -95,11 +95,11 @@ impl AutoForget {
         if unhealthy_count == 0 {
             return CasDecision::Unchanged;
         }
-        self.forget_list.extend(unhealthy().map(|(id, ..)| Arc::clone(id)));
-        CasDecision::Edit(RingEdit { put: None, remove: self.forget_list.clone() })
+        self.ids_to_forget.extend(unhealthy_instances().map(|(id, ..)| Arc::clone(id)));
+        CasDecision::Edit(RingEdit { put: None, remove: self.ids_to_forget.clone() })
     }
 
-    pub(super) fn cas_done(
+    pub(super) fn on_cas_done(
         &mut self,
         config: &IngesterLifecyclerConfig,
         result: Result<(), String>,
@@ -109,13 +109,13 @@ impl AutoForget {
         match result {
             Ok(()) => {
                 let timeout = duration::format(config.heartbeat_timeout);
-                for id in &self.forget_list {
+                for id in &self.ids_to_forget {
                     let text = format!(
                         "autoforget removed ingester {id} from the ring because it was not healthy after {timeout}"
                     );
                     effects.push(config.kind.log_line(Level::Info, "ingester.go:524", text).into());
                 }
-                self.forgotten_count += self.forget_list.len() as u64;
+                self.forgotten_count += self.ids_to_forget.len() as u64;
             }
             Err(error) => effects.push(config.kind.log_line(Level::Warn, "ingester.go:519", error).into()),
         }
@@ -123,7 +123,7 @@ impl AutoForget {
     }
 
     fn start_cas_if_due(&mut self, effects: &mut Vec<Effect>) {
-        if !self.is_cas_pending && self.ticker.take() {
+        if !self.is_cas_pending && self.ticker.take_tick() {
             self.is_cas_pending = true;
             effects.push(Effect::Cas(CasKind::AutoForget));
         }

@@ -28,18 +28,19 @@ pub struct IngesterLifecyclerConfig {
     pub unregister_on_shutdown: bool,
     /// Whether `/ready` checks all instances in the ring or only its own.
     pub readiness_check_ring_health: bool,
-    /// Whether a stopping instance flushes all chunks. Needs transfers to be disabled, as they are in ingesters.
+    /// Whether a stopping instance flushes all chunks. In dskit, this also requires transfers to be disabled,
+    /// which they are in Loki's ingesters.
     pub flush_on_shutdown: bool,
     /// Whether unhealthy instances are removed from the ring (only for Loki's ingesters).
     pub autoforget_unhealthy: bool,
 }
 
 impl IngesterLifecyclerConfig {
-    /// Loki's defaults. `common_ring` says whether `common.ring` is set.
+    /// Loki's defaults. `uses_common_ring` says whether `common.ring` is set.
     ///
-    /// Differs: in Loki, pattern ingesters flush when they stop. Here, that takes no time.
-    pub const fn new(kind: RingKind, common_ring: bool) -> Self {
-        let preset = kind.preset(common_ring);
+    /// Difference from Loki: pattern ingesters flush when they stop, and that takes no time here.
+    pub const fn new(kind: RingKind, uses_common_ring: bool) -> Self {
+        let preset = kind.preset(uses_common_ring);
         Self {
             kind,
             num_tokens: preset.num_tokens,

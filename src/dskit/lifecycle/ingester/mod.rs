@@ -20,37 +20,39 @@ use crate::base::time::Instant;
 use crate::dskit::kv::{CasDecision, DescView};
 use crate::dskit::ring::{InstanceState, Tokens};
 
-/// The lifecycler of ingesters and similar components (`ring.Lifecycler`): PENDING without tokens, then ACTIVE (or
-/// JOINING while it checks its tokens), heartbeats, and LEAVING when it stops.
+/// The lifecycler of ingesters and similar components (`ring.Lifecycler`). An instance registers as PENDING
+/// without tokens, then becomes ACTIVE (or first JOINING, while it checks its tokens). It sends heartbeats
+/// while it runs, and becomes LEAVING when it stops.
 #[derive(Debug, Clone)]
 pub struct IngesterLifecycler {
     config: IngesterLifecyclerConfig,
     identity: InstanceIdentity,
     /// Content of the token file when the process started.
-    tokens_file: Option<Tokens>,
+    tokens_from_file: Option<Tokens>,
     clear_tokens_on_shutdown: bool,
 
     state: InstanceState,
     tokens: Tokens,
-    /// Unix seconds; 0 if unknown.
+    /// When the instance registered, in Unix seconds, or 0 if unknown.
     registered_at: i64,
     read_only: bool,
-    /// Unix seconds; 0 if it never changed.
+    /// When `read_only` last changed, in Unix seconds, or 0 if it never did.
     read_only_updated_at: i64,
     tokens_verified: bool,
-    /// The counts at the last compare-and-swap attempt. They are only valid if that attempt succeeds.
-    pending_counts: RingCounts,
+    /// The ring's instance counts at the last compare-and-swap attempt. They are only valid if that attempt
+    /// succeeds.
+    pending_ring_counts: RingCounts,
     readiness: Readiness,
 
-    phase: Phase,
-    /// The compare-and-swap the loop is waiting for.
+    phase: IngesterLifecyclerPhase,
+    /// The compare-and-swap that the lifecycler's loop is waiting for.
     pending_cas: Option<CasKind>,
     stop_requested: bool,
     heartbeat_ticker: Alarm,
     join_timer: Alarm,
     observe_timer: Alarm,
     final_sleep_timer: Alarm,
-    counts: RingCounts,
+    ring_counts: RingCounts,
     heartbeat_count: u64,
     flush_started_at: Option<Instant>,
     flush_duration: Option<Duration>,
@@ -61,22 +63,22 @@ pub struct IngesterLifecycler {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct RingCounts {
     pub instances: usize,
-    /// Instances healthy for writes.
+    /// The number of instances that are healthy for writes.
     pub healthy_instances: usize,
-    /// Instances healthy for writes in this instance's zone.
+    /// The number of instances in this instance's zone that are healthy for writes.
     pub healthy_instances_in_zone: usize,
-    /// Zones with instances.
+    /// The number of zones that have instances.
     pub zones: usize,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Phase {
+enum IngesterLifecyclerPhase {
     New,
-    /// The first entry is being written.
-    Joining,
-    /// In dskit's `loop`.
+    /// The instance's initial entry is being written.
+    Registering,
+    /// The main loop, in dskit's `loop` function.
     Looping,
-    /// In dskit's `stopping`, while LEAVING is being written.
+    /// In dskit's `stopping` function, while LEAVING is being written.
     Leaving,
     /// `processShutdown` runs in parallel with heartbeats.
     ShuttingDown,
@@ -85,17 +87,18 @@ enum Phase {
 }
 
 impl IngesterLifecycler {
-    /// A lifecycler that has not started yet. `tokens_file` is the content of the token file, if there is one.
+    /// A lifecycler that has not started yet. `tokens_from_file` is the content of the token file, if there
+    /// is one.
     pub fn new(
         config: IngesterLifecyclerConfig,
         identity: InstanceIdentity,
-        tokens_file: Option<Tokens>,
+        tokens_from_file: Option<Tokens>,
     ) -> Self {
         Self {
             auto_forget: config.autoforget_unhealthy.then(AutoForget::new),
             config,
             identity,
-            tokens_file,
+            tokens_from_file,
             clear_tokens_on_shutdown: false,
             state: InstanceState::Pending,
             tokens: Tokens::EMPTY,
@@ -103,16 +106,16 @@ impl IngesterLifecycler {
             read_only: false,
             read_only_updated_at: 0,
             tokens_verified: false,
-            pending_counts: RingCounts::default(),
+            pending_ring_counts: RingCounts::default(),
             readiness: Readiness::default(),
-            phase: Phase::New,
+            phase: IngesterLifecyclerPhase::New,
             pending_cas: None,
             stop_requested: false,
-            heartbeat_ticker: Alarm::off(LifecyclerTimer::Heartbeat),
-            join_timer: Alarm::off(LifecyclerTimer::JoinAfter),
-            observe_timer: Alarm::off(LifecyclerTimer::Observe),
-            final_sleep_timer: Alarm::off(LifecyclerTimer::FinalSleep),
-            counts: RingCounts::default(),
+            heartbeat_ticker: Alarm::disabled(LifecyclerTimer::Heartbeat),
+            join_timer: Alarm::disabled(LifecyclerTimer::JoinAfter),
+            observe_timer: Alarm::disabled(LifecyclerTimer::Observe),
+            final_sleep_timer: Alarm::disabled(LifecyclerTimer::FinalSleep),
+            ring_counts: RingCounts::default(),
             heartbeat_count: 0,
             flush_started_at: None,
             flush_duration: None,
@@ -131,12 +134,12 @@ impl IngesterLifecycler {
 
     /// Whether the service is Running, which it is as soon as it starts.
     pub const fn is_running(&self) -> bool {
-        matches!(self.phase, Phase::Joining | Phase::Looping)
+        matches!(self.phase, IngesterLifecyclerPhase::Registering | IngesterLifecyclerPhase::Looping)
     }
 
     /// Whether the service is Terminated or Failed.
     pub fn is_done(&self) -> bool {
-        self.phase == Phase::Done
+        self.phase == IngesterLifecyclerPhase::Done
     }
 
     pub const fn identity(&self) -> &InstanceIdentity {
@@ -151,19 +154,19 @@ impl IngesterLifecycler {
         &self.config
     }
 
-    /// Heartbeats attempted (`member_consul_heartbeats_total`).
-    pub const fn heartbeats(&self) -> u64 {
+    /// The number of heartbeats attempted (`member_consul_heartbeats_total`).
+    pub const fn heartbeat_count(&self) -> u64 {
         self.heartbeat_count
     }
 
     /// The ring's instance counts at the last successful write.
-    pub const fn counts(&self) -> RingCounts {
-        self.counts
+    pub const fn ring_counts(&self) -> RingCounts {
+        self.ring_counts
     }
 
     /// The number of ingesters that auto-forget has removed
     /// (`ingester_autoforget_unhealthy_ingesters_total`).
-    pub fn forgotten(&self) -> u64 {
+    pub fn forgotten_count(&self) -> u64 {
         self.auto_forget.as_ref().map_or(0, AutoForget::forgotten_count)
     }
 
@@ -179,15 +182,15 @@ impl IngesterLifecycler {
 
     /// Starts the service. Further calls do nothing.
     pub fn start(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        if self.phase != Phase::New {
+        if self.phase != IngesterLifecyclerPhase::New {
             return;
         }
         effects.push(Effect::Running);
         if self.config.tokens_file_path.is_none() {
             let text = "not loading tokens from file, tokens file path is empty";
-            effects.push(self.info("lifecycler.go:694", text).into());
+            effects.push(self.info_line("lifecycler.go:694", text).into());
         }
-        self.phase = Phase::Joining;
+        self.phase = IngesterLifecyclerPhase::Registering;
         self.start_cas(CasKind::Register, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
             auto_forget.start(&self.config, ctx, effects);
@@ -196,16 +199,16 @@ impl IngesterLifecycler {
 
     /// Starts in the running state, for a process that was already up and ready when the simulation begins.
     pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        let ResumeState { entry, heartbeats, next_heartbeat } = state;
+        let ResumeState { entry, heartbeats: heartbeat_count, next_heartbeat } = state;
         let period = self.config.heartbeat_period;
-        self.counts = self.count_instances(Some(ctx.watched), Some(&entry), ctx.wall);
-        self.pending_counts = self.counts;
+        self.ring_counts = self.count_instances(Some(ctx.watched), Some(&entry), ctx.wall);
+        self.pending_ring_counts = self.ring_counts;
         self.state = entry.state;
         self.registered_at = entry.registered_timestamp;
         self.set_tokens(entry.tokens, effects);
         self.readiness = Readiness::PASSED;
-        self.phase = Phase::Looping;
-        self.heartbeat_count = heartbeats;
+        self.phase = IngesterLifecyclerPhase::Looping;
+        self.heartbeat_count = heartbeat_count;
         self.heartbeat_ticker =
             Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
@@ -219,7 +222,7 @@ impl IngesterLifecycler {
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        if self.phase == Phase::Done {
+        if self.phase == IngesterLifecyclerPhase::Done {
             return;
         }
         match timer {
@@ -239,7 +242,7 @@ impl IngesterLifecycler {
 
     /// Runs one attempt of a compare-and-swap, and returns the change to make. `view` is the current ring, or
     /// `None` if the key does not exist.
-    pub fn attempt(
+    pub fn attempt_cas(
         &mut self,
         cas: CasKind,
         view: Option<DescView<'_>>,
@@ -253,26 +256,26 @@ impl IngesterLifecycler {
             CasKind::VerifyTokens => self.verify_tokens(view, ctx, effects),
             CasKind::Unregister => self.unregister(view),
             CasKind::AutoForget => match &mut self.auto_forget {
-                Some(auto_forget) => auto_forget.attempt(&self.config, &self.identity, view, ctx, effects),
+                Some(auto_forget) => auto_forget.attempt_cas(&self.config, &self.identity, view, ctx, effects),
                 None => CasDecision::Unchanged,
             },
         }
     }
 
     /// Called when a compare-and-swap ends, with the store's error if it failed.
-    pub fn cas_done(
+    pub fn on_cas_done(
         &mut self,
         cas: CasKind,
         result: Result<(), String>,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) {
-        if self.phase == Phase::Done {
+        if self.phase == IngesterLifecyclerPhase::Done {
             return;
         }
         if cas == CasKind::AutoForget {
             if let Some(auto_forget) = &mut self.auto_forget {
-                auto_forget.cas_done(&self.config, result, effects);
+                auto_forget.on_cas_done(&self.config, result, effects);
             }
             return;
         }
@@ -281,11 +284,11 @@ impl IngesterLifecycler {
         }
         self.pending_cas = None;
         if result.is_ok() && !matches!(cas, CasKind::VerifyTokens | CasKind::Unregister) {
-            self.counts = self.pending_counts;
+            self.ring_counts = self.pending_ring_counts;
         }
         match (cas, result) {
             (CasKind::Register, Ok(())) => {
-                self.phase = Phase::Looping;
+                self.phase = IngesterLifecyclerPhase::Looping;
                 self.join_timer =
                     Alarm::after(LifecyclerTimer::JoinAfter, self.config.join_after, ctx.now, effects);
                 self.heartbeat_ticker =
@@ -296,8 +299,8 @@ impl IngesterLifecycler {
             }
             (CasKind::AutoJoin, Ok(())) => {
                 if !self.config.observe_period.is_zero() {
-                    let line = self.info("lifecycler.go:571", "observing tokens before going ACTIVE");
-                    effects.push(line.with("ring", self.ring_name()).into());
+                    let line = self.info_line("lifecycler.go:571", "observing tokens before going ACTIVE");
+                    effects.push(line.with_field("ring", self.ring_name()).into());
                     self.observe_timer =
                         Alarm::after(LifecyclerTimer::Observe, self.config.observe_period, ctx.now, effects);
                 }
@@ -310,24 +313,24 @@ impl IngesterLifecycler {
             }
             (CasKind::Heartbeat, Err(error)) => {
                 let caller =
-                    if self.phase == Phase::Looping { "lifecycler.go:605" } else { "lifecycler.go:653" };
-                effects.push(self.error(caller, "failed to write to the KV store, sleeping", error).into());
+                    if self.phase == IngesterLifecyclerPhase::Looping { "lifecycler.go:605" } else { "lifecycler.go:653" };
+                effects.push(self.error_line(caller, "failed to write to the KV store, sleeping", error).into());
             }
             (CasKind::VerifyTokens, result) => self.on_verification_done(result, ctx, effects),
             (CasKind::ChangeState(InstanceState::Leaving), result) => {
                 if let Err(error) = result {
                     effects.push(
-                        self.error("lifecycler.go:636", "failed to set state to LEAVING", error).into(),
+                        self.error_line("lifecycler.go:636", "failed to set state to LEAVING", error).into(),
                     );
                 }
                 self.process_shutdown(ctx, effects);
             }
             (CasKind::ChangeState(_), Err(error)) => {
-                effects.push(self.error("lifecycler.go:594", "failed to set state to ACTIVE", error).into());
+                effects.push(self.error_line("lifecycler.go:594", "failed to set state to ACTIVE", error).into());
             }
             (CasKind::Unregister, Ok(())) => {
-                let line = self.info("lifecycler.go:665", "instance removed from the KV store");
-                effects.push(line.with("ring", self.ring_name()).into());
+                let line = self.info_line("lifecycler.go:665", "instance removed from the KV store");
+                effects.push(line.with_field("ring", self.ring_name()).into());
                 self.finish_shutdown(effects);
             }
             (CasKind::Unregister, Err(error)) => {
@@ -342,10 +345,10 @@ impl IngesterLifecycler {
 
     /// Asks the service to stop. A compare-and-swap that is waiting to retry is cancelled.
     pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        if self.phase == Phase::New {
+        if self.phase == IngesterLifecyclerPhase::New {
             self.terminate(Effect::Stopped, effects);
         }
-        if self.stop_requested || self.phase == Phase::Done {
+        if self.stop_requested || self.phase == IngesterLifecyclerPhase::Done {
             return;
         }
         self.stop_requested = true;
@@ -369,11 +372,11 @@ impl IngesterLifecycler {
         self.config.kind.log_line(level, caller, message)
     }
 
-    fn info(&self, caller: &'static str, message: &'static str) -> LogLine {
+    fn info_line(&self, caller: &'static str, message: &'static str) -> LogLine {
         self.log_line(Level::Info, caller, message)
     }
 
-    fn error(&self, caller: &'static str, message: &'static str, error: String) -> LogLine {
-        self.log_line(Level::Error, caller, message).with("ring", self.ring_name()).with("err", error)
+    fn error_line(&self, caller: &'static str, message: &'static str, error: String) -> LogLine {
+        self.log_line(Level::Error, caller, message).with_field("ring", self.ring_name()).with_field("err", error)
     }
 }

@@ -9,20 +9,20 @@ use crate::dskit::kv::DescView;
 use crate::dskit::lifecycle::{Effect, LifecyclerContext};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, NotReady};
 
-/// The result of the checks so far. Once ready, an instance stays ready.
+/// The result of the readiness checks so far. Once ready, an instance stays ready.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Readiness {
-    ready: bool,
+    is_ready: bool,
     passing_since: Option<Instant>,
 }
 
 impl Readiness {
-    /// All checks have passed.
-    pub(super) const PASSED: Self = Self { ready: true, passing_since: None };
+    /// The state of an instance that has passed all checks.
+    pub(super) const PASSED: Self = Self { is_ready: true, passing_since: None };
 }
 
 impl IngesterLifecycler {
-    /// Whether the instance is ready, or why not (`Lifecycler.CheckReady`).
+    /// Checks whether the instance is ready. The error says why it isn't (`Lifecycler.CheckReady`).
     ///
     /// `min_ready_duration` starts when `/ready` is first requested, and again after every failed check.
     pub fn check_ready(
@@ -30,7 +30,7 @@ impl IngesterLifecycler {
         ctx: &LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> Result<(), String> {
-        if self.readiness.ready {
+        if self.readiness.is_ready {
             return Ok(());
         }
         if let Err(error) = self.check_ring(ctx, effects) {
@@ -45,7 +45,7 @@ impl IngesterLifecycler {
                 crate::base::go::duration::format(min_duration)
             ));
         }
-        self.readiness.ready = true;
+        self.readiness.is_ready = true;
         Ok(())
     }
 
@@ -58,35 +58,35 @@ impl IngesterLifecycler {
         }
         let timeout = self.config.heartbeat_timeout;
         if self.config.readiness_check_ring_health {
-            return ring_is_ready(ctx.watched, ctx.wall, timeout).map_err(|error| {
+            return check_ring_is_ready(ctx.watched, ctx.wall, timeout).map_err(|error| {
                 let text = "found an existing instance(s) with a problem in the ring, this instance cannot \
                             become ready until this problem is resolved. The /ring http endpoint on the \
                             distributor (or single binary) provides visibility into the ring.";
                 let line =
-                    self.log_line(Level::Warn, "lifecycler.go:304", text).with("ring", self.ring_name());
-                effects.push(line.with("err", error.to_string()).into());
+                    self.log_line(Level::Warn, "lifecycler.go:304", text).with_field("ring", self.ring_name());
+                effects.push(line.with_field("err", error.to_string()).into());
                 error.to_string()
             });
         }
-        let own_entry = ctx.watched.entry(&self.identity.id);
+        let own_entry = ctx.watched.get_cloned(&self.identity.id);
         let own_entry =
             own_entry.ok_or_else(|| format!("instance {} not found in the ring", self.identity.id))?;
-        instance_is_ready(&own_entry, own_entry.timestamp, HeartbeatHealth::at(ctx.wall, timeout))
+        check_instance_is_ready(&own_entry, own_entry.timestamp, HeartbeatHealth::at(ctx.wall, timeout))
             .map_err(|error| error.to_string())
     }
 }
 
 /// Checks that every instance is ready and that the ring has tokens (`Desc.IsReady`).
-fn ring_is_ready(view: DescView<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
+fn check_ring_is_ready(view: DescView<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
     let health = HeartbeatHealth::at(now, timeout);
-    view.heartbeats()
-        .try_for_each(|(_, instance, heartbeat)| instance_is_ready(instance, heartbeat, health))?;
-    let has_tokens = view.heartbeats().any(|(_, instance, _)| !instance.tokens.is_empty());
+    view.iter_with_heartbeats()
+        .try_for_each(|(_, instance, heartbeat)| check_instance_is_ready(instance, heartbeat, health))?;
+    let has_tokens = view.iter_with_heartbeats().any(|(_, instance, _)| !instance.tokens.is_empty());
     if has_tokens { Ok(()) } else { Err(NotReady::NoTokens) }
 }
 
 /// Checks that an instance is ACTIVE and has a recent heartbeat (`InstanceDesc.IsReady`).
-fn instance_is_ready(
+fn check_instance_is_ready(
     instance: &InstanceDesc,
     heartbeat: i64,
     health: HeartbeatHealth,

@@ -9,14 +9,14 @@ use crate::dskit::lifecycle::{Effect, LifecyclerContext};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
 impl IngesterLifecycler {
-    /// `initRing`: takes over the existing entry, or creates one.
+    /// Takes over the instance's existing entry, or creates one (`initRing`).
     pub(super) fn init_ring(
         &mut self,
         view: Option<DescView<'_>>,
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
-        let Some(existing) = &view.and_then(|view| view.entry(&self.identity.id)) else {
+        let Some(existing) = &view.and_then(|view| view.get_cloned(&self.identity.id)) else {
             return self.register_new_instance(view, ctx, effects);
         };
         self.registered_at = existing.registered_timestamp;
@@ -25,16 +25,16 @@ impl IngesterLifecycler {
         if existing.state == InstanceState::Joining {
             let text = "instance found in ring as JOINING, setting to PENDING";
             effects.push(
-                self.log_line(Level::Warn, "lifecycler.go:739", text).with("ring", self.ring_name()).into(),
+                self.log_line(Level::Warn, "lifecycler.go:739", text).with_field("ring", self.ring_name()).into(),
             );
             // dskit changes the state of a copy and returns the ring unchanged.
             return CasDecision::Edit(RingEdit::default());
         }
-        let line = self.info("lifecycler.go:747", "existing instance found in ring");
+        let line = self.info_line("lifecycler.go:747", "existing instance found in ring");
         let line =
-            line.with("state", existing.state.name()).with("tokens", existing.tokens.len().to_string());
-        let line = line.with("ring", self.ring_name()).with("readOnly", existing.read_only.to_string());
-        effects.push(line.with("readOnlyStateUpdate", format_read_only_update(existing)).into());
+            line.with_field("state", existing.state.name()).with_field("tokens", existing.tokens.len().to_string());
+        let line = line.with_field("ring", self.ring_name()).with_field("readOnly", existing.read_only.to_string());
+        effects.push(line.with_field("readOnlyStateUpdate", format_read_only_update_time(existing)).into());
 
         let mut entry = existing.clone();
         if entry.state == InstanceState::Leaving {
@@ -46,7 +46,7 @@ impl IngesterLifecycler {
         entry.addr = self.identity.addr.clone();
         entry.zone = self.identity.zone.clone();
         if entry == *existing {
-            self.pending_counts = self.count_instances(view, Some(existing), ctx.wall);
+            self.pending_ring_counts = self.count_instances(view, Some(existing), ctx.wall);
             return CasDecision::Unchanged;
         }
         entry.timestamp = ctx.wall.unix_secs();
@@ -62,14 +62,14 @@ impl IngesterLifecycler {
         self.registered_at = ctx.wall.unix_secs();
         self.read_only = false;
         self.read_only_updated_at = 0;
-        let from_file = self.tokens_file.clone().filter(|tokens| !tokens.is_empty());
+        let from_file = self.tokens_from_file.clone().filter(|tokens| !tokens.is_empty());
         let Some(tokens) = from_file.filter(|_| self.config.tokens_file_path.is_some()) else {
             let text = "instance not found in ring, adding with no tokens";
-            effects.push(self.info("lifecycler.go:721", text).with("ring", self.ring_name()).into());
+            effects.push(self.info_line("lifecycler.go:721", text).with_field("ring", self.ring_name()).into());
             return self.put_entry(self.build_entry(Tokens::EMPTY, ctx.wall), view, ctx);
         };
-        let line = self.info("lifecycler.go:710", "adding tokens from file");
-        effects.push(line.with("num_tokens", tokens.len().to_string()).into());
+        let line = self.info_line("lifecycler.go:710", "adding tokens from file");
+        effects.push(line.with_field("num_tokens", tokens.len().to_string()).into());
         if tokens.len() >= self.config.num_tokens {
             self.state = InstanceState::Active;
         }
@@ -85,27 +85,27 @@ impl IngesterLifecycler {
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> Tokens {
-        let desired = self.config.num_tokens;
-        if tokens.len() == desired {
+        let desired_count = self.config.num_tokens;
+        if tokens.len() == desired_count {
             return tokens.clone();
         }
-        let (caller, text) = if tokens.len() < desired {
+        let (caller, text) = if tokens.len() < desired_count {
             ("lifecycler.go:755", "existing instance has too few tokens, adding difference")
         } else {
             ("lifecycler.go:762", "existing instance has too many tokens, removing difference")
         };
-        let line = self.info(caller, text).with("current_tokens", tokens.len().to_string());
-        effects.push(line.with("desired_tokens", desired.to_string()).into());
-        if tokens.len() < desired {
-            return top_up_tokens(tokens, desired - tokens.len(), view, ctx.prng);
+        let line = self.info_line(caller, text).with_field("current_tokens", tokens.len().to_string());
+        effects.push(line.with_field("desired_tokens", desired_count.to_string()).into());
+        if tokens.len() < desired_count {
+            return top_up_tokens(tokens, desired_count - tokens.len(), view, ctx.prng);
         }
         let mut shuffled = tokens.to_vec();
         ctx.prng.shuffle(&mut shuffled);
-        shuffled.truncate(desired);
+        shuffled.truncate(desired_count);
         shuffled.into()
     }
 
-    /// `autoJoin`: generates new tokens at every attempt.
+    /// Joins the ring with tokens, which are generated anew at every attempt (`autoJoin`).
     pub(super) fn auto_join(
         &mut self,
         view: Option<DescView<'_>>,
@@ -117,7 +117,7 @@ impl IngesterLifecycler {
             let text = "tokens already exist for this instance - wasn't expecting any!";
             let line = self.log_line(Level::Error, "lifecycler.go:925", text);
             effects.push(
-                line.with("num_tokens", ring_tokens.len().to_string()).with("ring", self.ring_name()).into(),
+                line.with_field("num_tokens", ring_tokens.len().to_string()).with_field("ring", self.ring_name()).into(),
             );
         }
         let tokens = top_up_tokens(
@@ -132,7 +132,7 @@ impl IngesterLifecycler {
         self.put_entry(self.build_entry(tokens, ctx.wall), view, ctx)
     }
 
-    /// `updateConsul`: writes a heartbeat or a state change. If the entry exists, its tokens are kept, even
+    /// Writes a heartbeat or a state change (`updateConsul`). If the entry exists, its tokens are kept, even
     /// if they differ from the lifecycler's.
     pub(super) fn update_entry(
         &mut self,
@@ -140,12 +140,12 @@ impl IngesterLifecycler {
         ctx: &mut LifecyclerContext<'_>,
         effects: &mut Vec<Effect>,
     ) -> CasDecision {
-        let tokens = match view.and_then(|view| view.entry(&self.identity.id)) {
+        let tokens = match view.and_then(|view| view.get_cloned(&self.identity.id)) {
             Some(existing) => existing.tokens,
             None => {
                 let text = "instance is missing in the ring (e.g. the ring backend storage has been reset), \
                             registering the instance with an updated registration timestamp";
-                effects.push(self.info("lifecycler.go:963", text).with("ring", self.ring_name()).into());
+                effects.push(self.info_line("lifecycler.go:963", text).with_field("ring", self.ring_name()).into());
                 self.registered_at = ctx.wall.unix_secs();
                 self.tokens.clone()
             }
@@ -153,7 +153,8 @@ impl IngesterLifecycler {
         self.put_entry(self.build_entry(tokens, ctx.wall), view, ctx)
     }
 
-    /// `verifyTokens`: replaces tokens lost in a conflict.
+    /// Checks that the ring has this instance's tokens, and replaces any that were lost in a conflict
+    /// (`verifyTokens`).
     pub(super) fn verify_tokens(
         &mut self,
         view: Option<DescView<'_>>,
@@ -165,10 +166,10 @@ impl IngesterLifecycler {
         if self.tokens_verified {
             return CasDecision::Unchanged;
         }
-        let missing = self.config.num_tokens as i64 - ring_tokens.len() as i64;
-        let line = self.info("lifecycler.go:820", "generating new tokens");
-        effects.push(line.with("count", missing.to_string()).with("ring", self.ring_name()).into());
-        let tokens = top_up_tokens(&ring_tokens, usize::try_from(missing).unwrap_or(0), view, ctx.prng);
+        let missing_count = self.config.num_tokens as i64 - ring_tokens.len() as i64;
+        let line = self.info_line("lifecycler.go:820", "generating new tokens");
+        effects.push(line.with_field("count", missing_count.to_string()).with_field("ring", self.ring_name()).into());
+        let tokens = top_up_tokens(&ring_tokens, usize::try_from(missing_count).unwrap_or(0), view, ctx.prng);
         self.set_tokens(tokens.clone(), effects);
         CasDecision::Edit(RingEdit::put(&self.identity.id, self.build_entry(tokens, ctx.wall)))
     }
@@ -186,7 +187,7 @@ impl IngesterLifecycler {
         view: Option<DescView<'_>>,
         ctx: &LifecyclerContext<'_>,
     ) -> CasDecision {
-        self.pending_counts = self.count_instances(view, Some(&entry), ctx.wall);
+        self.pending_ring_counts = self.count_instances(view, Some(&entry), ctx.wall);
         CasDecision::Edit(RingEdit::put(&self.identity.id, entry))
     }
 
@@ -205,7 +206,7 @@ impl IngesterLifecycler {
     }
 
     fn own_tokens_in(&self, view: Option<DescView<'_>>) -> Tokens {
-        let existing = view.and_then(|view| view.entry(&self.identity.id));
+        let existing = view.and_then(|view| view.get_cloned(&self.identity.id));
         existing.map_or(Tokens::EMPTY, |existing| existing.tokens)
     }
 
@@ -225,19 +226,19 @@ impl IngesterLifecycler {
     ) -> RingCounts {
         let health = HeartbeatHealth::at(now, self.config.heartbeat_timeout);
         let mut counter = InstanceCounter::new(&self.identity.id, &self.identity.zone, health);
-        view.into_iter().for_each(|view| view.count(&mut counter));
+        view.into_iter().for_each(|view| view.count_instances(&mut counter));
         own_entry.into_iter().for_each(|entry| counter.count_own(entry));
         RingCounts {
-            instances: counter.instances,
-            healthy_instances: counter.healthy,
-            healthy_instances_in_zone: counter.healthy_in_zone,
+            instances: counter.instance_count,
+            healthy_instances: counter.healthy_count,
+            healthy_instances_in_zone: counter.healthy_in_zone_count,
             zones: counter.zone_count(),
         }
     }
 }
 
-/// The last change of `read_only`, as Go prints it in a log line.
-fn format_read_only_update(entry: &InstanceDesc) -> String {
+/// Formats the time of the last change of `read_only`, as Go prints it in a log line.
+fn format_read_only_update_time(entry: &InstanceDesc) -> String {
     match entry.read_only_updated_timestamp {
         1.. => WallTime::from_unix_secs(entry.read_only_updated_timestamp).to_rfc3339(),
         _ => "0001-01-01T00:00:00Z".to_owned(),

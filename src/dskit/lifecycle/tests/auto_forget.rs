@@ -7,7 +7,7 @@ fn start_with_autoforget(world: &mut TestWorld, id: &str) -> usize {
     world.start_ingester(id, |config| config.autoforget_unhealthy = true)
 }
 
-fn warnings(world: &TestWorld, node: usize) -> Vec<String> {
+fn autoforget_warnings(world: &TestWorld, node: usize) -> Vec<String> {
     let log = world.nodes[node].log_lines();
     log.into_iter().filter(|line| line.starts_with("level=warn caller=ingester.go")).collect()
 }
@@ -26,7 +26,7 @@ fn a_dead_ingester_is_forgotten_within_five_seconds_of_its_timeout() {
     world.run_to(85_000);
     let message = "autoforget removed ingester c from the ring because it was not healthy after 1m0s";
     assert_eq!(world.nodes[nodes[0]].logged_at(message), [75_000]);
-    let forgotten_counts = nodes.map(|node| world.nodes[node].ingester().forgotten());
+    let forgotten_counts = nodes.map(|node| world.nodes[node].ingester().forgotten_count());
     assert_eq!(forgotten_counts, [1, 0, 0], "only one of them finds it");
 }
 
@@ -38,7 +38,7 @@ fn a_dead_peer_in_a_ring_of_two_is_never_forgotten() {
     assert!(world.entry("b").is_some());
     let warning = "level=warn caller=ingester.go:505 component=ingester msg=\"autoforget have seen 1 unhealthy \
                    ingesters out of 2, network may be partioned, skip forgeting ingesters this round\"";
-    assert_eq!(warnings(&world, a), [warning; 120]);
+    assert_eq!(autoforget_warnings(&world, a), [warning; 120]);
 }
 
 #[test]
@@ -48,14 +48,14 @@ fn a_lone_ingester_warns_every_five_seconds() {
     world.run_to(10_000);
     let warning = "level=warn caller=ingester.go:505 component=ingester msg=\"autoforget have seen 0 unhealthy \
                    ingesters out of 1, network may be partioned, skip forgeting ingesters this round\"";
-    assert_eq!(warnings(&world, a), [warning, warning]);
+    assert_eq!(autoforget_warnings(&world, a), [warning, warning]);
 }
 
 #[test]
 fn autoforget_is_skipped_while_the_own_entry_is_unhealthy() {
     let mut world = TestWorld::new();
-    world.put("dead", entry("dead", Active, 300, []));
-    world.put("living", entry("living", Active, -300, []));
+    world.merge_entry("dead", entry("dead", Active, 300, []));
+    world.merge_entry("living", entry("living", Active, -300, []));
     let a = start_with_autoforget(&mut world, "a");
     world.run_to(4000);
     world.desc.ingesters.get_mut("a").unwrap().timestamp = START_SECS - 300;
@@ -64,10 +64,10 @@ fn autoforget_is_skipped_while_the_own_entry_is_unhealthy() {
     world.run_to(5000);
     let warning = "level=warn caller=ingester.go:497 component=ingester msg=\"autoforget has seen our ID `a` as \
                    unhealthy in the ring, network may be partitioned, skip forgeting ingesters this round\"";
-    assert_eq!(warnings(&world, a), [warning]);
-    assert_eq!(world.nodes[a].ingester().forgotten(), 0);
+    assert_eq!(autoforget_warnings(&world, a), [warning]);
+    assert_eq!(world.nodes[a].ingester().forgotten_count(), 0);
     world.run_to(10_000);
-    assert_eq!(world.nodes[a].ingester().forgotten(), 1);
+    assert_eq!(world.nodes[a].ingester().forgotten_count(), 1);
     assert!(world.entry("dead").is_none() && world.entry("living").is_some());
 }
 

@@ -16,7 +16,7 @@ fn a_distributor_registers_as_active_with_one_token() {
     world.run_to(12_000);
     assert_eq!(world.writes_for("a"), [(0, Active, 1), (5000, Active, 1), (10_000, Active, 1)]);
     assert_eq!(world.nodes[a].running_at, Some(0));
-    assert_eq!(world.nodes[a].basic().heartbeats(), 2);
+    assert_eq!(world.nodes[a].basic().heartbeat_count(), 2);
     assert_eq!(world.nodes[a].basic().tokens_to_own(), 1);
 }
 
@@ -51,18 +51,18 @@ fn an_instance_with_a_ring_manager_stays_joining_for_one_second() {
 
 #[test]
 fn a_restarted_instance_keeps_its_tokens_and_registration_time() {
-    let old = entry("a", Active, 64, 1..=1);
+    let old_entry = entry("a", Active, 64, 1..=1);
     for (kind, state) in [(RingKind::Ruler, Active), (RingKind::Scheduler, Joining)] {
-        let mut world = TestWorld::with_entry("a", old.clone());
+        let mut world = TestWorld::with_entry("a", old_entry.clone());
         let a = world.start_basic(kind, "a", |config| config.num_tokens = 3);
         world.run_to(0);
-        let current = world.entry("a").unwrap();
+        let current_entry = world.entry("a").unwrap();
         assert_eq!(
-            (current.state, current.timestamp, current.registered_timestamp),
+            (current_entry.state, current_entry.timestamp, current_entry.registered_timestamp),
             (state, START_SECS, START_SECS - 1000)
         );
-        assert!(current.tokens.len() == 3 && current.tokens.contains(&1));
-        assert_eq!(world.nodes[a].basic().tokens(), &current.tokens);
+        assert!(current_entry.tokens.len() == 3 && current_entry.tokens.contains(&1));
+        assert_eq!(world.nodes[a].basic().tokens(), &current_entry.tokens);
     }
 }
 
@@ -85,22 +85,22 @@ fn an_entry_written_in_the_same_second_delays_registration_by_a_second() {
 
 #[test]
 fn tokens_are_loaded_from_the_file_unless_the_ring_has_some() {
-    let file = || Some((10..=10).collect());
+    let file_tokens = || Some((10..=10).collect());
     let path = || Some("/data/scheduler.tokens".into());
     let mut world = TestWorld::new();
     let a = world
-        .start_basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
+        .start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| config.tokens_file_path = path());
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [10]);
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS);
-    assert_eq!(world.nodes[a].messages()[0], "instance not found in the ring");
+    assert_eq!(world.nodes[a].log_messages()[0], "instance not found in the ring");
 
     let mut world = TestWorld::with_entry("a", entry("a", Active, 64, 7..=7));
     let a = world
-        .start_basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
+        .start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| config.tokens_file_path = path());
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [7]);
-    assert_eq!(world.nodes[a].messages()[1], "not loading tokens from file, instance already in the ring");
+    assert_eq!(world.nodes[a].log_messages()[1], "not loading tokens from file, instance already in the ring");
     assert_eq!(world.nodes[a].tokens_file.as_deref(), Some([7].as_slice()), "the file follows the ring");
 }
 
@@ -206,11 +206,11 @@ fn a_forgotten_live_instance_registers_again_at_its_next_heartbeat() {
     let mut world = TestWorld::new();
     let a = world.start_basic(RingKind::Ruler, "a", |_| {});
     world.run_to(12_000);
-    let before = world.entry("a").unwrap().clone();
+    let old_entry = world.entry("a").unwrap().clone();
     world.forget("a");
     world.run_to(15_000);
     let expected =
-        InstanceDesc { timestamp: START_SECS + 15, registered_timestamp: START_SECS + 15, ..before };
+        InstanceDesc { timestamp: START_SECS + 15, registered_timestamp: START_SECS + 15, ..old_entry };
     assert_eq!(world.entry("a"), Some(&expected));
     let warning = "level=warn caller=basic_lifecycler.go:480 msg=\"instance is missing in the ring (e.g. the ring \
                    backend storage has been reset), registering the instance with an updated registration \
@@ -225,7 +225,7 @@ fn dead_entries_are_forgotten_at_the_first_heartbeat_after_the_forget_period() {
     {
         let mut world = TestWorld::new();
         // The entry's age equals the forget period at the first heartbeat, and exceeds it at the second.
-        world.put("dead", entry("dead", Leaving, forget_periods * 60 - heartbeat_secs, 1..=1));
+        world.merge_entry("dead", entry("dead", Leaving, forget_periods * 60 - heartbeat_secs, 1..=1));
         let a = world.start_basic(kind, "a", |_| {});
         world.run_to(2 * heartbeat_secs as u64 * 1000 - 1);
         assert!(world.entry("dead").is_some(), "{kind:?}");
@@ -245,7 +245,7 @@ fn auto_forget_logs_the_instance_last_heartbeat_and_forget_period() {
                    msg=\"auto-forgetting instance from the ring because it is unhealthy for a long time\" \
                    instance=dead last_heartbeat=\"2026-11-22 10:03:20 +0000 UTC\" forget_period=2m0s";
     assert_eq!(world.nodes[a].log_lines().last().unwrap(), warning);
-    assert_eq!(world.nodes[a].basic().healthy_instances(), 1, "the forgotten one is not counted");
+    assert_eq!(world.nodes[a].basic().healthy_instance_count(), 1, "the forgotten one is not counted");
 }
 
 #[test]
@@ -257,22 +257,22 @@ fn an_instance_rewrites_its_own_expired_entry() {
     world.run_to(6000);
     assert_eq!(world.entry("a").unwrap().timestamp, START_SECS + 5);
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS);
-    assert_eq!(world.nodes[a].basic().healthy_instances(), 0);
+    assert_eq!(world.nodes[a].basic().healthy_instance_count(), 0);
 }
 
 #[test]
 fn distributors_count_healthy_active_instances_at_each_heartbeat() {
     let mut world = TestWorld::new();
-    world.put("old", entry("old", Active, 90, 1..=1));
-    world.put("leaving", entry("leaving", Leaving, 0, 2..=2));
+    world.merge_entry("old", entry("old", Active, 90, 1..=1));
+    world.merge_entry("leaving", entry("leaving", Leaving, 0, 2..=2));
     let nodes = ["a", "b"].map(|id| world.start_basic(RingKind::Distributor, id, |_| {}));
     world.run_to(4000);
-    assert_eq!(nodes.map(|node| world.nodes[node].basic().healthy_instances()), [0, 0]);
+    assert_eq!(nodes.map(|node| world.nodes[node].basic().healthy_instance_count()), [0, 0]);
     world.run_to(5000);
-    assert_eq!(nodes.map(|node| world.nodes[node].basic().healthy_instances()), [2, 2]);
+    assert_eq!(nodes.map(|node| world.nodes[node].basic().healthy_instance_count()), [2, 2]);
     world.reset_store();
     world.run_to(10_000);
-    let counts = nodes.map(|node| world.nodes[node].basic().healthy_instances());
+    let counts = nodes.map(|node| world.nodes[node].basic().healthy_instance_count());
     assert_eq!(counts, [1, 2], "each puts itself back before it counts");
 }
 

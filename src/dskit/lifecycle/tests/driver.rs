@@ -34,6 +34,7 @@ pub(super) struct TestWorld {
     pub(super) writes: Vec<(u64, String, InstanceState, usize)>,
     now: Instant,
     pub(super) prng: Prng,
+    /// Whether the ring's key exists in the store.
     key_exists: bool,
     /// Pending events with their node index, keyed by due time and event ID.
     queue: BTreeMap<(Instant, u64), (usize, TestEvent)>,
@@ -43,7 +44,7 @@ pub(super) struct TestWorld {
 pub(super) struct TestNode {
     pub(super) lifecycler: Lifecycler,
     /// The node's log, with each line's time in milliseconds since the start.
-    pub(super) lines: Vec<(u64, LogLine)>,
+    pub(super) log: Vec<(u64, LogLine)>,
     /// When the service became Running, in milliseconds.
     pub(super) running_at: Option<u64>,
     /// When the service ended, and its final effect.
@@ -81,12 +82,12 @@ impl TestWorld {
     /// Creates a world whose ring already has this entry.
     pub(super) fn with_entry(id: &str, entry: InstanceDesc) -> Self {
         let mut world = Self::new();
-        world.put(id, entry);
+        world.merge_entry(id, entry);
         world
     }
 
     /// Merges an entry as gossip would.
-    pub(super) fn put(&mut self, id: &str, entry: InstanceDesc) {
+    pub(super) fn merge_entry(&mut self, id: &str, entry: InstanceDesc) {
         self.key_exists = true;
         let now = self.wall_time();
         self.desc.merge(Desc::from_iter([(id, entry)]), false, now);
@@ -152,19 +153,19 @@ impl TestWorld {
     fn start(&mut self, lifecycler: Lifecycler, tokens_file: Option<Tokens>) -> usize {
         self.nodes.push(TestNode {
             lifecycler,
-            lines: Vec::new(),
+            log: Vec::new(),
             running_at: None,
             termination: None,
             tokens_file,
             cancelled_cas: BTreeSet::new(),
         });
         let node = self.nodes.len() - 1;
-        self.call(node, |lifecycler, ctx, effects| lifecycler.start(ctx, effects));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.start(ctx, effects));
         node
     }
 
     pub(super) fn stop(&mut self, node: usize) {
-        self.call(node, |lifecycler, ctx, effects| lifecycler.stop(ctx, effects));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.stop(ctx, effects));
         self.run_to(self.elapsed_millis());
     }
 
@@ -175,13 +176,13 @@ impl TestWorld {
 
     /// The lifecycler's part of `/ready`.
     pub(super) fn check_ready(&mut self, node: usize) -> Result<(), String> {
-        let mut ready = Ok(());
-        self.call(node, |lifecycler, ctx, effects| {
+        let mut readiness = Ok(());
+        self.with_lifecycler(node, |lifecycler, ctx, effects| {
             if let Lifecycler::Ingester(lifecycler) = lifecycler {
-                ready = lifecycler.check_ready(ctx, effects);
+                readiness = lifecycler.check_ready(ctx, effects);
             }
         });
-        ready
+        readiness
     }
 
     /// Runs all events up to `millis` after the start.
@@ -192,18 +193,18 @@ impl TestWorld {
             let (node, event) = event.remove();
             match event {
                 TestEvent::Timer(timer) => {
-                    self.call(node, |lifecycler, ctx, effects| lifecycler.on_timer(timer, ctx, effects))
+                    self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_timer(timer, ctx, effects))
                 }
                 TestEvent::Flushed => {
-                    self.call(node, |lifecycler, ctx, effects| lifecycler.on_flushed(ctx, effects))
+                    self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_flushed(ctx, effects))
                 }
                 TestEvent::Cancelled(cas) => {
                     let error = "failed to CAS-update key collectors/ring: context canceled".to_owned();
-                    self.call(node, |lifecycler, ctx, effects| {
-                        lifecycler.cas_done(cas, Err(error), ctx, effects)
+                    self.with_lifecycler(node, |lifecycler, ctx, effects| {
+                        lifecycler.on_cas_done(cas, Err(error), ctx, effects)
                     });
                 }
-                TestEvent::Attempt(cas, attempts_made) => self.attempt(node, cas, attempts_made),
+                TestEvent::Attempt(cas, attempts_made) => self.attempt_cas(node, cas, attempts_made),
             }
         }
         self.now = end;
@@ -232,29 +233,29 @@ impl TestWorld {
         WallTime::from_unix_secs(START_SECS + self.clock_offset_secs).add_nanos(self.now.nanos() as i64)
     }
 
-    fn attempt(&mut self, node: usize, cas: CasKind, attempts_made: u32) {
+    fn attempt_cas(&mut self, node: usize, cas: CasKind, attempts_made: u32) {
         if let Some(error) = self.store_error {
             let result = Err(error.to_owned());
             return self
-                .call(node, |lifecycler, ctx, effects| lifecycler.cas_done(cas, result, ctx, effects));
+                .with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_cas_done(cas, result, ctx, effects));
         }
         let desc = self.desc.clone();
         let view = self.key_exists.then(|| DescView::new(&desc));
         let mut decision = CasDecision::Unchanged;
-        self.call(node, |lifecycler, ctx, effects| decision = lifecycler.attempt(cas, view, ctx, effects));
-        let failed = |reason: &str| Err(format!("failed to CAS-update key collectors/ring: {reason}"));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| decision = lifecycler.attempt_cas(cas, view, ctx, effects));
+        let cas_error = |reason: &str| Err(format!("failed to CAS-update key collectors/ring: {reason}"));
         let result =
             match decision {
                 CasDecision::Unchanged => Ok(()),
-                CasDecision::Fail(error) => failed(&format!("fn returned error: {error}")),
+                CasDecision::Fail(error) => cas_error(&format!("fn returned error: {error}")),
                 CasDecision::Edit(edit) => {
-                    let mut next = DescView::new(&desc).to_desc();
+                    let mut edited_ring = DescView::new(&desc).to_desc();
                     if let Some((id, entry)) = edit.put {
-                        next.ingesters.insert(id, entry);
+                        edited_ring.ingesters.insert(id, entry);
                     }
-                    edit.remove.iter().for_each(|id| drop(next.ingesters.remove(id)));
+                    edit.remove.iter().for_each(|id| drop(edited_ring.ingesters.remove(id)));
                     let now = self.wall_time();
-                    match self.desc.merge(next, self.key_exists, now) {
+                    match self.desc.merge(edited_ring, self.key_exists, now) {
                         Some(change) => {
                             self.key_exists = true;
                             let millis = self.elapsed_millis();
@@ -263,8 +264,8 @@ impl TestWorld {
                             }));
                             Ok(())
                         }
-                        None if attempts_made + 1 == MAX_CAS_ATTEMPTS => failed("no change detected"),
-                        None if self.nodes[node].cancelled_cas.contains(&cas) => failed("context canceled"),
+                        None if attempts_made + 1 == MAX_CAS_ATTEMPTS => cas_error("no change detected"),
+                        None if self.nodes[node].cancelled_cas.contains(&cas) => cas_error("context canceled"),
                         None => {
                             return self.schedule(
                                 self.now + CAS_RETRY_DELAY,
@@ -276,19 +277,19 @@ impl TestWorld {
                 }
             };
         self.nodes[node].cancelled_cas.remove(&cas);
-        self.call(node, |lifecycler, ctx, effects| lifecycler.cas_done(cas, result, ctx, effects));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_cas_done(cas, result, ctx, effects));
     }
 
     /// Calls `action` on a node's lifecycler and applies the resulting effects.
-    fn call(
+    fn with_lifecycler(
         &mut self,
         node: usize,
         action: impl FnOnce(&mut Lifecycler, &mut LifecyclerContext<'_>, &mut Vec<Effect>),
     ) {
-        let wall = self.wall_time();
-        let watched = DescView::new(self.stale_view.as_ref().unwrap_or(&self.desc));
+        let wall_time = self.wall_time();
+        let client_view = DescView::new(self.stale_view.as_ref().unwrap_or(&self.desc));
         let mut ctx =
-            LifecyclerContext { now: self.now, wall, prng: &mut self.prng, watched, known: self.key_exists };
+            LifecyclerContext { now: self.now, wall: wall_time, prng: &mut self.prng, watched: client_view, known: self.key_exists };
         let mut effects = Vec::new();
         action(&mut self.nodes[node].lifecycler, &mut ctx, &mut effects);
         let millis = self.elapsed_millis();
@@ -311,7 +312,7 @@ impl TestWorld {
                 }
                 Effect::Timer { at, timer } => self.schedule(at, node, TestEvent::Timer(timer)),
                 Effect::Flush => self.schedule(self.now + self.flush_duration, node, TestEvent::Flushed),
-                Effect::Log(line) => test_node.lines.push((millis, line)),
+                Effect::Log(line) => test_node.log.push((millis, line)),
                 Effect::Running => test_node.running_at = Some(millis),
                 Effect::SaveTokens(tokens) => test_node.tokens_file = tokens,
                 Effect::Stopped | Effect::Failed(_) => test_node.termination = Some((millis, effect)),
@@ -328,20 +329,20 @@ impl TestWorld {
 impl TestNode {
     /// The log lines at info level and above, without timestamps.
     pub(super) fn log_lines(&self) -> Vec<String> {
-        let visible = self.lines.iter().filter(|(_, line)| line.level > Level::Debug);
+        let info_and_above = self.log.iter().filter(|(_, line)| line.level > Level::Debug);
         let format_line = |line: &LogLine| line.to_logfmt(WallTime::from_unix_secs(0));
-        visible.map(|(_, line)| format_line(line).replace("ts=1970-01-01T00:00:00Z ", "")).collect()
+        info_and_above.map(|(_, line)| format_line(line).replace("ts=1970-01-01T00:00:00Z ", "")).collect()
     }
 
     /// The log messages at info level and above.
-    pub(super) fn messages(&self) -> Vec<&str> {
-        let visible = self.lines.iter().filter(|(_, line)| line.level > Level::Debug);
-        visible.map(|(_, line)| &*line.message).collect()
+    pub(super) fn log_messages(&self) -> Vec<&str> {
+        let info_and_above = self.log.iter().filter(|(_, line)| line.level > Level::Debug);
+        info_and_above.map(|(_, line)| &*line.message).collect()
     }
 
     /// The times at which `message` was logged, in milliseconds.
     pub(super) fn logged_at(&self, message: &str) -> Vec<u64> {
-        self.lines.iter().filter(|(_, line)| line.message == message).map(|(millis, _)| *millis).collect()
+        self.log.iter().filter(|(_, line)| line.message == message).map(|(millis, _)| *millis).collect()
     }
 
     pub(super) fn failure(&self) -> Option<&str> {

@@ -21,7 +21,7 @@ fn a_new_ingester_is_pending_for_a_second_and_then_active_with_tokens() {
         [(0, Pending, 0), (1000, Active, 128), (5000, Active, 128), (10_000, Active, 128)]
     );
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS);
-    assert_eq!(world.nodes[a].ingester().heartbeats(), 2);
+    assert_eq!(world.nodes[a].ingester().heartbeat_count(), 2);
     assert_eq!(world.nodes[a].ingester().tokens(), &world.entry("a").unwrap().tokens);
 }
 
@@ -58,7 +58,7 @@ fn ingesters_that_start_together_own_different_tokens() {
         ["a", "b", "c"].iter().flat_map(|id| world.entry(id).unwrap().tokens.to_vec()),
     );
     assert_eq!(all_tokens.len(), 3 * 128);
-    let counts = world.nodes[2].ingester().counts();
+    let counts = world.nodes[2].ingester().ring_counts();
     assert_eq!((counts.instances, counts.healthy_instances, counts.zones), (3, 3, 1));
     assert_eq!(counts.healthy_instances_in_zone, 3);
 }
@@ -66,19 +66,19 @@ fn ingesters_that_start_together_own_different_tokens() {
 #[test]
 fn every_write_counts_instances_by_health_and_zone() {
     let mut world = TestWorld::new();
-    for (id, zone, state, age) in
+    for (id, zone, state, age_secs) in
         [("b", "", Active, 0), ("c", "west", Active, 0), ("d", "west", Active, 58), ("e", "east", Pending, 0)]
     {
-        world.put(id, InstanceDesc { zone: zone.into(), ..entry(id, state, age, []) });
+        world.merge_entry(id, InstanceDesc { zone: zone.into(), ..entry(id, state, age_secs, []) });
     }
     let a = world.start_ingester("a", |_| {});
     world.run_to(0);
-    let initial = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
-    assert_eq!(world.nodes[a].ingester().counts(), initial);
+    let initial_counts = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
+    assert_eq!(world.nodes[a].ingester().ring_counts(), initial_counts);
     world.run_to(5000);
     // By now ingester `a` is ACTIVE, and the heartbeat of `d` has timed out.
-    let later = RingCounts { healthy_instances_in_zone: 2, ..initial };
-    assert_eq!(world.nodes[a].ingester().counts(), later);
+    let later_counts = RingCounts { healthy_instances_in_zone: 2, ..initial_counts };
+    assert_eq!(world.nodes[a].ingester().ring_counts(), later_counts);
 }
 
 #[test]
@@ -86,19 +86,19 @@ fn a_forgotten_live_ingester_registers_again_with_its_tokens_at_its_next_heartbe
     let mut world = TestWorld::new();
     let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
-    let before = world.entry("a").unwrap().clone();
+    let old_entry = world.entry("a").unwrap().clone();
     world.forget("a");
     assert_eq!(world.state("a"), None);
     world.run_to(15_000);
 
-    let after = world.entry("a").unwrap();
-    assert_eq!(after.tokens, before.tokens);
-    assert_eq!(after.state, Active);
-    assert_eq!(after.registered_timestamp, START_SECS + 15);
-    let line = "level=info caller=lifecycler.go:963 component=ingester msg=\"instance is missing in the ring \
+    let new_entry = world.entry("a").unwrap();
+    assert_eq!(new_entry.tokens, old_entry.tokens);
+    assert_eq!(new_entry.state, Active);
+    assert_eq!(new_entry.registered_timestamp, START_SECS + 15);
+    let expected_line = "level=info caller=lifecycler.go:963 component=ingester msg=\"instance is missing in the ring \
                 (e.g. the ring backend storage has been reset), registering the instance with an updated \
                 registration timestamp\" ring=ingester";
-    assert_eq!(world.nodes[a].log_lines().last().unwrap(), line);
+    assert_eq!(world.nodes[a].log_lines().last().unwrap(), expected_line);
 }
 
 #[test]
@@ -126,11 +126,11 @@ fn a_clock_set_back_makes_each_heartbeat_fail_after_nine_seconds() {
     // The heartbeat that starts at 15 s retries until 24 s. The ticker buffers the tick at 20 s until then,
     // and drops any further ticks during a wait.
     assert_eq!(world.nodes[a].logged_at(message), [24_000, 33_000]);
-    assert_eq!(world.nodes[a].ingester().heartbeats(), 5);
-    let line = "level=error caller=lifecycler.go:605 component=ingester \
+    assert_eq!(world.nodes[a].ingester().heartbeat_count(), 5);
+    let expected_line = "level=error caller=lifecycler.go:605 component=ingester \
                 msg=\"failed to write to the KV store, sleeping\" ring=ingester \
                 err=\"failed to CAS-update key collectors/ring: no change detected\"";
-    assert_eq!(world.nodes[a].log_lines().last().unwrap(), line);
+    assert_eq!(world.nodes[a].log_lines().last().unwrap(), expected_line);
     assert_eq!(world.entry("a").unwrap().timestamp, START_SECS + 10);
 }
 
@@ -140,7 +140,7 @@ fn a_heartbeat_publishes_only_the_tokens_that_remain_after_a_conflict() {
     let b = world.start_ingester("b", |_| {});
     world.run_to(12_000);
     let tokens = world.entry("b").unwrap().tokens.clone();
-    world.put("a", entry("a", Active, -12, tokens.iter().copied().take(28)));
+    world.merge_entry("a", entry("a", Active, -12, tokens.iter().copied().take(28)));
     assert_eq!(world.entry("b").unwrap().timestamp, START_SECS + 10, "the loss itself is no news");
     // The lost tokens aren't restored, even after the conflict's winner is forgotten.
     world.forget("a");

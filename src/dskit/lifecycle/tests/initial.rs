@@ -16,7 +16,7 @@ fn a_full_tokens_file_makes_an_ingester_active_immediately() {
     world.run_to(4000);
     assert_eq!(world.writes_for("a"), [(0, Active, 128)]);
     assert_eq!(Some(&world.entry("a").unwrap().tokens), tokens_file(128).as_ref());
-    assert_eq!(world.nodes[a].messages(), ["adding tokens from file"]);
+    assert_eq!(world.nodes[a].log_messages(), ["adding tokens from file"]);
     assert_eq!(world.nodes[a].tokens_file, tokens_file(128));
 }
 
@@ -26,9 +26,9 @@ fn a_short_tokens_file_is_topped_up_after_pending() {
     let path = Some("/data/ingester.tokens".into());
     let a = world.start_ingester_with_file("a", tokens_file(100), |config| config.tokens_file_path = path);
     world.run_to(500);
-    let error = "level=error caller=lifecycler.go:925 component=ingester \
+    let expected_line = "level=error caller=lifecycler.go:925 component=ingester \
                  msg=\"tokens already exist for this instance - wasn't expecting any!\" num_tokens=100 ring=ingester";
-    assert_eq!(world.nodes[a].log_lines().last().unwrap(), error);
+    assert_eq!(world.nodes[a].log_lines().last().unwrap(), expected_line);
     world.run_to(4000);
     assert_eq!(world.writes_for("a"), [(0, Pending, 100), (1000, Active, 128)]);
     let tokens = &world.entry("a").unwrap().tokens;
@@ -38,12 +38,12 @@ fn a_short_tokens_file_is_topped_up_after_pending() {
 
 #[test]
 fn the_tokens_file_is_ignored_if_the_instance_is_in_the_ring() {
-    let old = entry("a", Active, 300, 1..=128);
-    let mut world = TestWorld::with_entry("a", old.clone());
+    let old_entry = entry("a", Active, 300, 1..=128);
+    let mut world = TestWorld::with_entry("a", old_entry.clone());
     let path = Some("/data/ingester.tokens".into());
     world.start_ingester_with_file("a", tokens_file(128), |config| config.tokens_file_path = path);
     world.run_to(6000);
-    assert_eq!(world.entry("a").unwrap().tokens, old.tokens);
+    assert_eq!(world.entry("a").unwrap().tokens, old_entry.tokens);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn a_pending_entry_is_taken_over_and_joins() {
     assert_eq!(world.writes_for("a"), [(0, Active, 128)]);
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS - 1000);
     assert_eq!(
-        world.nodes[a].messages()[1..],
+        world.nodes[a].log_messages()[1..],
         ["existing instance found in ring", "auto-joining cluster after timeout"]
     );
 }
@@ -82,33 +82,33 @@ fn a_joining_entry_fails_the_ingester_after_nine_seconds() {
 
 #[test]
 fn an_active_entry_is_not_rewritten_until_the_first_heartbeat() {
-    let old = InstanceDesc {
+    let old_entry = InstanceDesc {
         read_only: true,
         read_only_updated_timestamp: START_SECS - 500,
         ..entry("a", Active, 300, 1..=100)
     };
-    let mut world = TestWorld::with_entry("a", old.clone());
+    let mut world = TestWorld::with_entry("a", old_entry.clone());
     let a = world.start_ingester("a", |_| {});
     world.run_to(4999);
-    assert_eq!(world.entry("a"), Some(&old), "it stays UNHEALTHY");
-    let line = "level=info caller=lifecycler.go:747 component=ingester msg=\"existing instance found in ring\" \
+    assert_eq!(world.entry("a"), Some(&old_entry), "it stays UNHEALTHY");
+    let expected_line = "level=info caller=lifecycler.go:747 component=ingester msg=\"existing instance found in ring\" \
                 state=ACTIVE tokens=100 ring=ingester readOnly=true readOnlyStateUpdate=2026-11-22T10:06:40Z";
-    assert_eq!(world.nodes[a].log_lines().last().unwrap(), line);
+    assert_eq!(world.nodes[a].log_lines().last().unwrap(), expected_line);
     world.run_to(5000);
-    assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS + 5, ..old }));
+    assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS + 5, ..old_entry }));
 }
 
 #[test]
 fn an_active_entry_with_another_address_or_zone_is_written_at_once() {
-    let old = entry("a", Active, 300, 1..=128);
-    for changed in [
-        InstanceDesc { addr: "elsewhere:9095".into(), ..old.clone() },
-        InstanceDesc { zone: "zone-b".into(), ..old.clone() },
+    let old_entry = entry("a", Active, 300, 1..=128);
+    for changed_entry in [
+        InstanceDesc { addr: "elsewhere:9095".into(), ..old_entry.clone() },
+        InstanceDesc { zone: "zone-b".into(), ..old_entry.clone() },
     ] {
-        let mut world = TestWorld::with_entry("a", changed);
+        let mut world = TestWorld::with_entry("a", changed_entry);
         world.start_ingester("a", |_| {});
         world.run_to(0);
-        assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS, ..old.clone() }));
+        assert_eq!(world.entry("a"), Some(&InstanceDesc { timestamp: START_SECS, ..old_entry.clone() }));
     }
 }
 
@@ -119,18 +119,18 @@ fn a_leaving_entry_becomes_active_immediately_with_the_configured_token_count() 
         (128, None),
         (200, Some("existing instance has too many tokens, removing difference")),
     ] {
-        let old = entry("a", Leaving, 300, 1..=old_count);
-        let mut world = TestWorld::with_entry("a", old.clone());
+        let old_entry = entry("a", Leaving, 300, 1..=old_count);
+        let mut world = TestWorld::with_entry("a", old_entry.clone());
         let a = world.start_ingester("a", |_| {});
         world.run_to(4999);
         assert_eq!(world.writes_for("a"), [(0, Active, 128)], "{old_count}");
         let entry = world.entry("a").unwrap();
         assert_eq!((entry.timestamp, entry.registered_timestamp), (START_SECS, START_SECS - 1000));
-        let retained_count = entry.tokens.iter().filter(|token| old.tokens.contains(token)).count();
-        assert_eq!(retained_count, old.tokens.len().min(128));
+        let retained_count = entry.tokens.iter().filter(|token| old_entry.tokens.contains(token)).count();
+        assert_eq!(retained_count, old_entry.tokens.len().min(128));
         let highest_retained = entry.tokens.iter().rev().find(|token| **token <= old_count);
         assert_eq!(highest_retained > Some(&128), old_count > 128, "not simply the smallest ones");
-        assert_eq!(world.nodes[a].messages().get(2).copied(), message);
+        assert_eq!(world.nodes[a].log_messages().get(2).copied(), message);
     }
 }
 

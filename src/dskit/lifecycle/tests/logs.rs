@@ -52,9 +52,9 @@ fn pattern_ingester_logs_its_component_and_ingest_limits_skips_the_flush() {
     let mut world = TestWorld::new();
     let a = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
-    let line = "level=info caller=lifecycler.go:562 component=pattern-ingester \
+    let expected_line = "level=info caller=lifecycler.go:562 component=pattern-ingester \
                 msg=\"auto-joining cluster after timeout\" ring=pattern-ingester";
-    assert_eq!(world.nodes[a].log_lines()[2], line);
+    assert_eq!(world.nodes[a].log_lines()[2], expected_line);
 
     let mut world = TestWorld::new();
     let a = world.start_ingester("loki-3", |config| {
@@ -74,18 +74,18 @@ fn a_restarted_process_logs_its_existing_entries() {
     let mut world = TestWorld::with_entry("loki-3", entry("loki-3", Active, 64, 1..=128));
     let ingester = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
-    let line = "level=info caller=lifecycler.go:747 component=pattern-ingester \
+    let expected_line = "level=info caller=lifecycler.go:747 component=pattern-ingester \
                 msg=\"existing instance found in ring\" state=ACTIVE tokens=128 ring=pattern-ingester \
                 readOnly=false readOnlyStateUpdate=0001-01-01T00:00:00Z";
-    assert_eq!(world.nodes[ingester].log_lines()[1], line);
+    assert_eq!(world.nodes[ingester].log_lines()[1], expected_line);
 
     let mut world = TestWorld::with_entry("loki-3", entry("loki-3", Active, 64, 1..=1));
     let distributor = world.start_basic(RingKind::Distributor, "loki-3", |_| {});
     world.run_to(0);
-    let line = "level=info caller=basic_lifecycler.go:322 component=distributor \
+    let expected_line = "level=info caller=basic_lifecycler.go:322 component=distributor \
                 msg=\"instance found in the ring\" instance=loki-3 ring=distributor state=ACTIVE tokens=1 \
                 registered_at=\"2026-11-22 09:58:20 +0000 UTC\" last_heartbeat_at=\"2026-11-22 10:13:56 +0000 UTC\"";
-    assert_eq!(world.nodes[distributor].log_lines(), [line]);
+    assert_eq!(world.nodes[distributor].log_lines(), [expected_line]);
 }
 
 #[test]
@@ -175,9 +175,9 @@ fn a_lifecycler_that_never_started_stops_without_logging() {
     let config = IngesterLifecyclerConfig::new(RingKind::Ingester, false);
     let mut world = TestWorld::new();
     let node = world.start_ingester("a", |_| {});
-    let fresh = IngesterLifecycler::new(config, identity("b"), None);
-    world.nodes[node].lifecycler = Lifecycler::Ingester(fresh);
-    world.nodes[node].lines.clear();
+    let unstarted_lifecycler = IngesterLifecycler::new(config, identity("b"), None);
+    world.nodes[node].lifecycler = Lifecycler::Ingester(unstarted_lifecycler);
+    world.nodes[node].log.clear();
     world.kill(node);
     world.stop(node);
     assert_eq!(world.nodes[node].stopped_at(), Some(0));

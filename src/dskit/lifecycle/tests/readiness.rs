@@ -17,7 +17,7 @@ fn becomes_ready_fifteen_seconds_after_the_first_request_and_stays_ready() {
     }
     world.run_to(55_000);
     assert_eq!(world.check_ready(a), Ok(()));
-    world.put("b", entry("b", Leaving, 300, []));
+    world.merge_entry("b", entry("b", Leaving, 300, []));
     assert_eq!(world.check_ready(a), Ok(()));
 }
 
@@ -27,7 +27,7 @@ fn a_failed_check_restarts_the_min_ready_duration() {
     let a = world.start_ingester("a", |_| {});
     world.run_to(2000);
     assert!(world.check_ready(a).is_err());
-    world.put("b", entry("b", Leaving, -2, 1..3));
+    world.merge_entry("b", entry("b", Leaving, -2, 1..3));
     world.run_to(10_000);
     assert_eq!(world.check_ready(a).unwrap_err(), "instance b:9095 in state LEAVING");
     world.forget("b");

@@ -6,8 +6,8 @@ use crate::dskit::lifecycle::{IngesterLifecyclerConfig, RingKind};
 
 #[test]
 fn ring_names_keys_and_endpoint_paths_are_unique() {
-    for common_ring in [false, true] {
-        let presets = RingKind::ALL.map(|kind| kind.preset(common_ring));
+    for uses_common_ring in [false, true] {
+        let presets = RingKind::ALL.map(|kind| kind.preset(uses_common_ring));
         let identifiers = presets.iter().flat_map(|preset| [preset.name, preset.key, preset.page]);
         assert_eq!(identifiers.into_iter().collect::<BTreeSet<_>>().len(), 3 * presets.len());
     }

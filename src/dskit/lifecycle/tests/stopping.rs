@@ -86,9 +86,9 @@ fn stopping_while_pending_skips_leaving() {
     world.stop(a);
     world.run_to(2000);
     assert_eq!(world.writes_for("a"), [(0, Pending, 0), (2000, Left, 0)]);
-    let line = "level=error caller=lifecycler.go:636 component=ingester msg=\"failed to set state to LEAVING\" \
+    let expected_line = "level=error caller=lifecycler.go:636 component=ingester msg=\"failed to set state to LEAVING\" \
                 ring=ingester err=\"changing instance state from PENDING -> LEAVING is disallowed\"";
-    assert!(world.nodes[a].log_lines().contains(&line.to_owned()));
+    assert!(world.nodes[a].log_lines().contains(&expected_line.to_owned()));
     assert_eq!(world.nodes[a].stopped_at(), Some(2000));
 }
 
@@ -103,7 +103,7 @@ fn stopping_during_auto_join_fails_and_keeps_the_entry() {
                  failed to CAS-update key collectors/ring: context canceled";
     assert_eq!(world.nodes[a].failure(), Some(error));
     assert_eq!(world.state("a"), Some(Pending));
-    assert_eq!(world.nodes[a].messages().last(), Some(&"lifecycler loop() exited with error"));
+    assert_eq!(world.nodes[a].log_messages().last(), Some(&"lifecycler loop() exited with error"));
 }
 
 #[test]
@@ -115,10 +115,10 @@ fn stopping_cancels_heartbeat_retries_but_not_leaving_retries() {
     world.run_to(15_500);
     world.stop(a);
     world.run_to(40_000);
-    let error = "level=error caller=lifecycler.go:605 component=ingester \
+    let expected_line = "level=error caller=lifecycler.go:605 component=ingester \
                  msg=\"failed to write to the KV store, sleeping\" ring=ingester \
                  err=\"failed to CAS-update key collectors/ring: context canceled\"";
-    assert_eq!(world.nodes[a].log_lines()[3], error);
+    assert_eq!(world.nodes[a].log_lines()[3], expected_line);
     assert_eq!(world.nodes[a].logged_at("failed to write to the KV store, sleeping")[0], 15_500);
     assert_eq!(world.nodes[a].logged_at("changing instance state from"), [15_500]);
     assert_eq!(world.nodes[a].logged_at("failed to set state to LEAVING"), [24_500]);
@@ -181,7 +181,7 @@ fn a_leaving_instance_loses_its_tokens_to_any_instance_that_claims_them() {
     world.stop(a);
     world.run_to(13_000);
     let tokens = world.entry("a").unwrap().tokens.clone();
-    world.put("b", entry("b", Active, -13, tokens.to_vec()));
+    world.merge_entry("b", entry("b", Active, -13, tokens.to_vec()));
     world.run_to(20_000);
     assert_eq!(world.entry("a").unwrap().tokens, Tokens::EMPTY);
 }

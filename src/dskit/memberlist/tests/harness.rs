@@ -61,7 +61,7 @@ pub(super) fn address(index: u32) -> Address {
     Address { ip: (10 << 24) + index, port: 7946 }
 }
 
-pub(super) fn secs(seconds: u64) -> Instant {
+pub(super) fn at_secs(seconds: u64) -> Instant {
     Instant::START + Duration::from_secs(seconds)
 }
 
@@ -108,7 +108,7 @@ impl TestNode {
 
     /// Sets the clock to `seconds` after the start.
     pub(super) fn set_time(&mut self, seconds: u64) -> &mut Self {
-        self.now = secs(seconds);
+        self.now = at_secs(seconds);
         self
     }
 
@@ -134,7 +134,7 @@ impl TestNode {
         self
     }
 
-    /// Receives the reply of a full state exchange that lists one member.
+    /// Drains the queue and clears the outputs, then receives a push/pull reply that lists one member.
     pub(super) fn merge_remote(&mut self, name: NodeName, incarnation: u32, state: MemberState) -> &mut Self {
         self.drain_queue();
         self.out.clear();
@@ -150,7 +150,7 @@ impl TestNode {
         self
     }
 
-    pub(super) fn state(&self, name: NodeName) -> Option<(MemberState, u32)> {
+    pub(super) fn state_and_incarnation(&self, name: NodeName) -> Option<(MemberState, u32)> {
         self.memberlist.member(name).map(|node| (node.state, node.incarnation))
     }
 

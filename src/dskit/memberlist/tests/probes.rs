@@ -13,11 +13,11 @@ fn is_ping_to(target: usize) -> impl Fn(&ObservedEvent) -> bool {
 }
 
 fn is_probe_failure(member: usize) -> impl Fn(&ObservedEvent) -> bool {
-    move |event| *event == ObservedEvent::Event(NodeEvent::ProbeFailed { name: NodeName(member as u32) })
+    move |event| *event == ObservedEvent::NodeEvent(NodeEvent::ProbeFailed { name: NodeName(member as u32) })
 }
 
 fn becomes(member: usize, state: MemberState) -> impl Fn(&ObservedEvent) -> bool {
-    move |event| matches!(event, ObservedEvent::Event(NodeEvent::StateChanged { name: changed, to, .. }) if changed.0 == member as u32 && *to == state)
+    move |event| matches!(event, ObservedEvent::NodeEvent(NodeEvent::StateChanged { name: changed, to, .. }) if changed.0 == member as u32 && *to == state)
 }
 
 #[test]
@@ -38,15 +38,15 @@ fn each_round_probes_every_member_once() {
         _ => None,
     });
     let targets: Vec<usize> = targets.collect();
-    let mut orders = Vec::new();
+    let mut probe_orders = Vec::new();
     for round in targets.chunks(6) {
-        orders.push(round.to_vec());
+        probe_orders.push(round.to_vec());
         let mut round = round.to_vec();
         round.sort_unstable();
         assert_eq!(round, [1, 2, 3, 4, 5, 6], "{targets:?}");
     }
-    orders.dedup();
-    assert!(orders.len() > 5, "each in another order: {orders:?}");
+    probe_orders.dedup();
+    assert!(probe_orders.len() > 5, "each in another order: {probe_orders:?}");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn a_failed_probe_asks_helpers_after_2_seconds_and_gets_nacks_after_4() {
     let mut cluster = TestCluster::with_default_config(1, 3);
     cluster.isolate(2);
     cluster.run_to(16);
-    let start = cluster.event_times(0, is_ping_to(2))[0];
+    let first_ping_at = cluster.event_times(0, is_ping_to(2))[0];
     let is_indirect_ping = |event: &ObservedEvent| {
         matches!(
             event,
@@ -85,9 +85,9 @@ fn a_failed_probe_asks_helpers_after_2_seconds_and_gets_nacks_after_4() {
     let is_nack = |event: &ObservedEvent| {
         matches!(event, ObservedEvent::Sent { to: 0, probe_message: Some(ProbeMessage::Nack { .. }), .. })
     };
-    assert_eq!(cluster.event_times(0, is_indirect_ping)[0], start + 2_000);
-    assert_eq!(cluster.event_times(1, is_nack)[0], start + 4_001);
-    assert_eq!(cluster.event_times(0, is_probe_failure(2))[0], start + 5_000);
+    assert_eq!(cluster.event_times(0, is_indirect_ping)[0], first_ping_at + 2_000);
+    assert_eq!(cluster.event_times(1, is_nack)[0], first_ping_at + 4_001);
+    assert_eq!(cluster.event_times(0, is_probe_failure(2))[0], first_ping_at + 5_000);
     assert_eq!(cluster.nodes[0].health_score(), 0, "the helper heard nothing either");
 }
 
@@ -109,8 +109,8 @@ fn a_failed_probe_without_helpers_raises_the_health_score_and_slows_probes() {
     let mut cluster = TestCluster::with_default_config(1, 2);
     cluster.cut(0, 1);
     cluster.run_to(29);
-    let (pings, failures) = (cluster.event_times(0, is_ping), cluster.event_times(0, is_probe_failure(1)));
-    assert_eq!([failures[0] - pings[0], failures[1] - pings[1]], [5_000, 10_000]);
+    let (ping_times, failure_times) = (cluster.event_times(0, is_ping), cluster.event_times(0, is_probe_failure(1)));
+    assert_eq!([failure_times[0] - ping_times[0], failure_times[1] - ping_times[1]], [5_000, 10_000]);
     assert_eq!(cluster.nodes[0].health_score(), 2);
 }
 
@@ -166,7 +166,7 @@ fn a_suspect_learns_of_the_suspicion_from_the_ping_and_refutes() {
     assert!(!cluster.event_times(0, is_ping_with_suspicion).is_empty());
     assert_eq!(cluster.state(0, 1), Some(MemberState::Alive));
     let is_refutation =
-        |event: &ObservedEvent| matches!(event, ObservedEvent::Event(NodeEvent::RefutingSuspect { .. }));
+        |event: &ObservedEvent| matches!(event, ObservedEvent::NodeEvent(NodeEvent::RefutingSuspect { .. }));
     assert!(!cluster.event_times(1, is_refutation).is_empty());
     assert!(cluster.nodes[1].incarnation() > 1);
 }
@@ -226,7 +226,7 @@ fn dead_members_are_not_probed_and_are_reaped_after_30_seconds() {
             .fire_timer(MemberlistTimer::Probe)
             .fire_timer(MemberlistTimer::Probe);
         assert!(node.packets().is_empty());
-        assert_eq!(node.state(ANN).is_some(), is_listed, "{seconds}");
+        assert_eq!(node.state_and_incarnation(ANN).is_some(), is_listed, "{seconds}");
     }
-    assert_eq!((node.memberlist.estimated_nodes(), node.memberlist.num_members()), (1, 1));
+    assert_eq!((node.memberlist.estimated_node_count(), node.memberlist.num_members()), (1, 1));
 }

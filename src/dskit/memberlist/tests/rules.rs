@@ -24,7 +24,7 @@ fn a_node_starts_alive_in_its_own_table_and_announces_itself() {
     test_node.memberlist =
         Memberlist::new(Config::dskit().into(), LOCAL, address(0), Prng::stream(1, "x", 0));
     test_node.memberlist.start(test_node.now, &mut test_node.out);
-    assert_eq!(test_node.state(LOCAL), Some((MemberState::Alive, 1)));
+    assert_eq!(test_node.state_and_incarnation(LOCAL), Some((MemberState::Alive, 1)));
     assert_eq!(test_node.queued_updates(), [alive(LOCAL, 1)]);
     assert_eq!((test_node.memberlist.num_members(), test_node.memberlist.incarnation()), (1, 1));
 }
@@ -33,10 +33,10 @@ fn a_node_starts_alive_in_its_own_table_and_announces_itself() {
 fn an_unknown_alive_node_is_added_and_rebroadcast() {
     let mut test_node = TestNode::new();
     test_node.receive_updates(&[alive(ANN, 4)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 4)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 4)));
     assert_eq!(test_node.queued_updates(), [alive(ANN, 4)]);
     assert_eq!(test_node.events(), [state_changed(ANN, NO_PREVIOUS_STATE, MemberState::Alive)]);
-    assert_eq!((test_node.memberlist.num_members(), test_node.memberlist.estimated_nodes()), (2, 2));
+    assert_eq!((test_node.memberlist.num_members(), test_node.memberlist.estimated_node_count()), (2, 2));
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn an_alive_message_without_a_higher_incarnation_is_ignored() {
     test_node.receive_updates(&[alive(ANN, 4)]).receive_updates(&[suspect(ANN, 4, BOB)]);
     for old_incarnation in [3, 4] {
         test_node.receive_updates(&[alive(ANN, old_incarnation)]);
-        assert_eq!(test_node.state(ANN), Some((MemberState::Suspect, 4)));
+        assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Suspect, 4)));
         assert_eq!((test_node.queued_updates(), test_node.events()), (vec![], vec![]));
     }
 }
@@ -55,10 +55,10 @@ fn a_higher_incarnation_wins_over_every_state() {
     for update in [suspect(ANN, 4, BOB), dead(ANN, 4, BOB), dead(ANN, 4, ANN)] {
         let mut test_node = TestNode::new();
         test_node.receive_updates(&[alive(ANN, 4)]).receive_updates(&[update]);
-        let before = test_node.state(ANN).map(|(state, _)| state);
+        let previous_state = test_node.state_and_incarnation(ANN).map(|(state, _)| state);
         test_node.receive_updates(&[alive(ANN, 5)]);
-        assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 5)));
-        assert_eq!(test_node.events(), [state_changed(ANN, before, MemberState::Alive)]);
+        assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 5)));
+        assert_eq!(test_node.events(), [state_changed(ANN, previous_state, MemberState::Alive)]);
         assert_eq!(test_node.queued_updates(), [alive(ANN, 5)]);
     }
 }
@@ -71,7 +71,7 @@ fn the_timeout_of_a_refuted_suspicion_is_ignored() {
     test_node.receive_updates(&[alive(ANN, 5)]);
     test_node.now = at;
     test_node.fire_timer(timer);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 5)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 5)));
 }
 
 #[test]
@@ -79,9 +79,9 @@ fn a_name_at_another_address_is_a_conflict() {
     for update in [alive(ANN, 4), suspect(ANN, 4, BOB), dead(ANN, 4, BOB)] {
         let mut test_node = TestNode::new();
         test_node.receive_updates(&[alive(ANN, 4)]).receive_updates(&[update]);
-        let before = test_node.state(ANN);
+        let previous_state = test_node.state_and_incarnation(ANN);
         test_node.receive_updates(&[alive_at_port(ANN, 9, 1)]);
-        assert_eq!(test_node.state(ANN), before);
+        assert_eq!(test_node.state_and_incarnation(ANN), previous_state);
         assert!(matches!(test_node.events()[..], [NodeEvent::ConflictingAddress { name: ANN, .. }]));
         assert!(test_node.queued_updates().is_empty());
     }
@@ -94,7 +94,7 @@ fn a_node_that_left_may_come_back_at_another_address_with_any_incarnation() {
         .receive_updates(&[alive(ANN, 4)])
         .receive_updates(&[dead(ANN, 4, ANN)])
         .receive_updates(&[alive_at_port(ANN, 1, 1)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 1)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 1)));
     assert_eq!(test_node.memberlist.member(ANN).map(|node| node.address.port), Some(1));
     assert!(matches!(test_node.events()[0], NodeEvent::UpdatingAddress { name: ANN, .. }));
 }
@@ -105,9 +105,9 @@ fn a_dead_nodes_name_may_be_reclaimed_after_the_configured_time() {
     let mut test_node = TestNode::with_config(config);
     test_node.receive_updates(&[alive(ANN, 4)]).receive_updates(&[dead(ANN, 4, BOB)]);
     test_node.set_time(10).receive_updates(&[alive_at_port(ANN, 1, 1)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Dead, 4)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Dead, 4)));
     test_node.set_time(11).receive_updates(&[alive_at_port(ANN, 1, 1)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 1)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 1)));
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn an_alive_message_about_self_is_refuted_unless_it_matches() {
         assert_eq!((test_node.events(), test_node.memberlist.incarnation()), (vec![], 1));
     }
     test_node.receive_updates(&[alive(LOCAL, 7)]);
-    assert_eq!(test_node.state(LOCAL), Some((MemberState::Alive, 8)));
+    assert_eq!(test_node.state_and_incarnation(LOCAL), Some((MemberState::Alive, 8)));
     assert_eq!(test_node.events(), [NodeEvent::RefutingAlive { name: LOCAL, theirs: address(0) }]);
     assert_eq!((test_node.queued_updates(), test_node.memberlist.health_score()), (vec![alive(LOCAL, 8)], 1));
 
@@ -140,13 +140,13 @@ fn an_accusation_is_refuted_with_a_higher_incarnation() {
     test_node.receive_updates(&[suspect(LOCAL, 1, ANN)]);
     assert_eq!(test_node.events(), [NodeEvent::RefutingSuspect { from: ANN }]);
     assert_eq!(
-        (test_node.state(LOCAL), test_node.queued_updates()),
+        (test_node.state_and_incarnation(LOCAL), test_node.queued_updates()),
         (Some((MemberState::Alive, 2)), vec![alive(LOCAL, 2)])
     );
     test_node.receive_updates(&[dead(LOCAL, 40, ANN)]);
     assert_eq!(test_node.events(), [NodeEvent::RefutingDead { from: ANN }]);
     assert_eq!(
-        (test_node.state(LOCAL), test_node.memberlist.health_score()),
+        (test_node.state_and_incarnation(LOCAL), test_node.memberlist.health_score()),
         (Some((MemberState::Alive, 41)), 2)
     );
 }
@@ -162,14 +162,14 @@ fn a_refutation_only_replaces_the_previous_refutation() {
 }
 
 #[test]
-fn suspicion_of_unknown_newer_or_dead_members_is_ignored() {
+fn suspicion_of_unknown_or_dead_members_or_old_incarnations_is_ignored() {
     let mut test_node = TestNode::new();
     test_node.receive_updates(&[suspect(ANN, 1, BOB)]);
-    assert_eq!(test_node.state(ANN), None);
+    assert_eq!(test_node.state_and_incarnation(ANN), None);
     test_node.receive_updates(&[alive(ANN, 2)]).receive_updates(&[suspect(ANN, 1, BOB)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 2)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 2)));
     test_node.receive_updates(&[dead(ANN, 2, BOB)]).receive_updates(&[suspect(ANN, 9, BOB)]);
-    assert_eq!((test_node.state(ANN), test_node.queued_updates()), (Some((MemberState::Dead, 2)), vec![]));
+    assert_eq!((test_node.state_and_incarnation(ANN), test_node.queued_updates()), (Some((MemberState::Dead, 2)), vec![]));
 }
 
 #[test]
@@ -179,13 +179,13 @@ fn the_suspicion_timeout_in_a_small_cluster_is_20_seconds() {
         .receive_updates(&[alive(ANN, 1), alive(BOB, 1)])
         .set_time(100)
         .receive_updates(&[suspect(ANN, 3, BOB)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Suspect, 3)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Suspect, 3)));
     assert_eq!(test_node.queued_updates(), [suspect(ANN, 3, BOB)]);
     let [(at, timer)] = test_node.timers()[..] else { panic!("{:?}", test_node.timers()) };
-    assert!(at >= secs(120) && at.since(secs(120)) < Duration::from_millis(1));
+    assert!(at >= at_secs(120) && at.since(at_secs(120)) < Duration::from_millis(1));
 
     test_node.set_time(119).fire_timer(timer);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Suspect, 3)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Suspect, 3)));
     test_node.now = at;
     test_node.receive_updates(&[]).fire_timer(timer);
     let marking_failed = NodeEvent::MarkingFailed { name: ANN, confirmations: 0 };
@@ -194,7 +194,7 @@ fn the_suspicion_timeout_in_a_small_cluster_is_20_seconds() {
         [marking_failed, state_changed(ANN, Some(MemberState::Suspect), MemberState::Dead)]
     );
     assert_eq!(test_node.queued_updates(), [dead(ANN, 3, LOCAL)]);
-    assert_eq!((test_node.memberlist.num_members(), test_node.memberlist.estimated_nodes()), (2, 3));
+    assert_eq!((test_node.memberlist.num_members(), test_node.memberlist.estimated_node_count()), (2, 3));
 }
 
 #[test]
@@ -234,27 +234,27 @@ fn a_confirmation_after_the_shortened_timeout_marks_the_suspect_dead_immediately
         .receive_updates(&[suspect(ANN, 1, LOCAL)]);
     test_node.set_time(60).receive_updates(&[suspect(ANN, 1, BOB)]);
     let (at, timer) = test_node.timers()[0];
-    assert!(at.since(secs(60)) < Duration::from_millis(1));
+    assert!(at.since(at_secs(60)) < Duration::from_millis(1));
     test_node.now = at;
     test_node.fire_timer(timer);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Dead, 1)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Dead, 1)));
 }
 
 #[test]
 fn a_dead_member_stays_dead_at_the_same_incarnation() {
     let mut test_node = TestNode::new();
     test_node.receive_updates(&[dead(ANN, 1, BOB)]);
-    assert_eq!(test_node.state(ANN), None);
+    assert_eq!(test_node.state_and_incarnation(ANN), None);
     test_node.receive_updates(&[alive(ANN, 2)]).receive_updates(&[dead(ANN, 1, BOB)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Alive, 2)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 2)));
     test_node.receive_updates(&[dead(ANN, 2, BOB)]);
     assert_eq!(
-        (test_node.state(ANN), test_node.queued_updates()),
+        (test_node.state_and_incarnation(ANN), test_node.queued_updates()),
         (Some((MemberState::Dead, 2)), vec![dead(ANN, 2, BOB)])
     );
     test_node.receive_updates(&[dead(ANN, 2, ANN)]);
     assert_eq!(
-        (test_node.state(ANN), test_node.queued_updates()),
+        (test_node.state_and_incarnation(ANN), test_node.queued_updates()),
         (Some((MemberState::Dead, 2)), vec![]),
         "not left"
     );
@@ -267,7 +267,7 @@ fn a_dead_message_from_the_member_itself_marks_it_as_left() {
         .receive_updates(&[alive(ANN, 2)])
         .receive_updates(&[dead(ANN, 2, ANN)])
         .receive_updates(&[dead(ANN, 2, BOB)]);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Left, 2)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Left, 2)));
 }
 
 #[test]
@@ -275,16 +275,16 @@ fn a_full_exchange_marks_members_suspect_but_not_dead() {
     for remote_state in [MemberState::Suspect, MemberState::Dead] {
         let mut test_node = TestNode::new();
         test_node.receive_updates(&[alive(ANN, 2)]).merge_remote(ANN, 2, remote_state);
-        assert_eq!(test_node.state(ANN), Some((MemberState::Suspect, 2)));
+        assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Suspect, 2)));
         assert_eq!(test_node.queued_updates(), [suspect(ANN, 2, LOCAL)]);
         test_node.merge_remote(LOCAL, 1, remote_state);
         assert_eq!(test_node.queued_updates(), [alive(LOCAL, 2)]);
     }
     let mut test_node = TestNode::new();
     test_node.merge_remote(ANN, 2, MemberState::Dead);
-    assert_eq!(test_node.state(ANN), None, "a node that was never alive can't die");
+    assert_eq!(test_node.state_and_incarnation(ANN), None, "a node that was never alive can't die");
     test_node.merge_remote(ANN, 2, MemberState::Alive).merge_remote(ANN, 2, MemberState::Left);
-    assert_eq!(test_node.state(ANN), Some((MemberState::Left, 2)));
+    assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Left, 2)));
 }
 
 #[test]
@@ -292,11 +292,11 @@ fn a_leaving_node_reports_when_its_leave_message_is_sent() {
     let mut test_node = TestNode::new();
     test_node.receive_updates(&[alive(ANN, 1)]).receive_updates(&[]).leave();
     assert_eq!(
-        (test_node.state(LOCAL), test_node.queued_updates()),
+        (test_node.state_and_incarnation(LOCAL), test_node.queued_updates()),
         (Some((MemberState::Left, 1)), vec![dead(LOCAL, 1, LOCAL)])
     );
     test_node.receive_packet(None, &[alive(LOCAL, 5), suspect(LOCAL, 5, ANN), dead(LOCAL, 5, ANN)]).leave();
-    assert_eq!(test_node.state(LOCAL), Some((MemberState::Left, 1)), "no refuting any more");
+    assert_eq!(test_node.state_and_incarnation(LOCAL), Some((MemberState::Left, 1)), "no refuting any more");
     for _ in 0..3 {
         test_node.receive_packet(Some(ProbeMessage::Ping { seq_no: 1, target: LOCAL }), &[]);
         assert!(!test_node.has_left());
@@ -388,7 +388,7 @@ fn random_input_leaves_a_node_alive_and_its_counts_consistent() {
             "step {step}"
         );
         assert_eq!(
-            test_node.state(LOCAL),
+            test_node.state_and_incarnation(LOCAL),
             Some((MemberState::Alive, test_node.memberlist.incarnation())),
             "step {step}"
         );

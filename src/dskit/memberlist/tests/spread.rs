@@ -8,7 +8,8 @@ fn zoned_config(zone: u16, role: NodeRole) -> Config {
     Config::dskit().with_zone_aware_routing(ZoneAwareRouting { zone: Zone(zone), role })
 }
 
-/// Makes node `from` gossip continuously, and counts the packets that it sends to each node.
+/// Makes node `from` gossip continuously, and counts the packets that it sends to each node. The node
+/// `isolated`, if given, is cut off a minute beforehand.
 fn gossip_counts(configs: Vec<Config>, from: usize, isolated: Option<usize>) -> (Vec<usize>, TestCluster) {
     let node_count = configs.len();
     let mut cluster = TestCluster::with_configs(5, configs);
@@ -21,8 +22,8 @@ fn gossip_counts(configs: Vec<Config>, from: usize, isolated: Option<usize>) -> 
     let mut counts = vec![0; node_count];
     for step in 0..40 {
         cluster.delegates[from].broadcast(1000 + step);
-        let second = cluster.now.nanos() / 1_000_000_000 + 1;
-        cluster.run_to(second);
+        let next_second = cluster.now.nanos() / 1_000_000_000 + 1;
+        cluster.run_to(next_second);
     }
     for &(_, sender, event) in &cluster.log {
         if let ObservedEvent::Sent { to, probe_message: None, .. } = event
@@ -177,7 +178,7 @@ fn zone_aware_routing_is_skipped_if_a_zone_has_no_alive_bridge() {
     let (sent_by_member, cluster) = gossip_counts(configs, 1, Some(2));
     assert!(sent_by_member[3] > 0, "{sent_by_member:?}");
     let is_routing_skipped = |event: &ObservedEvent| {
-        *event == ObservedEvent::Event(NodeEvent::ZoneWithoutBridge { zone: Zone(2) })
+        *event == ObservedEvent::NodeEvent(NodeEvent::ZoneWithoutBridge { zone: Zone(2) })
     };
     assert!(!cluster.event_times(1, is_routing_skipped).is_empty());
 }

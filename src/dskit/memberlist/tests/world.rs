@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::harness::{TestDelegate, address, secs};
+use super::harness::{TestDelegate, address, at_secs};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::*;
@@ -18,7 +18,7 @@ pub(super) struct TestCluster {
     pub(super) log: Vec<(Instant, usize, ObservedEvent)>,
     cut_links: BTreeSet<(usize, usize)>,
     /// Scheduled events with their node index, keyed by due time and event ID.
-    pending: BTreeMap<(Instant, usize), (usize, PendingEvent)>,
+    pending_events: BTreeMap<(Instant, usize), (usize, PendingEvent)>,
     next_event_id: usize,
 }
 
@@ -26,9 +26,9 @@ pub(super) struct TestCluster {
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum ObservedEvent {
     Sent { to: usize, probe_message: Option<ProbeMessage>, update_count: usize, bytes: u32 },
-    PushPull { with: usize },
+    PushPull { peer: usize },
     LeaveDone,
-    Event(NodeEvent),
+    NodeEvent(NodeEvent),
 }
 
 enum PendingEvent {
@@ -47,7 +47,7 @@ impl TestCluster {
             delegates: Vec::new(),
             log: Vec::new(),
             cut_links: BTreeSet::new(),
-            pending: BTreeMap::new(),
+            pending_events: BTreeMap::new(),
             next_event_id: 0,
         };
         for (index, config) in configs.into_iter().enumerate() {
@@ -81,12 +81,13 @@ impl TestCluster {
         self.cut_links.clear();
     }
 
+    /// Handles all events up to `seconds` after the start.
     pub(super) fn run_to(&mut self, seconds: u64) -> &mut Self {
-        while let Some(next) = self.pending.first_entry().filter(|next| next.key().0 <= secs(seconds)) {
+        while let Some(next) = self.pending_events.first_entry().filter(|next| next.key().0 <= at_secs(seconds)) {
             self.now = next.key().0;
-            let (node, pending) = next.remove();
+            let (node, event) = next.remove();
             let now = self.now;
-            match pending {
+            match event {
                 PendingEvent::Timer(timer) => {
                     self.with_node(node, |memberlist, delegate, out| {
                         memberlist.handle_timer(now, timer, delegate, out)
@@ -99,7 +100,7 @@ impl TestCluster {
                 }
             }
         }
-        self.now = secs(seconds);
+        self.now = at_secs(seconds);
         self
     }
 
@@ -135,6 +136,7 @@ impl TestCluster {
         });
     }
 
+    /// Runs `action` on one node, then carries out and logs the node's outputs.
     fn with_node(
         &mut self,
         node: usize,
@@ -162,17 +164,17 @@ impl TestCluster {
                 NodeOutput::PushPull { name, .. } => {
                     let peer = name.0 as usize;
                     self.push_pull(node, peer);
-                    ObservedEvent::PushPull { with: peer }
+                    ObservedEvent::PushPull { peer: peer }
                 }
                 NodeOutput::LeaveDone => ObservedEvent::LeaveDone,
-                NodeOutput::Note(node_event) => ObservedEvent::Event(node_event),
+                NodeOutput::Note(node_event) => ObservedEvent::NodeEvent(node_event),
             };
             self.log.push((self.now, node, event));
         }
     }
 
-    fn schedule(&mut self, at: Instant, node: usize, pending: PendingEvent) {
-        self.pending.insert((at, self.next_event_id), (node, pending));
+    fn schedule(&mut self, at: Instant, node: usize, event: PendingEvent) {
+        self.pending_events.insert((at, self.next_event_id), (node, event));
         self.next_event_id += 1;
     }
 }

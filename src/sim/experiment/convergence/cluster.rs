@@ -13,13 +13,13 @@ use crate::dskit::memberlist::{
     NodeOutput, NodeState, Packet, TransmitLimitedQueue,
 };
 
-/// The size of a heartbeat of an ingester with 128 tokens.
+/// The size of the test message, which equals that of a heartbeat of an ingester with 128 tokens.
 const MESSAGE_BYTES: usize = 739;
 
 /// A memberlist cluster in which packets arrive instantly.
-pub(super) struct Cluster {
+pub(super) struct GossipCluster {
     now: Instant,
-    nodes: Vec<Node>,
+    nodes: Vec<GossipNode>,
     timers: BinaryHeap<Reverse<(Instant, u64, NodeTimer)>>,
     next_timer_id: u64,
     /// Packets to deliver at the current instant, in the order in which they were sent.
@@ -29,11 +29,11 @@ pub(super) struct Cluster {
     message_arrivals: Vec<Instant>,
     /// How many survivors still consider the killed node alive or suspect.
     unaware_count: usize,
-    first_suspicion: Option<Instant>,
-    first_death: Option<Instant>,
+    first_suspected_at: Option<Instant>,
+    first_declared_dead_at: Option<Instant>,
 }
 
-struct Node {
+struct GossipNode {
     memberlist: Memberlist,
     relay: MessageRelay,
     /// The next gossip tick, while the node has nothing to send. Most ticks are idle, so they are skipped and
@@ -42,7 +42,7 @@ struct Node {
 }
 
 /// A node's index and its timer. `Ord` is only implemented because the heap requires it. It never affects the
-/// order, because timer IDs are unique.
+/// order in which timers fire, because timer IDs are unique.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct NodeTimer(u32, MemberlistTimer);
 
@@ -58,7 +58,7 @@ struct MessageRelay {
     num_members: usize,
 }
 
-impl Cluster {
+impl GossipCluster {
     fn new() -> Self {
         Self {
             now: Instant::START,
@@ -70,34 +70,34 @@ impl Cluster {
             killed_node: None,
             message_arrivals: Vec::new(),
             unaware_count: 0,
-            first_suspicion: None,
-            first_death: None,
+            first_suspected_at: None,
+            first_declared_dead_at: None,
         }
     }
 
     /// Starts and joins the nodes one by one, and lets the cluster settle.
-    pub(super) fn joined(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
+    pub(super) fn by_joining(config: &Arc<Config>, node_count: usize, prng: &mut Prng) -> Self {
         let mut cluster = Self::new();
-        for index in 0..nodes {
+        for index in 0..node_count {
             cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
             let node_prng = Prng::stream(prng.next_u64(), "node", index as u64);
             let memberlist =
                 Memberlist::new(config.clone(), NodeName(index as u32), address_of(index), node_prng);
-            cluster.add(memberlist);
+            cluster.add_node(memberlist);
             let now = cluster.now;
             cluster.with_node(index, |node, out| node.memberlist.start(now, out));
             if index > 0 {
                 cluster.push_pull(index, 0, true);
             }
-            cluster.deliver();
+            cluster.deliver_packets();
         }
         cluster.run_for(SETTLE_TIME);
         cluster
     }
 
-    /// Builds the state that `joined` would reach, without simulating the joins.
-    pub(super) fn settled(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
-        let members: Vec<_> = (0..nodes)
+    /// Builds the state that `by_joining` would reach, without simulating the joins.
+    pub(super) fn warm_start(config: &Arc<Config>, node_count: usize, prng: &mut Prng) -> Self {
+        let members: Vec<_> = (0..node_count)
             .map(|index| NodeState {
                 name: NodeName(index as u32),
                 address: address_of(index),
@@ -111,7 +111,7 @@ impl Cluster {
         for (index, &NodeState { name, address, .. }) in members.iter().enumerate() {
             uptime += prng.between(Duration::ZERO, MAX_START_GAP);
             let (node_prng, mut timers) = (Prng::stream(prng.next_u64(), "node", index as u64), Vec::new());
-            cluster.add(Memberlist::warm_start(
+            cluster.add_node(Memberlist::warm_start(
                 config.clone(),
                 name,
                 address,
@@ -125,10 +125,10 @@ impl Cluster {
         cluster
     }
 
-    fn add(&mut self, memberlist: Memberlist) {
+    fn add_node(&mut self, memberlist: Memberlist) {
         let queue = TransmitLimitedQueue::new(memberlist.config().retransmit_mult);
         let relay = MessageRelay { queue, has_message: false, num_members: 1 };
-        self.nodes.push(Node { memberlist, relay, next_idle_tick: None });
+        self.nodes.push(GossipNode { memberlist, relay, next_idle_tick: None });
     }
 
     pub(super) fn now(&self) -> Instant {
@@ -136,23 +136,23 @@ impl Cluster {
     }
 
     /// Number of nodes, including the killed one.
-    pub(super) fn len(&self) -> usize {
+    pub(super) fn node_count(&self) -> usize {
         self.nodes.len()
     }
 
-    /// When nodes first saw the message, in order.
-    pub(super) fn arrivals(&self) -> &[Instant] {
+    /// The time at which each node first received the test message, earliest first.
+    pub(super) fn message_arrivals(&self) -> &[Instant] {
         &self.message_arrivals
     }
 
     /// When the first survivor suspected the killed node.
-    pub(super) fn first_suspicion(&self) -> Option<Instant> {
-        self.first_suspicion
+    pub(super) fn first_suspected_at(&self) -> Option<Instant> {
+        self.first_suspected_at
     }
 
     /// When the first survivor declared the killed node dead.
-    pub(super) fn first_death(&self) -> Option<Instant> {
-        self.first_death
+    pub(super) fn first_declared_dead_at(&self) -> Option<Instant> {
+        self.first_declared_dead_at
     }
 
     /// Whether every survivor has declared the killed node dead, or never knew it.
@@ -177,9 +177,9 @@ impl Cluster {
         self.now = end;
     }
 
-    /// Runs until `done` returns true or `end` is reached.
-    pub(super) fn run_until(&mut self, end: Instant, done: impl Fn(&Self) -> bool) {
-        while !done(self)
+    /// Runs until `is_done` returns true or `end` is reached.
+    pub(super) fn run_until(&mut self, end: Instant, is_done: impl Fn(&Self) -> bool) {
+        while !is_done(self)
             && let Some(&Reverse((at, _, NodeTimer(index, timer)))) = self.timers.peek()
             && at <= end
         {
@@ -190,12 +190,12 @@ impl Cluster {
                 self.with_node(index, |node, out| {
                     node.memberlist.handle_timer(at, timer, &mut node.relay, out)
                 });
-                self.deliver();
+                self.deliver_packets();
             }
         }
     }
 
-    fn deliver(&mut self) {
+    fn deliver_packets(&mut self) {
         let now = self.now;
         while let Some((to, PendingPacket { from, packet })) = self.pending_packets.pop_front() {
             self.with_node(to, |node, out| {
@@ -204,19 +204,19 @@ impl Cluster {
         }
     }
 
-    fn push_pull(&mut self, from: usize, to: usize, join: bool) {
+    fn push_pull(&mut self, from: usize, to: usize, is_join: bool) {
         if self.killed_node == Some(to) {
             return;
         }
         let now = self.now;
-        let Node { memberlist, relay, .. } = &mut self.nodes[from];
-        let request = memberlist.local_push_pull(relay, join);
+        let GossipNode { memberlist, relay, .. } = &mut self.nodes[from];
+        let request = memberlist.local_push_pull(relay, is_join);
         let mut reply = None;
-        self.with_node(to, |Node { memberlist, relay, .. }, out| {
+        self.with_node(to, |GossipNode { memberlist, relay, .. }, out| {
             reply = Some(memberlist.handle_push_pull(now, &request, relay, out));
         });
         if let Some(reply) = reply {
-            self.with_node(from, |Node { memberlist, relay, .. }, out| {
+            self.with_node(from, |GossipNode { memberlist, relay, .. }, out| {
                 memberlist.handle_push_pull_reply(now, &reply, relay, out);
             });
         }
@@ -226,11 +226,11 @@ impl Cluster {
     fn with_node(
         &mut self,
         index: usize,
-        action: impl FnOnce(&mut Node, &mut Vec<NodeOutput<MessageRelay>>),
+        action: impl FnOnce(&mut GossipNode, &mut Vec<NodeOutput<MessageRelay>>),
     ) {
         let mut out = std::mem::take(&mut self.output_buffer);
         let node = &mut self.nodes[index];
-        node.catch_up(self.now, &mut out);
+        node.replay_idle_ticks(self.now, &mut out);
         let had_message = node.relay.has_message;
         node.relay.num_members = node.memberlist.num_members();
         action(node, &mut out);
@@ -242,7 +242,7 @@ impl Cluster {
             out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
         }
         let from = node.memberlist.address();
-        let mut exchange_with = Vec::new();
+        let mut push_pull_targets = Vec::new();
         for output in out.drain(..) {
             match output {
                 NodeOutput::Packet { to, packet } => {
@@ -251,7 +251,7 @@ impl Cluster {
                         self.pending_packets.push_back((to, PendingPacket { from, packet }));
                     }
                 }
-                NodeOutput::PushPull { to, .. } => exchange_with.push(index_of(to)),
+                NodeOutput::PushPull { to, .. } => push_pull_targets.push(index_of(to)),
                 NodeOutput::Timer { at, timer: MemberlistTimer::Gossip } if is_idle => {
                     self.nodes[index].next_idle_tick = Some(at);
                 }
@@ -266,8 +266,8 @@ impl Cluster {
                     self.unaware_count += usize::from(counts_as_live(to));
                     self.unaware_count -= usize::from(from.is_some_and(counts_as_live));
                     match to {
-                        MemberState::Suspect => _ = self.first_suspicion.get_or_insert(self.now),
-                        MemberState::Dead => _ = self.first_death.get_or_insert(self.now),
+                        MemberState::Suspect => _ = self.first_suspected_at.get_or_insert(self.now),
+                        MemberState::Dead => _ = self.first_declared_dead_at.get_or_insert(self.now),
                         MemberState::Alive | MemberState::Left => {}
                     }
                 }
@@ -275,20 +275,20 @@ impl Cluster {
             }
         }
         self.output_buffer = out;
-        for to in exchange_with {
+        for to in push_pull_targets {
             self.push_pull(index, to, false);
         }
     }
 }
 
-impl Node {
+impl GossipNode {
     fn is_idle(&self) -> bool {
         self.relay.queue.is_empty() && !self.memberlist.has_queued_updates()
     }
 
     /// Replays the skipped gossip ticks up to `now`. With nothing to send, a tick only schedules the next
     /// one.
-    fn catch_up(&mut self, now: Instant, out: &mut Vec<NodeOutput<MessageRelay>>) {
+    fn replay_idle_ticks(&mut self, now: Instant, out: &mut Vec<NodeOutput<MessageRelay>>) {
         while let Some(at) = self.next_idle_tick.filter(|at| *at < now) {
             self.memberlist.handle_timer(at, MemberlistTimer::Gossip, &mut self.relay, out);
             self.next_idle_tick = out.drain(..).find_map(|output| match output {

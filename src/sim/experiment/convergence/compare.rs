@@ -14,7 +14,7 @@ pub struct Percentiles {
 
 /// A Kolmogorov-Smirnov comparison of simulated and real samples.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Comparison {
+pub struct KsComparison {
     /// The percentiles of the simulated clusters.
     pub ours: Percentiles,
     /// The percentiles of the real clusters.
@@ -25,7 +25,7 @@ pub struct Comparison {
     pub limit: f64,
 }
 
-impl Comparison {
+impl KsComparison {
     /// Compares two lists of samples, which must not be empty.
     pub fn new(simulated: &[Duration], real: &[Duration]) -> Self {
         let [simulated, real] = [simulated, real].map(|samples| {
@@ -33,17 +33,17 @@ impl Comparison {
             sorted.sort_unstable();
             sorted
         });
-        let (a, b) = (simulated.len() as f64, real.len() as f64);
+        let (simulated_count, real_count) = (simulated.len() as f64, real.len() as f64);
         Self {
             ours: Percentiles::from_sorted(&simulated),
             theirs: Percentiles::from_sorted(&real),
             distance: ks_distance(&simulated, &real),
-            limit: 1.95 * ((a + b) / (a * b)).sqrt(),
+            limit: 1.95 * ((simulated_count + real_count) / (simulated_count * real_count)).sqrt(),
         }
     }
 
     /// Whether both sets of samples could come from the same distribution.
-    pub fn agrees(&self) -> bool {
+    pub fn distributions_agree(&self) -> bool {
         self.distance <= self.limit
     }
 }
@@ -78,10 +78,10 @@ mod tests {
 
     #[test]
     fn distance_is_the_largest_gap_between_the_cdfs() {
-        let four = millis(&[1, 2, 3, 4]);
-        assert_eq!(ks_distance(&four, &four), 0.0);
-        assert_eq!(ks_distance(&four, &millis(&[3, 4, 5, 6])), 0.5);
-        assert_eq!(ks_distance(&four, &millis(&[5])), 1.0);
+        let baseline = millis(&[1, 2, 3, 4]);
+        assert_eq!(ks_distance(&baseline, &baseline), 0.0);
+        assert_eq!(ks_distance(&baseline, &millis(&[3, 4, 5, 6])), 0.5);
+        assert_eq!(ks_distance(&baseline, &millis(&[5])), 1.0);
         assert_eq!(ks_distance(&millis(&[2, 2, 2]), &millis(&[1, 2, 2])), 1.0 / 3.0);
     }
 
@@ -90,10 +90,10 @@ mod tests {
         let simulated: Vec<u64> = (0..1000).collect();
         let compare = |shift: u64| {
             let real: Vec<u64> = (shift..1000 + shift).collect();
-            Comparison::new(&millis(&simulated), &millis(&real))
+            KsComparison::new(&millis(&simulated), &millis(&real))
         };
-        assert!(compare(80).agrees());
-        assert!(!compare(90).agrees());
+        assert!(compare(80).distributions_agree());
+        assert!(!compare(90).distributions_agree());
         assert_eq!(compare(0).ours.p95, Duration::from_millis(949));
     }
 }

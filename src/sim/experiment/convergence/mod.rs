@@ -1,15 +1,18 @@
 //! Measures how fast a message spreads through a cluster, and how fast a dead node is detected.
 //!
-//! The setup matches the measurements of the real library under a virtual clock: nodes start one after
-//! another, up to 5 s apart, and each joins through the first. Packets take no time and are never lost.
+//! The setup matches the reference measurements, which ran the real memberlist library under a virtual clock:
+//! nodes start one after another, up to 5 s apart, and each joins through the first. Packets take no time and
+//! are never lost.
 //!
-//! - A message is queued on a random node at a random instant. Every node rebroadcasts it through its own
+//! - A message is queued on a random node at a random time. Every node rebroadcasts it through its own
 //!   queue when it first sees it, and full state exchanges carry all messages.
-//! - A node vanishes at a random instant. Packets to it are lost silently, and streams fail at once.
+//! - A node is killed at a random time. Packets to it are lost silently, and streams fail at once.
 //!
-//! A trial depends only on its seed and number, so trials can run on any number of threads. Each trial gets a
-//! new cluster. The gossip phases of a cluster shift its median by about 3 %, so many messages in one cluster
-//! (which the measurements appear to use) differ slightly from one message in each of many clusters.
+//! A trial depends only on its seed and number, so trials can run on any number of threads.
+//!
+//! Each trial gets a new cluster, whereas the reference measurements appear to send many messages in one
+//! cluster. The results therefore differ slightly: the offsets between the gossip timers of a cluster's nodes
+//! shift that cluster's median by about 3 %.
 
 mod cluster;
 mod compare;
@@ -19,14 +22,15 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::Cluster;
-pub use compare::{Comparison, Percentiles, ks_distance};
-pub use reference::{Reference, ReferenceCase, ReferenceError};
+use cluster::GossipCluster;
+pub use compare::{KsComparison, Percentiles, ks_distance};
+pub use reference::{ReferenceData, ReferenceCase, ReferenceError};
 
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::Config;
 
+/// The longest random delay between the starts of two nodes, and before each measurement.
 const MAX_START_GAP: Duration = Duration::from_secs(5);
 
 /// How long the cluster runs after the last node has joined, before anything is measured.
@@ -39,7 +43,7 @@ const MESSAGE_TIMEOUT: Duration = Duration::from_secs(120);
 const KILL_TIMEOUT: Duration = Duration::from_secs(300);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
+pub enum ConvergenceMetric {
     /// From the queueing of a message until more than half of the nodes have it.
     MessageToHalf,
     /// From the queueing of a message until all nodes have it.
@@ -52,7 +56,7 @@ pub enum Metric {
     KillToDeadEverywhere,
 }
 
-impl Metric {
+impl ConvergenceMetric {
     pub const ALL: [Self; 5] = [
         Self::MessageToHalf,
         Self::MessageToAll,
@@ -73,12 +77,13 @@ impl Metric {
     }
 }
 
-/// Samples of every metric, in the order of [`Metric::ALL`], each in the order of its trials.
+/// The samples of every metric, in the order of [`ConvergenceMetric::ALL`]. Each metric's samples are in
+/// trial order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Samples([Vec<Duration>; 5]);
 
 impl Samples {
-    pub fn get(&self, metric: Metric) -> &[Duration] {
+    pub fn get(&self, metric: ConvergenceMetric) -> &[Duration] {
         &self.0[metric as usize]
     }
 
@@ -89,64 +94,64 @@ impl Samples {
         }
     }
 
-    fn push(&mut self, metric: Metric, sample: Duration) {
+    fn push(&mut self, metric: ConvergenceMetric, sample: Duration) {
         self.0[metric as usize].push(sample);
     }
 }
 
-/// Runs the trials numbered `trials`, each on a new cluster of `nodes` nodes (at least 2). A trial spreads
-/// one message and then kills one node.
-pub fn run(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
-    measure(config, nodes, seed, trials, Cluster::joined)
+/// Runs the trials numbered `trials`, each on a new cluster of `node_count` nodes (at least 2). A trial
+/// spreads one message and then kills one node.
+pub fn run(config: &Config, node_count: usize, seed: u64, trials: Range<u32>) -> Samples {
+    run_trials(config, node_count, seed, trials, GossipCluster::by_joining)
 }
 
 /// Like [`run`], but each cluster starts out settled. With hundreds of nodes, joining one by one takes many
 /// times the work of the trial itself.
-pub fn run_settled(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
-    measure(config, nodes, seed, trials, Cluster::settled)
+pub fn run_settled(config: &Config, node_count: usize, seed: u64, trials: Range<u32>) -> Samples {
+    run_trials(config, node_count, seed, trials, GossipCluster::warm_start)
 }
 
-fn measure(
+fn run_trials(
     config: &Config,
-    nodes: usize,
+    node_count: usize,
     seed: u64,
     trials: Range<u32>,
-    build_cluster: fn(&Arc<Config>, usize, &mut Prng) -> Cluster,
+    build_cluster: fn(&Arc<Config>, usize, &mut Prng) -> GossipCluster,
 ) -> Samples {
     let mut samples = Samples::default();
     let config = Arc::new(config.clone());
     for trial in trials {
-        let mut prng = Prng::stream(seed, "convergence", (nodes as u64) << 32 | u64::from(trial));
-        let mut cluster = build_cluster(&config, nodes, &mut prng);
-        spread_message(&mut cluster, &mut prng, &mut samples);
-        kill_one(&mut cluster, &mut prng, &mut samples);
+        let mut prng = Prng::stream(seed, "convergence", (node_count as u64) << 32 | u64::from(trial));
+        let mut cluster = build_cluster(&config, node_count, &mut prng);
+        measure_message_spread(&mut cluster, &mut prng, &mut samples);
+        measure_failure_detection(&mut cluster, &mut prng, &mut samples);
     }
     samples
 }
 
-fn spread_message(cluster: &mut Cluster, prng: &mut Prng, samples: &mut Samples) {
+fn measure_message_spread(cluster: &mut GossipCluster, prng: &mut Prng, samples: &mut Samples) {
     cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
     let queued_at = cluster.now();
-    cluster.queue_message(prng.index(cluster.len()));
-    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| cluster.arrivals().len() == cluster.len());
+    cluster.queue_message(prng.index(cluster.node_count()));
+    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| cluster.message_arrivals().len() == cluster.node_count());
     let time_to_reach = |index: usize| {
-        cluster.arrivals().get(index).map_or(MESSAGE_TIMEOUT, |arrival| arrival.since(queued_at))
+        cluster.message_arrivals().get(index).map_or(MESSAGE_TIMEOUT, |arrival| arrival.since(queued_at))
     };
-    samples.push(Metric::MessageToHalf, time_to_reach(cluster.len() / 2));
-    samples.push(Metric::MessageToAll, time_to_reach(cluster.len() - 1));
+    samples.push(ConvergenceMetric::MessageToHalf, time_to_reach(cluster.node_count() / 2));
+    samples.push(ConvergenceMetric::MessageToAll, time_to_reach(cluster.node_count() - 1));
 }
 
-fn kill_one(cluster: &mut Cluster, prng: &mut Prng, samples: &mut Samples) {
+fn measure_failure_detection(cluster: &mut GossipCluster, prng: &mut Prng, samples: &mut Samples) {
     cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
     let killed_at = cluster.now();
-    cluster.kill(prng.index(cluster.len()));
-    cluster.run_until(killed_at + KILL_TIMEOUT, Cluster::is_dead_everywhere);
+    cluster.kill(prng.index(cluster.node_count()));
+    cluster.run_until(killed_at + KILL_TIMEOUT, GossipCluster::is_dead_everywhere);
     let since_kill =
-        |event: Option<Instant>| event.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT);
+        |event_time: Option<Instant>| event_time.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT);
     let dead_everywhere_at = cluster.is_dead_everywhere().then_some(cluster.now());
-    samples.push(Metric::KillToFirstSuspect, since_kill(cluster.first_suspicion()));
-    samples.push(Metric::KillToFirstDead, since_kill(cluster.first_death()));
-    samples.push(Metric::KillToDeadEverywhere, since_kill(dead_everywhere_at));
+    samples.push(ConvergenceMetric::KillToFirstSuspect, since_kill(cluster.first_suspected_at()));
+    samples.push(ConvergenceMetric::KillToFirstDead, since_kill(cluster.first_declared_dead_at()));
+    samples.push(ConvergenceMetric::KillToDeadEverywhere, since_kill(dead_everywhere_at));
 }
 
 #[doc(hidden)]

@@ -4,17 +4,19 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::Metric;
+use super::ConvergenceMetric;
 
 /// Samples measured on real clusters, by cluster size.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Reference {
+pub struct ReferenceData {
     /// One case per cluster size, in the order of the file.
     pub cases: Vec<ReferenceCase>,
 }
 
+/// The samples that were measured for one cluster size.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReferenceCase {
+    /// The number of nodes in the cluster.
     pub nodes: usize,
     samples: [Vec<Duration>; 5],
 }
@@ -66,7 +68,7 @@ struct RawSamples {
     samples: Vec<f64>,
 }
 
-impl Reference {
+impl ReferenceData {
     /// Reads JSON: `{"cases": [{"nodes": N, "message_to_all_ms": {"samples": [..]}, ..}]}`. The name of each metric
     /// ends with its unit. Other fields are ignored.
     pub fn parse(text: &str) -> Result<Self, ReferenceError> {
@@ -82,7 +84,7 @@ impl Reference {
 
 impl ReferenceCase {
     /// The samples of one metric, which are never empty.
-    pub fn samples(&self, metric: Metric) -> &[Duration] {
+    pub fn samples(&self, metric: ConvergenceMetric) -> &[Duration] {
         &self.samples[metric as usize]
     }
 }
@@ -92,7 +94,7 @@ impl RawCase {
         if !(2..=MAX_NODES).contains(&self.nodes) {
             return Err(ReferenceError::Nodes { index, nodes: self.nodes });
         }
-        let lists = [
+        let samples_with_units = [
             (self.message_to_half_ms, 1e3),
             (self.message_to_all_ms, 1e3),
             (self.kill_to_first_suspect_s, 1.0),
@@ -100,10 +102,10 @@ impl RawCase {
             (self.kill_to_dead_everywhere_s, 1.0),
         ];
         let mut samples = <[Vec<Duration>; 5]>::default();
-        for (((list, units_per_second), samples), metric) in
-            lists.into_iter().zip(&mut samples).zip(Metric::ALL)
+        for (((raw_samples, units_per_second), samples), metric) in
+            samples_with_units.into_iter().zip(&mut samples).zip(ConvergenceMetric::ALL)
         {
-            let times = list.samples.iter().map(|time| Duration::try_from_secs_f64(time / units_per_second));
+            let times = raw_samples.samples.iter().map(|time| Duration::try_from_secs_f64(time / units_per_second));
             *samples = times.collect::<Result<_, _>>().unwrap_or_default();
             if samples.is_empty() {
                 return Err(ReferenceError::Samples { index, metric: metric.name() });
@@ -121,8 +123,8 @@ mod tests {
         "kill_to_first_suspect_s":{"samples":[8.34]},"kill_to_first_dead_s":{"samples":[28.3]},
         "kill_to_dead_everywhere_s":{"samples":[28.3],"trials":1}"#;
 
-    fn parse(cases: &str) -> Result<Reference, String> {
-        Reference::parse(&format!("{{\"cases\":[{cases}]}}")).map_err(|error| error.to_string())
+    fn parse(cases: &str) -> Result<ReferenceData, String> {
+        ReferenceData::parse(&format!("{{\"cases\":[{cases}]}}")).map_err(|error| error.to_string())
     }
 
     #[test]
@@ -130,8 +132,8 @@ mod tests {
         let reference = parse(&format!("{{\"nodes\":3,{METRICS}}}")).unwrap();
         let case = &reference.cases[0];
         assert_eq!(case.nodes, 3);
-        assert_eq!(case.samples(Metric::MessageToAll), [103_057, 20_000].map(Duration::from_micros));
-        assert_eq!(case.samples(Metric::KillToFirstSuspect), [Duration::from_millis(8340)]);
+        assert_eq!(case.samples(ConvergenceMetric::MessageToAll), [103_057, 20_000].map(Duration::from_micros));
+        assert_eq!(case.samples(ConvergenceMetric::KillToFirstSuspect), [Duration::from_millis(8340)]);
     }
 
     #[test]
@@ -140,8 +142,8 @@ mod tests {
         assert_eq!(parse("").unwrap_err(), "no cases: give at least one cluster size with its samples");
         let single_node = format!("{{\"nodes\":1,{METRICS}}}");
         assert_eq!(parse(&single_node).unwrap_err(), "case 0: 1 nodes; give 2 to 1000");
-        for bad in ["[]", "[-1]", "[1e300]"] {
-            let case = format!("{{\"nodes\":3,{}}}", METRICS.replace("[8.34]", bad));
+        for invalid_samples in ["[]", "[-1]", "[1e300]"] {
+            let case = format!("{{\"nodes\":3,{}}}", METRICS.replace("[8.34]", invalid_samples));
             assert_eq!(
                 parse(&case).unwrap_err(),
                 "case 0: kill_to_first_suspect needs samples, each a time that is not negative"

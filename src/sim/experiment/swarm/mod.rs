@@ -10,7 +10,7 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::sim::{
-    Checker, Command, GoDuration, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError,
+    InvariantChecker, Command, GoDuration, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError,
     StoreKind, TimedCommand,
 };
 
@@ -21,13 +21,13 @@ pub struct SwarmOutcome {
     /// The number of events that were simulated.
     pub events: u64,
     pub fingerprint: u64,
-    /// A description of the violated invariant.
+    /// A description of the violated invariant, or `None` if all invariants held.
     pub failure: Option<String>,
 }
 
 /// Runs the scenario that `seed` generates, and checks every invariant.
-pub fn run(seed: u64) -> SwarmOutcome {
-    match run_scenario(&scenario(seed)) {
+pub fn run_seed(seed: u64) -> SwarmOutcome {
+    match run_scenario(&generate_scenario(seed)) {
         Ok((outcome, _)) => outcome,
         Err(error) => {
             SwarmOutcome { seed, events: 0, fingerprint: 0, failure: Some(format!("no scenario: {error}")) }
@@ -35,27 +35,28 @@ pub fn run(seed: u64) -> SwarmOutcome {
     }
 }
 
-/// Runs a scenario that ends with everything repaired, and checks every invariant. Returns the result and the final
-/// cluster.
+/// Runs a scenario whose last steps repair all faults, and checks every invariant. Returns the outcome and
+/// the simulation in its final state.
 pub fn run_scenario(scenario: &Scenario) -> Result<(SwarmOutcome, Simulation), SimulationError> {
     let mut simulation = Simulation::from_scenario(scenario)?;
-    let mut checker = Checker::default();
+    let mut checker = InvariantChecker::default();
     let result = checker
         .run(&mut simulation, Instant::START + scenario.until.0)
         .map_err(|violation| violation.to_string());
     let failure = result.and_then(|()| await_convergence(&mut simulation, &mut checker)).err();
-    let (events, fingerprint) = (simulation.event_count(), simulation.fingerprint());
-    Ok((SwarmOutcome { seed: scenario.seed, events, fingerprint, failure }, simulation))
+    let (event_count, fingerprint) = (simulation.event_count(), simulation.fingerprint());
+    Ok((SwarmOutcome { seed: scenario.seed, events: event_count, fingerprint, failure }, simulation))
 }
 
-/// Waits for the processes to agree. Retries, because a single check may fail while heartbeats are in flight.
-fn await_convergence(simulation: &mut Simulation, checker: &mut Checker) -> Result<(), String> {
+/// Waits for the processes to agree on the ring. The check is retried, because it may fail while heartbeats
+/// are in flight.
+fn await_convergence(simulation: &mut Simulation, checker: &mut InvariantChecker) -> Result<(), String> {
     const MAX_ATTEMPTS: usize = 60;
     const RETRY_DELAY: Duration = Duration::from_secs(1);
 
     let mut result = Ok(());
     for _ in 0..MAX_ATTEMPTS {
-        result = simulation.check_liveness();
+        result = simulation.check_convergence();
         if result.is_ok() {
             return Ok(());
         }
@@ -66,15 +67,15 @@ fn await_convergence(simulation: &mut Simulation, checker: &mut Checker) -> Resu
 }
 
 /// Generates the scenario for a seed.
-pub fn scenario(seed: u64) -> Scenario {
+pub fn generate_scenario(seed: u64) -> Scenario {
     let mut generator = ScenarioGenerator(Prng::stream(seed, "swarm", 0));
     let options = generator.random_options();
     let fault_period = generator.0.between(Duration::from_secs(40), Duration::from_secs(150));
     let mut steps = generator.random_commands(&options, fault_period);
-    let healed_at = GoDuration(Duration::from_secs(5) + fault_period);
+    let repaired_at = GoDuration(Duration::from_secs(5) + fault_period);
     let repairs = repair_commands(&options, &steps);
     steps.extend(repairs.into_iter().map(|command| TimedCommand {
-        at: healed_at,
+        at: repaired_at,
         command,
         note: String::new(),
     }));
@@ -83,7 +84,7 @@ pub fn scenario(seed: u64) -> Scenario {
         title: "A random cluster".into(),
         about: String::new(),
         seed,
-        until: GoDuration(healed_at.0 + SETTLE_TIME),
+        until: GoDuration(repaired_at.0 + SETTLE_TIME),
         options,
         steps,
         watch: Vec::new(),
@@ -95,7 +96,7 @@ pub fn scenario(seed: u64) -> Scenario {
 fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
     let global_repairs = [Command::Heal {}, Command::Dns { down: false }, Command::Store { down: false }];
     // A pod with a wrong address keeps it until it restarts.
-    let misbound_pods = steps.iter().filter_map(|timed| match &timed.command {
+    let misbound_pods = steps.iter().filter_map(|step| match &step.command {
         Command::Bind { pod, .. } => Some(pod.clone()),
         _ => None,
     });
@@ -106,11 +107,11 @@ fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
             Command::Kill { pod, dark: false },
         ]
     });
-    let renamed = steps.iter().filter_map(|timed| match &timed.command {
+    let new_names = steps.iter().filter_map(|step| match &step.command {
         Command::Start { rename, .. } => rename.clone(),
         _ => None,
     });
-    let names: Vec<_> = pod_names(options).into_iter().chain(renamed).collect();
+    let names: Vec<_> = pod_names(options).into_iter().chain(new_names).collect();
     let pod_repairs = names.into_iter().flat_map(|pod| {
         [
             Command::Disk { pod: pod.clone(), full: false },
@@ -122,11 +123,11 @@ fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
 }
 
 fn pod_names(options: &Options) -> Vec<String> {
-    let names = |group: &PodGroup| {
+    let names_in_group = |group: &PodGroup| {
         let numbers = group.first..group.first + group.count;
         numbers.map(|number| format!("{}-{number}", group.name)).collect::<Vec<_>>()
     };
-    options.groups.iter().flat_map(names).collect()
+    options.groups.iter().flat_map(names_in_group).collect()
 }
 
 /// Generates random options and commands.
@@ -138,8 +139,9 @@ impl ScenarioGenerator {
         self.0.below(n) == 0
     }
 
-    fn up_to(&mut self, n: u64) -> u64 {
-        self.0.below(n + 1)
+    /// A random number from 0 to `max`, inclusive.
+    fn up_to(&mut self, max: u64) -> u64 {
+        self.0.below(max + 1)
     }
 
     fn one_of<T: Clone>(&mut self, items: &[T]) -> T {
@@ -162,13 +164,13 @@ impl ScenarioGenerator {
                 TimedCommand { at, command: self.random_command(options, &pods), note: String::new() }
             })
             .collect();
-        steps.sort_by_key(|timed| timed.at);
+        steps.sort_by_key(|step| step.at);
         steps
     }
 
     fn random_command(&mut self, options: &Options, pods: &[String]) -> Command {
         let pod = self.one_of(pods);
-        let other = self.one_of(pods);
+        let other_pod = self.one_of(pods);
         if options.store != StoreKind::Memberlist && self.one_in(5) {
             return Command::Store { down: !self.one_in(4) };
         }
@@ -181,8 +183,8 @@ impl ScenarioGenerator {
             // With a larger clock step, a ring entry from the future would take too long to be forgotten.
             9 => Command::Clock { pod, step_ms: self.up_to(20_000) as i64 - 10_000 },
             10 => self.random_partition(options, pods),
-            11 => Command::Cut { from: pod, to: other },
-            12 => Command::Clog { from: pod, to: other, delay: GoDuration::millis(self.up_to(3_000)) },
+            11 => Command::Cut { from: pod, to: other_pod },
+            12 => Command::Clog { from: pod, to: other_pod, delay: GoDuration::millis(self.up_to(3_000)) },
             13 => Command::BlockPort { pod, blocked: true },
             14 => Command::Loss { millionths: self.up_to(200_000) as u32 },
             15 => Command::Dns { down: true },
@@ -190,7 +192,7 @@ impl ScenarioGenerator {
             17 => {
                 let mut rings = options.lifecycler.rings.clone();
                 rings.extend(["ingester".to_owned(), "ingester".to_owned()]);
-                let id = if self.one_in(8) { "no-such-pod".into() } else { other };
+                let id = if self.one_in(8) { "no-such-pod".into() } else { other_pod };
                 Command::Forget { via: pod, ring: self.one_of(&rings), id }
             }
             18 => Command::Disk { pod, full: true },
@@ -243,7 +245,7 @@ mod tests {
     #[test]
     fn generated_scenarios_round_trip_through_json() {
         for seed in 0..50 {
-            let scenario = scenario(seed);
+            let scenario = generate_scenario(seed);
             assert_eq!(Scenario::parse(&scenario.to_json()).unwrap(), scenario, "seed {seed}");
         }
     }

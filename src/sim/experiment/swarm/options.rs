@@ -20,15 +20,15 @@ impl ScenarioGenerator {
         }
         options.memberlist = self.random_memberlist_options(&options);
         self.randomize_lifecycler(&mut options);
-        self.randomize_environment(&mut options);
-        self.randomize_operations(&mut options);
+        self.randomize_infrastructure(&mut options);
+        self.randomize_deployment_and_load(&mut options);
         options.journal = 200;
         options.journal_packets = self.one_in(20);
         options
     }
 
     fn random_groups(&mut self, zones: &[String]) -> Vec<PodGroup> {
-        let group = |name: &str, count: u64, target| PodGroup {
+        let new_group = |name: &str, count: u64, target| PodGroup {
             name: name.into(),
             count: count as usize,
             target,
@@ -36,17 +36,17 @@ impl ScenarioGenerator {
             ..PodGroup::default()
         };
         let mut groups = match self.up_to(5) {
-            0..=2 => vec![group("loki", 1 + self.up_to(6), Target::All)],
+            0..=2 => vec![new_group("loki", 1 + self.up_to(6), Target::All)],
             3..=4 => vec![
-                group("ingester", 1 + self.up_to(5), Target::Ingester),
-                group("distributor", 1 + self.up_to(1), Target::Distributor),
-                group("querier", self.up_to(1), Target::Querier),
-                group("rest", 1, self.one_of(&OTHER_TARGETS)),
+                new_group("ingester", 1 + self.up_to(5), Target::Ingester),
+                new_group("distributor", 1 + self.up_to(1), Target::Distributor),
+                new_group("querier", self.up_to(1), Target::Querier),
+                new_group("rest", 1, self.one_of(&AUXILIARY_TARGETS)),
             ],
             _ => vec![
-                group("write", 1 + self.up_to(3), Target::Write),
-                group("read", 1, Target::Read),
-                group("backend", self.up_to(2), Target::Backend),
+                new_group("write", 1 + self.up_to(3), Target::Write),
+                new_group("read", 1, Target::Read),
+                new_group("backend", self.up_to(2), Target::Backend),
             ],
         };
         if self.one_in(4) {
@@ -60,7 +60,7 @@ impl ScenarioGenerator {
             groups[0].first = self.one_of(&[0, 0, 1]);
         }
         if self.one_in(10) {
-            let mut foreign_group = group("other", 1 + self.up_to(2), Target::All);
+            let mut foreign_group = new_group("other", 1 + self.up_to(2), Target::All);
             foreign_group.foreign = true;
             foreign_group.cluster_label = self.one_of(&[None, Some("other".into())]);
             foreign_group.join_members =
@@ -146,7 +146,7 @@ impl ScenarioGenerator {
         self.maybe_override(&mut options.ingester.flush_after, &[GoDuration::secs(20)]);
     }
 
-    fn randomize_environment(&mut self, options: &mut Options) {
+    fn randomize_infrastructure(&mut self, options: &mut Options) {
         let network = &mut options.network;
         network.latency_max =
             self.one_of(&[GoDuration::millis(1), GoDuration::millis(20), GoDuration::millis(200)]);
@@ -165,7 +165,7 @@ impl ScenarioGenerator {
         self.maybe_override(&mut central.watch_delay, &[GoDuration::ZERO, GoDuration::secs(1)]);
     }
 
-    fn randomize_operations(&mut self, options: &mut Options) {
+    fn randomize_deployment_and_load(&mut self, options: &mut Options) {
         let deployment = &mut options.deployment;
         deployment.start_spread = self.one_of(&[GoDuration::ZERO, GoDuration::secs(3), GoDuration::secs(30)]);
         deployment.pod_management =
@@ -187,7 +187,8 @@ impl ScenarioGenerator {
     }
 }
 
-const OTHER_TARGETS: [Target; 5] =
+/// Targets that run none of the ingester, the distributor and the querier.
+const AUXILIARY_TARGETS: [Target; 5] =
     [Target::Compactor, Target::Ruler, Target::QueryScheduler, Target::QueryFrontend, Target::IndexGateway];
 
 const OPTIONAL_RINGS: [&str; 6] =

@@ -85,7 +85,8 @@ impl MenuItem {
         }
     }
 
-    /// Disables the item if there is a reason. An earlier reason takes precedence.
+    /// Disables the item if `disabled_reason` is `Some`. An item that is already disabled keeps its first
+    /// reason.
     pub(super) fn disabled_if(mut self, disabled_reason: Option<String>) -> Self {
         self.disabled_reason = self.disabled_reason.or(disabled_reason);
         self

@@ -47,8 +47,8 @@ impl MenuTarget {
     }
 }
 
-/// All actions for a target. Actions that need a `/ring` endpoint use that of `observer`, or else that of any
-/// running pod.
+/// All menu items for a target. Actions that need a `/ring` endpoint are sent to the pod with the index
+/// `observer`, or to any running pod if `observer` is `None`.
 pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
     match target {
         MenuTarget::Node(pod) => simulation
@@ -57,7 +57,7 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
             .map_or_else(Vec::new, |pod| node::pod_items(pod, observer, simulation)),
         MenuTarget::Link { from, to } => network::link_items(from, to, simulation),
         MenuTarget::Zone(zone) => zone_items(zone, simulation),
-        MenuTarget::Message(message) => message_items(message, simulation),
+        MenuTarget::Message(message_id) => message_items(message_id, simulation),
         MenuTarget::Dns => vec![dns_item(simulation)],
         MenuTarget::Store => vec![store_item(simulation)],
         MenuTarget::Network => network::network_items(simulation),
@@ -67,9 +67,9 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
 /// The most frequent reason why items are disabled, to be shown once instead of next to each item.
 pub fn common_disabled_reason(items: &[MenuItem]) -> Option<&str> {
     let reasons: Vec<_> = items.iter().filter_map(|item| item.disabled_reason.as_deref()).collect();
-    let count = |reason: &&str| reasons.iter().filter(|other| *other == reason).count();
+    let occurrences = |reason: &&str| reasons.iter().filter(|other| *other == reason).count();
     // On a tie, the first reason wins.
-    reasons.iter().copied().rev().max_by_key(count)
+    reasons.iter().copied().rev().max_by_key(occurrences)
 }
 
 /// The indices in `items` of the two most likely actions for a pod in its current state.
@@ -83,35 +83,35 @@ pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
     ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
 }
 
-fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
-    let is_in_flight = simulation.check_now(&Command::Drop { message }).is_ok();
+fn message_items(message_id: u64, simulation: &Simulation) -> Vec<MenuItem> {
+    let is_in_flight = simulation.check_now(&Command::Drop { message: message_id }).is_ok();
     let item = |key_and_label, description, action| {
         let disabled_reason = (!is_in_flight).then(|| "it is no longer in flight".to_owned());
         MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action)
             .disabled_if(disabled_reason)
     };
-    let delay_by = |seconds| MenuAction::Do(vec![Command::Delay { message, by: GoDuration::secs(seconds) }]);
+    let delay_by = |seconds| MenuAction::Do(vec![Command::Delay { message: message_id, by: GoDuration::secs(seconds) }]);
     vec![
-        item(('x', "Drop it"), "It never arrives.", MenuAction::Do(vec![Command::Drop { message }])),
+        item(('x', "Drop it"), "It never arrives.", MenuAction::Do(vec![Command::Drop { message: message_id }])),
         item(('1', "1s later"), "It arrives a second later.", delay_by(1)),
         item(('5', "5s later"), "It arrives 5 seconds later.", delay_by(5)),
         item(
             ('d', "Later…"),
             "You choose how much later it arrives.",
-            MenuAction::Ask(MenuPrompt::Later { message }),
+            MenuAction::Ask(MenuPrompt::Later { message: message_id }),
         ),
     ]
 }
 
-fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
-    let Some(name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
-    let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone);
+fn zone_items(zone_index: u16, simulation: &Simulation) -> Vec<MenuItem> {
+    let Some(zone_name) = simulation.world.zones.get(usize::from(zone_index)) else { return Vec::new() };
+    let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone_index);
     let (up, down): (Vec<_>, Vec<_>) = pods().partition(|pod| pod.is_up());
-    let location = match &**name {
+    let location = match &**zone_name {
         "" => "without a zone".to_owned(),
         name => in_zone(name),
     };
-    let all_down = up.is_empty().then(|| format!("all pods {location} are down"));
+    let all_down_reason = up.is_empty().then(|| format!("all pods {location} are down"));
     let kill_all = |is_node_lost| {
         up.iter()
             .map(|pod| Command::Kill { pod: pod.name.to_string(), dark: is_node_lost })
@@ -119,7 +119,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     };
     let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
     let is_only_zone = pods().count() == simulation.pods.len();
-    let format_pod_count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
+    let format_pod_count = |pods: &[&Pod]| text::plural_without_separators(pods.len(), "pod");
     let item = |group, key_and_label, description: String, risk: Risk, commands| {
         MenuItem::new(group, key_and_label, description, risk, MenuAction::Do(commands))
     };
@@ -127,7 +127,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     let partition = if simulation.world.network.is_partitioned() {
         partition_command(simulation, &zone_pods)
     } else {
-        Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{name}")]] }
+        Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{zone_name}")]] }
     };
     vec![
         item(
@@ -137,7 +137,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             Danger,
             kill_all(false),
         )
-        .disabled_if(all_down.clone()),
+        .disabled_if(all_down_reason.clone()),
         item(
             MenuGroup::Stop,
             ('g', "Lose the zone"),
@@ -151,7 +151,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             Danger,
             kill_all(true),
         )
-        .disabled_if(all_down),
+        .disabled_if(all_down_reason),
         item(
             MenuGroup::Stop,
             ('s', "Start all"),

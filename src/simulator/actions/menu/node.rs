@@ -15,13 +15,14 @@ use crate::simulator::view::ring_view::next_heartbeat;
 struct PodMenu<'s> {
     pod: &'s Pod,
     simulation: &'s Simulation,
+    /// The reason to show on items that need a running pod, if the pod is down.
     down_reason: Option<String>,
     /// Why the pod doesn't respond, if it is down or paused.
     unresponsive_reason: Option<String>,
 }
 
-/// All actions for a pod. Actions that need a `/ring` endpoint use that of `observer`, or else that of any
-/// running pod.
+/// All menu items for a pod. Actions that need a `/ring` endpoint are sent to the pod with the index
+/// `observer`, or to any running pod if `observer` is `None`.
 pub(super) fn pod_items(pod: &Pod, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
     let down_reason = (!pod.is_up()).then(|| format!("{} is down", pod.name));
     let unresponsive_reason =
@@ -37,7 +38,7 @@ pub(super) fn pod_items(pod: &Pod, observer: Option<u32>, simulation: &Simulatio
 }
 
 impl PodMenu<'_> {
-    fn name(&self) -> String {
+    fn pod_name(&self) -> String {
         self.pod.name.to_string()
     }
 
@@ -52,17 +53,17 @@ impl PodMenu<'_> {
         };
         let grace_period = options.deployment.termination_grace_period;
         let group = options.groups[pod.group as usize].name.clone();
-        let kill = |is_node_lost| Command::Kill { pod: self.name(), dark: is_node_lost };
-        let start = || Command::Start { pod: self.name(), rename: None, address: None };
+        let kill = |is_node_lost| Command::Kill { pod: self.pod_name(), dark: is_node_lost };
+        let start = || Command::Start { pod: self.pod_name(), rename: None, address: None };
         let item = |key_and_label, description: String, risk, commands| {
             MenuItem::new(MenuGroup::Stop, key_and_label, description, risk, MenuAction::Do(commands))
         };
         let pause_item = if pod.paused {
             let description = "SIGCONT: it continues where it stopped.";
-            item(('p', "Resume"), description.into(), Harmless, vec![Command::Resume { pod: self.name() }])
+            item(('p', "Resume"), description.into(), Harmless, vec![Command::Resume { pod: self.pod_name() }])
         } else {
             let description = "SIGSTOP: like a long garbage collection, or no CPU time.";
-            item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.name() }])
+            item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.pod_name() }])
         };
         vec![
             item(('k', "Kill"), format!("kill -9; {restart_note}."), Danger, vec![kill(false)])
@@ -71,7 +72,7 @@ impl PodMenu<'_> {
                 ('t', "Shut down"),
                 format!("SIGTERM: it leaves the ring and stays down. If it’s still running after {grace_period}, kill -9."),
                 Danger,
-                vec![Command::Terminate { pod: self.name() }],
+                vec![Command::Terminate { pod: self.pod_name() }],
             )
             .disabled_if(down_reason.clone())
             .disabled_if(is_stopping.then(|| format!("{} is already stopping", pod.name))),
@@ -111,7 +112,7 @@ impl PodMenu<'_> {
             .pods
             .iter()
             .any(|other| other.index != pod.index && network.in_same_partition(other.index, pod.index));
-        let set_port_blocked = |blocked| Command::BlockPort { pod: self.name(), blocked };
+        let set_port_blocked = |blocked| Command::BlockPort { pod: self.pod_name(), blocked };
         vec![
             item(
                 ('x', "Cut it off"),
@@ -120,7 +121,7 @@ impl PodMenu<'_> {
                 partition_command(simulation, &[pod.index]),
             )
             .disabled_if((!is_connected).then(|| format!("{} is already cut off from all others", pod.name))),
-            if network.blocked_ports().any(|blocked| blocked == pod.index) {
+            if network.hosts_with_blocked_port().any(|blocked| blocked == pod.index) {
                 let description = "Other pods can reach its memberlist port again.";
                 item(('b', "Unblock gossip"), description, Harmless, set_port_blocked(false))
             } else {
@@ -136,10 +137,10 @@ impl PodMenu<'_> {
         const YEAR_MS: i64 = 365 * 24 * 60 * MINUTE_MS;
 
         let step_item = |key_and_label, description, step_ms| {
-            let command = Command::Clock { pod: self.name(), step_ms };
+            let command = Command::Clock { pod: self.pod_name(), step_ms };
             MenuItem::new(MenuGroup::Clock, key_and_label, description, Danger, MenuAction::Do(vec![command]))
         };
-        let prompt = MenuAction::Ask(MenuPrompt::Clock { pod: self.name() });
+        let prompt = MenuAction::Ask(MenuPrompt::Clock { pod: self.pod_name() });
         vec![
             step_item(('+', "1m ahead"), "Its clock jumps ahead by a minute.", MINUTE_MS),
             step_item(('-', "1m back"), "Its clock jumps back by a minute.", -MINUTE_MS),
@@ -161,7 +162,7 @@ impl PodMenu<'_> {
     fn disk_items(&self) -> Vec<MenuItem> {
         let Self { pod, simulation, .. } = self;
         let has_wal = simulation.world.options.ingester.wal;
-        let command = Command::Disk { pod: self.name(), full: !pod.disk_full };
+        let command = Command::Disk { pod: self.pod_name(), full: !pod.disk_full };
         let (key_and_label, description, risk) = if pod.disk_full {
             (('d', "Free the disk"), "It can write again.", Harmless)
         } else {
@@ -174,7 +175,7 @@ impl PodMenu<'_> {
                 ('w', "Slow WAL replay…"),
                 "Its next start takes longer. You choose how long.",
                 Danger,
-                MenuAction::Ask(MenuPrompt::WalReplay { pod: self.name() }),
+                MenuAction::Ask(MenuPrompt::WalReplay { pod: self.pod_name() }),
             )
             .disabled_if((!has_wal).then(|| "the WAL is off (ingester.wal.enabled)".into()))
             .disabled_if(missing_module_reason(pod, "ingester")),
@@ -189,20 +190,20 @@ impl PodMenu<'_> {
             item(
                 ('h', "Is it ready?"),
                 "GET /ready. The answer is in its log.",
-                MenuAction::Do(vec![Command::Ready { pod: self.name() }]),
+                MenuAction::Do(vec![Command::Ready { pod: self.pod_name() }]),
             )
             .disabled_if(self.unresponsive_reason.clone()),
             item(
                 ('u', "Push…"),
                 "Sends it a log line of a stream that you choose.",
-                MenuAction::Ask(MenuPrompt::Push { pod: self.name() }),
+                MenuAction::Ask(MenuPrompt::Push { pod: self.pod_name() }),
             )
             .disabled_if(self.unresponsive_reason.clone())
             .disabled_if(missing_module_reason(self.pod, "distributor")),
             item(
                 ('q', "Query"),
                 "Asks it for recent logs.",
-                MenuAction::Do(vec![Command::Query { via: self.name() }]),
+                MenuAction::Do(vec![Command::Query { via: self.pod_name() }]),
             )
             .disabled_if(self.unresponsive_reason.clone())
             .disabled_if(missing_module_reason(self.pod, "querier")),
@@ -220,21 +221,21 @@ impl PodMenu<'_> {
                 (
                     "Follow a heartbeat",
                     "Shows the next heartbeat of this pod in slow motion, until all pods have it.",
-                    Some(self.name()),
+                    Some(self.pod_name()),
                 )
             };
-        let no_gossip = || format!("{} sends no gossip about a ring", pod.name);
-        let reason =
-            next_heartbeat(pod).is_none().then(|| self.down_reason.clone().unwrap_or_else(no_gossip));
+        let no_gossip_reason = || format!("{} sends no gossip about a ring", pod.name);
+        let disabled_reason =
+            next_heartbeat(pod).is_none().then(|| self.down_reason.clone().unwrap_or_else(no_gossip_reason));
         MenuItem::new(MenuGroup::Ring, ('n', label), description, Harmless, MenuAction::Follow(pod_to_follow))
-            .disabled_if(reason)
+            .disabled_if(disabled_reason)
     }
 
     /// The item that presses Forget for this pod on a `/ring` endpoint.
     fn forget_item(&self, observer: Option<u32>) -> MenuItem {
         let Self { pod, simulation, .. } = self;
         let (id, ring) = (&pod.name, RingKind::Ingester);
-        let via = match observer {
+        let serving_pod = match observer {
             Some(observer) => simulation.pods.get(observer as usize),
             None => pod_serving_ring(id, simulation),
         };
@@ -247,31 +248,31 @@ impl PodMenu<'_> {
                 MenuAction::Do(commands),
             )
         };
-        let Some(via) = via else {
+        let Some(serving_pod) = serving_pod else {
             let reason = "no running process serves a ring page";
             return item("Presses Forget on a ring page.".into(), Vec::new())
                 .disabled_if(Some(reason.into()));
         };
-        let process: Option<&Process> = via.process.as_deref();
-        let entry = process.and_then(|process| process.desc(ring)).and_then(|desc| desc.ingesters.get(id));
-        let disabled_reason = match (via.is_up(), via.paused) {
-            (false, _) => Some(format!("{} is down", via.name)),
-            (_, true) => Some(format!("{} is paused", via.name)),
+        let process: Option<&Process> = serving_pod.process.as_deref();
+        let entry = process.and_then(|process| process.ring_desc(ring)).and_then(|desc| desc.ingesters.get(id));
+        let disabled_reason = match (serving_pod.is_up(), serving_pod.paused) {
+            (false, _) => Some(format!("{} is down", serving_pod.name)),
+            (_, true) => Some(format!("{} is paused", serving_pod.name)),
             _ if entry.is_none_or(|entry| entry.state == InstanceState::Left) => {
-                Some(format!("{id} is not in {}'s ring", via.name))
+                Some(format!("{id} is not in {}'s ring", serving_pod.name))
             }
             _ => None,
         };
-        let period = simulation.world.options.lifecycler.heartbeat_period;
+        let heartbeat_period = simulation.world.options.lifecycler.heartbeat_period;
         let reregister_note = if pod.is_up() {
-            format!(" {id} is running, so it registers again within {period}.")
+            format!(" {id} is running, so it registers again within {heartbeat_period}.")
         } else {
             String::new()
         };
         let command =
-            Command::Forget { via: via.name.to_string(), ring: ring.name().into(), id: id.to_string() };
+            Command::Forget { via: serving_pod.name.to_string(), ring: ring.name().into(), id: id.to_string() };
         let description =
-            format!("Presses Forget for {id} on the ring page of {}.{reregister_note}", via.name);
+            format!("Presses Forget for {id} on the ring page of {}.{reregister_note}", serving_pod.name);
         item(description, vec![command]).disabled_if(disabled_reason)
     }
 }
@@ -280,7 +281,7 @@ impl PodMenu<'_> {
 /// chosen if there is no other.
 pub fn pod_serving_ring<'s>(id: &str, simulation: &'s Simulation) -> Option<&'s Pod> {
     let serves_ring = |other: &&Pod| {
-        let has_ring = |process: &Process| process.slot(RingKind::Ingester).is_some();
+        let has_ring = |process: &Process| process.ring_slot(RingKind::Ingester).is_some();
         !other.paused && !other.foreign && other.process.as_deref().is_some_and(has_ring)
     };
     simulation.pods.iter().filter(serves_ring).min_by_key(|other| *other.name == *id)

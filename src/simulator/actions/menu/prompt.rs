@@ -10,17 +10,17 @@ use crate::simulator::setup::settings::parse_percent;
 pub enum MenuPrompt {
     /// How long a pod's next WAL replay takes.
     WalReplay { pod: String },
-    /// How much a pod's clock changes.
+    /// How far a pod's clock jumps forward or back.
     Clock { pod: String },
     /// Which stream to push to a pod.
     Push { pod: String },
-    /// How much a link is delayed.
+    /// How much latency is added to a link.
     Delay { from: String, to: String },
     /// How much of a link's traffic is lost.
     Loss { from: String, to: String },
     /// How much of all traffic is lost.
     NetworkLoss,
-    /// How much a message is delayed.
+    /// How much a message in flight is delayed. `message` is its ID.
     Later { message: u64 },
     /// Which pods to partition from all others. `names` is the default answer.
     Part { names: String },
@@ -78,7 +78,7 @@ impl MenuPrompt {
         Ok(match self {
             Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: parse_duration(text)? },
             Self::Clock { pod } => {
-                let (sign, magnitude) = text.strip_prefix('-').map_or((1, text), |length| (-1, length));
+                let (sign, magnitude) = text.strip_prefix('-').map_or((1, text), |unsigned| (-1, unsigned));
                 let millis = i64::try_from(parse_duration(magnitude)?.0.as_millis())
                     .map_err(|_| format!("{text:?} is too large"))?;
                 Command::Clock { pod: pod.clone(), step_ms: sign * millis }

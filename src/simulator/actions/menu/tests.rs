@@ -30,7 +30,7 @@ fn item_commands(item: &MenuItem) -> Vec<Command> {
     }
 }
 
-fn choose(item: &MenuItem, timeline: &mut Timeline) {
+fn run_item(item: &MenuItem, timeline: &mut Timeline) {
     assert_eq!(item.disabled_reason, None, "{}", item.label);
     item_commands(item).into_iter().for_each(|command| timeline.apply(command).unwrap());
     let next_instant = timeline.now() + std::time::Duration::from_nanos(1);
@@ -47,18 +47,18 @@ fn sample_targets() -> Vec<MenuTarget> {
 #[test]
 fn menu_texts_match_their_snapshots() {
     let mut faulty = healthy_timeline();
-    choose(&find_item(&pod_menu(&faulty, 1), 'k'), &mut faulty);
-    choose(&find_item(&pod_menu(&faulty, 2), 'p'), &mut faulty);
+    run_item(&find_item(&pod_menu(&faulty, 1), 'k'), &mut faulty);
+    run_item(&find_item(&pod_menu(&faulty, 2), 'p'), &mut faulty);
     for (target, key) in [(MenuTarget::Link { from: 0, to: 1 }, 'x'), (MenuTarget::Dns, 'd')] {
         let items = menu_for(target, None, faulty.simulation());
         let item = items.iter().find(|item| item.key == key).unwrap_or(&items[0]).clone();
-        choose(&item, &mut faulty);
+        run_item(&item, &mut faulty);
     }
     let (healthy, mut cases) = (healthy_timeline(), Vec::new());
     for target in sample_targets() {
         let mut snapshot = String::new();
-        for (state, timeline) in [("healthy", &healthy), ("with faults", &faulty)] {
-            snapshot += &format!("{target:?}, {state}\n");
+        for (condition, timeline) in [("healthy", &healthy), ("with faults", &faulty)] {
+            snapshot += &format!("{target:?}, {condition}\n");
             for item in menu_for(target, Some(0), timeline.simulation()) {
                 let reason =
                     item.disabled_reason.map_or(String::new(), |reason| format!(" (disabled: {reason})"));
@@ -88,7 +88,7 @@ fn every_enabled_action_works_and_shortcuts_are_unique() {
             assert!(item.about.ends_with('.'), "{:?}", item.about);
         }
         for item in items.iter().filter(|item| item.disabled_reason.is_none()) {
-            choose(item, &mut timeline.fork());
+            run_item(item, &mut timeline.fork());
         }
     }
 }
@@ -98,9 +98,9 @@ fn disabled_items_give_a_reason() {
     let mut timeline = healthy_timeline();
     let disabled_reason = |timeline: &Timeline, key| find_item(&pod_menu(timeline, 1), key).disabled_reason;
     assert_eq!(disabled_reason(&timeline, 's').unwrap(), "loki-1 is running");
-    choose(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
     assert_eq!(disabled_reason(&timeline, 'q').unwrap(), "loki-1 is paused");
-    choose(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
     for key in ['k', 'g', 't', 'r', 'p', 'h', 'u', 'q'] {
         assert_eq!(disabled_reason(&timeline, key).unwrap(), "loki-1 is down", "{key}");
     }
@@ -118,7 +118,7 @@ fn disabled_items_give_a_reason() {
 fn restart_starts_a_new_process_immediately() {
     let mut timeline = healthy_timeline();
     let epoch_before = timeline.simulation().pods[1].epoch;
-    choose(&find_item(&pod_menu(&timeline, 1), 'r'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 1), 'r'), &mut timeline);
     let pod = &timeline.simulation().pods[1];
     assert!(pod.is_up() && pod.epoch == epoch_before + 1);
 }
@@ -127,21 +127,21 @@ fn restart_starts_a_new_process_immediately() {
 fn each_fault_offers_its_reverse_action() {
     let mut timeline = healthy_timeline();
     let pause = find_item(&pod_menu(&timeline, 1), 'p');
-    choose(&pause, &mut timeline);
+    run_item(&pause, &mut timeline);
     let resume = find_item(&pod_menu(&timeline, 1), 'p');
     assert!(pause.danger && !resume.danger && pause.label == "Pause", "{resume:?}");
-    choose(&resume, &mut timeline);
+    run_item(&resume, &mut timeline);
     assert!(!timeline.simulation().pods[1].paused);
     let cut_item = |timeline: &Timeline| {
         find_item(&menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation()), 'x')
     };
-    choose(&cut_item(&timeline), &mut timeline);
+    run_item(&cut_item(&timeline), &mut timeline);
     assert!(cut_item(&timeline).disabled_reason.is_some());
     let network_menu = menu_for(MenuTarget::Network, None, timeline.simulation());
-    choose(&find_item(&network_menu, 'm'), &mut timeline);
+    run_item(&find_item(&network_menu, 'm'), &mut timeline);
     assert_eq!(cut_item(&timeline).disabled_reason, None);
     let dns_toggle = |timeline: &Timeline| menu_for(MenuTarget::Dns, None, timeline.simulation())[0].clone();
-    choose(&dns_toggle(&timeline), &mut timeline);
+    run_item(&dns_toggle(&timeline), &mut timeline);
     assert!(!dns_toggle(&timeline).danger, "it is down, so it can be brought back");
 }
 
@@ -150,7 +150,7 @@ fn forget_uses_the_observers_endpoint_and_warns_that_a_running_pod_registers_aga
     let mut timeline = healthy_timeline();
     let item = find_item(&menu_for(MenuTarget::Node(1), Some(2), timeline.simulation()), 'f');
     assert!(item.about.contains(" loki-2.") && item.about.ends_with(" 5s."), "{}", item.about);
-    choose(&find_item(&pod_menu(&timeline, 2), 'k'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 2), 'k'), &mut timeline);
     let item = find_item(&menu_for(MenuTarget::Node(1), Some(2), timeline.simulation()), 'f');
     assert_eq!(item.disabled_reason.as_deref(), Some("loki-2 is down"));
     let item = find_item(&menu_for(MenuTarget::Node(2), None, timeline.simulation()), 'f');
@@ -160,7 +160,7 @@ fn forget_uses_the_observers_endpoint_and_warns_that_a_running_pod_registers_aga
 #[test]
 fn a_message_can_only_be_dropped_or_delayed_in_flight() {
     let mut timeline = healthy_timeline();
-    let in_flight = |timeline: &Timeline| {
+    let first_in_flight = |timeline: &Timeline| {
         timeline
             .simulation()
             .world
@@ -169,21 +169,21 @@ fn a_message_can_only_be_dropped_or_delayed_in_flight() {
             .find_map(|(at, event)| Some((at, event.what.message_id()?)))
     };
     let (original_arrival, message) = loop {
-        match in_flight(&timeline) {
+        match first_in_flight(&timeline) {
             Some(found) => break found,
             None => timeline.step(),
         }
     };
     let items = |timeline: &Timeline| menu_for(MenuTarget::Message(message), None, timeline.simulation());
-    let arrival = |timeline: &Timeline| {
+    let arrival_time = |timeline: &Timeline| {
         let mut scheduled = timeline.simulation().world.scheduler.iter();
         scheduled.find(|(_, event)| event.what.message_id() == Some(message)).map(|(at, _)| at)
     };
     let mut delayed = timeline.fork();
-    choose(&find_item(&items(&delayed), '1'), &mut delayed);
-    assert_eq!(arrival(&delayed), Some(original_arrival + std::time::Duration::from_secs(1)));
-    choose(&find_item(&items(&timeline), 'x'), &mut timeline);
-    assert_eq!(arrival(&timeline), None);
+    run_item(&find_item(&items(&delayed), '1'), &mut delayed);
+    assert_eq!(arrival_time(&delayed), Some(original_arrival + std::time::Duration::from_secs(1)));
+    run_item(&find_item(&items(&timeline), 'x'), &mut timeline);
+    assert_eq!(arrival_time(&timeline), None);
     for item in items(&timeline) {
         assert!(item.disabled_reason.is_some(), "{}", item.label);
     }
@@ -196,8 +196,8 @@ fn a_link_is_healed_both_ways() {
         |timeline: &Timeline| menu_for(MenuTarget::Link { from: 0, to: 1 }, None, timeline.simulation());
     assert!(find_item(&link_menu(&timeline), 'm').disabled_reason.is_some());
     for key in ['x', 'd', 'l'] {
-        choose(&find_item(&link_menu(&timeline), key), &mut timeline);
-        choose(&find_item(&link_menu(&timeline), 'm'), &mut timeline);
+        run_item(&find_item(&link_menu(&timeline), key), &mut timeline);
+        run_item(&find_item(&link_menu(&timeline), 'm'), &mut timeline);
         assert!(timeline.simulation().world.network.is_healthy(), "{key}");
     }
 }
@@ -225,8 +225,8 @@ fn primary_actions_depend_on_the_pod_state() {
         primary_actions(&items).into_iter().map(|index| items[index].label.clone()).collect::<Vec<_>>()
     };
     assert_eq!(labels(&timeline), ["Kill", "Shut down"]);
-    choose(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
     assert_eq!(labels(&timeline), ["Resume", "Kill"]);
-    choose(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
+    run_item(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
     assert_eq!(labels(&timeline), ["Start", "Forget its entry"]);
 }

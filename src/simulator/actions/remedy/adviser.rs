@@ -1,4 +1,5 @@
-//! Tries remedies on copies of a run, in small slices of work.
+//! Finds the remedy that works by trying each candidate on a copy of the run. The search is incremental, so
+//! that it doesn't block the UI.
 
 use std::time::Duration;
 
@@ -10,16 +11,18 @@ use crate::dskit::ring::InstanceState;
 use crate::sim::{AdvanceResult, GoDuration, Simulation, TimedCommand};
 use crate::simulator::actions::script::executed_count;
 use crate::simulator::run::health_history::HealthProbe;
-use crate::simulator::story::events;
+use crate::simulator::story::main_events;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::RequestStatus;
 
+/// The simulated time between two health checks of a trial.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The maximum amount of simulation work per call to `advise`. See [`Simulation::work`] for the unit.
 const WORK_BUDGET: u64 = 4_000;
 /// How long a remedy gets to end a failure, on top of a pod's WAL replay time.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
-/// If no requests fail, a remedy's improvement has to last this long.
+/// How long a trial runs if no requests are failing. The remedy only counts if its improvement still holds
+/// then.
 const MIN_EFFECT_DURATION: Duration = Duration::from_secs(10);
 /// How long freshly started pods may need to find each other.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(75);
@@ -34,9 +37,9 @@ pub struct Adviser {
     tried_count: usize,
     trial: Option<RemedyTrial>,
     /// The index of the best candidate so far.
-    best: Option<usize>,
+    best_index: Option<usize>,
     /// The index of the first candidate that reduces the damage without ending the failure.
-    partial_fix: Option<usize>,
+    partial_fix_index: Option<usize>,
     is_done: bool,
 }
 
@@ -66,14 +69,14 @@ struct RemedyTrial {
 impl ClusterState {
     fn new(diagram: &ClusterDiagram, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
         let entry_status = |entry: RingEntry| (entry.state, entry.is_unhealthy());
-        let fails = |status: &RequestStatus| status.fails() || !status.cut_off.is_empty();
+        let has_failures = |status: &RequestStatus| status.has_failures() || !status.cut_off.is_empty();
         let ingesters = diagram.view().ingesters.iter();
         Self {
             ingesters: ingesters
                 .map(|ingester: &IngesterView| (ingester.process, ingester.entry.map(entry_status)))
                 .collect(),
             ring_count: diagram.ring_count(),
-            requests_fail: diagram.request_statuses().any(fails),
+            requests_fail: diagram.request_statuses().any(has_failures),
             is_network_healthy: simulation.world.network.is_healthy(),
             is_store_down: simulation.world.is_store_down(),
             step_counts: (steps.len(), executed_count(steps, simulation.now())),
@@ -82,28 +85,27 @@ impl ClusterState {
 }
 
 impl Adviser {
-    /// Continues the search and returns the best remedy so far. A remedy for the `selected` pod takes
-    /// precedence.
+    /// Continues the search and returns the best remedy so far. A remedy for `selected_pod` takes precedence.
     pub fn advise(
         &mut self,
         diagram: &ClusterDiagram,
         simulation: &Simulation,
         steps: &[TimedCommand],
-        selected: Option<u32>,
+        selected_pod: Option<u32>,
     ) -> Option<&Remedy> {
         let cluster_state = ClusterState::new(diagram, simulation, steps);
         if self.cluster_state.as_ref() != Some(&cluster_state) {
-            let previous_best = self.best.map(|index| self.candidates.swap_remove(index));
+            let previous_best = self.best_index.map(|index| self.candidates.swap_remove(index));
             let candidates = Remedy::candidates(simulation, steps);
             // Keep offering the previous remedy until a better one is found, so that the button doesn't
             // flicker.
-            let best = candidates.iter().position(|remedy| Some(remedy) == previous_best.as_ref());
-            *self = Self { cluster_state: Some(cluster_state), candidates, best, ..Self::default() };
+            let best_index = candidates.iter().position(|remedy| Some(remedy) == previous_best.as_ref());
+            *self = Self { cluster_state: Some(cluster_state), candidates, best_index, ..Self::default() };
         }
         self.advance_trial(simulation, steps);
-        let for_selected = self.candidates.iter().find(|remedy| selected.is_some() && remedy.pod == selected);
-        let best = self.best.map(|index| &self.candidates[index]);
-        for_selected.or(best).filter(|remedy| !remedy.commands.is_empty())
+        let remedy_for_selected = self.candidates.iter().find(|remedy| selected_pod.is_some() && remedy.pod == selected_pod);
+        let best = self.best_index.map(|index| &self.candidates[index]);
+        remedy_for_selected.or(best).filter(|remedy| !remedy.commands.is_empty())
     }
 
     /// Whether another call to `advise` may give a better result.
@@ -120,7 +122,7 @@ impl Adviser {
         let Some(trial) = &mut self.trial else {
             match self.candidates.get(self.tried_count) {
                 Some(remedy) => self.trial = self.start_trial(remedy, simulation, steps),
-                None => (self.best, self.is_done) = (self.partial_fix, true),
+                None => (self.best_index, self.is_done) = (self.partial_fix_index, true),
             }
             self.tried_count += usize::from(self.trial.is_none());
             return;
@@ -135,9 +137,9 @@ impl Adviser {
         }
         let reduces_damage = damage_score(&trial.simulation, steps) < damage_score(simulation, steps);
         if has_recovered || reduces_damage && !requests_fail {
-            (self.best, self.is_done) = (Some(self.tried_count), true);
+            (self.best_index, self.is_done) = (Some(self.tried_count), true);
         } else if reduces_damage {
-            self.partial_fix = self.partial_fix.or(Some(self.tried_count));
+            self.partial_fix_index = self.partial_fix_index.or(Some(self.tried_count));
         }
         self.trial = None;
         self.tried_count += 1;
@@ -161,9 +163,9 @@ impl Adviser {
             Some(state) if state.requests_fail => RECOVERY_TIMEOUT + wal_replay.0,
             _ => MIN_EFFECT_DURATION,
         };
-        // Stop before the next scheduled command, so that the remedy doesn't get the credit for it.
-        let next_event = events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
-        let deadline = next_event.map_or(now + timeout, |next_event| next_event.min(now + timeout));
+        // Stop before the next scheduled command, so that its effect isn't attributed to the remedy.
+        let next_command_at = main_events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
+        let deadline = next_command_at.map_or(now + timeout, |next_command_at| next_command_at.min(now + timeout));
         Some(RemedyTrial {
             simulation: trial_simulation,
             probe: HealthProbe::default(),

@@ -10,7 +10,7 @@ use crate::dskit::ring::InstanceState;
 use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use crate::simulator::run::health_history::is_missing;
 use crate::simulator::story::phrases::store_name;
-use crate::simulator::story::{events, ingester_names};
+use crate::simulator::story::{main_events, ingester_names};
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::snapshot::observe_ring;
 
@@ -32,7 +32,7 @@ impl Remedy {
     fn heal_network(simulation: &Simulation) -> Self {
         let network = &simulation.world.network;
         // Unlike a partition, a few cut links or a blocked port can be attributed to a pod.
-        let pod = network.cuts().map(|(_, to)| to).chain(network.blocked_ports()).next();
+        let pod = network.cuts().map(|(_, to)| to).chain(network.hosts_with_blocked_port()).next();
         let pod = pod.filter(|_| !network.is_partitioned());
         Self::new("Heal the network".into(), vec![Command::Heal {}], pod)
     }
@@ -42,18 +42,18 @@ impl Remedy {
         Self::new(format!("Resume {}", pod.name), vec![command], Some(pod.index))
     }
 
-    fn start(subject: &str, pods: &[&Pod]) -> Self {
+    fn start(target_name: &str, pods: &[&Pod]) -> Self {
         let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
         Self::new(
-            format!("Start {subject}"),
+            format!("Start {target_name}"),
             pods.iter().map(start).collect(),
             pods.first().map(|pod| pod.index),
         )
     }
 
     fn forget(id: &str, simulation: &Simulation) -> Option<Self> {
-        let via = pod_serving_ring(id, simulation)?.name.to_string();
-        let command = Command::Forget { via, ring: "ingester".into(), id: id.to_owned() };
+        let serving_pod = pod_serving_ring(id, simulation)?.name.to_string();
+        let command = Command::Forget { via: serving_pod, ring: "ingester".into(), id: id.to_owned() };
         let pod = simulation.pod(id).map(|pod| pod.index);
         Some(Self::new(format!("Forget the entry of {id}"), vec![command], pod))
     }
@@ -80,8 +80,8 @@ impl Remedy {
             let label = format!("Bring {} back", store_name(simulation));
             remedies.push(Self::new(label, vec![Command::Store { down: false }], None));
         }
-        // A rollout restarts the pods that it stops.
-        if simulation.is_rolling() {
+        // No pod needs a remedy during a rollout, because the rollout itself restarts the pods that it stops.
+        if simulation.is_rollout_in_progress() {
             return remedies;
         }
         let missing: Vec<_> = missing_ingesters(simulation, steps).collect();
@@ -121,10 +121,10 @@ impl Remedy {
     }
 
     /// The remedy for a failure that won't recover by itself: no command is scheduled, no pod is starting,
-    /// and all running ingesters are healthy. `None` if the failure may recover, or if only running the
-    /// simulation further can tell.
-    pub fn required(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
-        if simulation.is_rolling() || events(steps).any(|(at, _)| at > simulation.now()) {
+    /// and all running ingesters are healthy. Returns `None` if the cluster may recover by itself, or if that
+    /// can't be decided without simulating further.
+    pub fn for_permanent_failure(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
+        if simulation.is_rollout_in_progress() || main_events(steps).any(|(at, _)| at > simulation.now()) {
             return None;
         }
         let world = &simulation.world;
@@ -136,7 +136,7 @@ impl Remedy {
             && !options.ingester.autoforget_unhealthy
             && (world.network.is_healthy() || world.network.cuts().next().is_some())
             && !world.is_store_down();
-        (is_permanent && are_others_healthy(simulation))
+        (is_permanent && are_survivors_healthy(simulation))
             .then(|| Self::first_actionable(simulation, steps))
             .flatten()
     }
@@ -174,7 +174,7 @@ fn lost_zone<'s>(pod: &'s Pod, simulation: &'s Simulation) -> Option<&'s str> {
 /// Whether a pod never comes back: the scenario forgets ring entries and doesn't start the pod again.
 fn is_gone_for_good(pod: &Pod, simulation: &Simulation, steps: &[TimedCommand]) -> bool {
     let selects_pod = |name: &str| simulation.select_pods(name).is_ok_and(|pods| pods.contains(&pod.index));
-    let comes_back = events(steps).any(|(at, command)| {
+    let comes_back = main_events(steps).any(|(at, command)| {
         at > simulation.now() && matches!(command, Command::Start { pod, .. } if selects_pod(pod))
     });
     // The scenario's own steps have a note; the user's commands don't.
@@ -183,7 +183,7 @@ fn is_gone_for_good(pod: &Pod, simulation: &Simulation, steps: &[TimedCommand]) 
     !comes_back && steps.iter().any(is_scripted_forget)
 }
 
-/// The entries in the ring that no process will ever claim.
+/// The IDs of the ring entries whose pod doesn't exist or will never run again.
 fn orphaned_entries(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<String> {
     let mut ring = None;
     observe_ring(simulation, None, &mut ring);
@@ -195,7 +195,7 @@ fn orphaned_entries(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<Stri
 }
 
 /// Whether every ingester that is not missing is ACTIVE and healthy in the ring.
-fn are_others_healthy(simulation: &Simulation) -> bool {
+fn are_survivors_healthy(simulation: &Simulation) -> bool {
     let mut ring = None;
     let now = observe_ring(simulation, None, &mut ring);
     let Some(ring) = ring else { return false };

@@ -7,7 +7,7 @@ use crate::base::time::Instant;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::simulator::Simulator;
-use crate::simulator::tests::{finish, go_to};
+use crate::simulator::tests::{finish_pending_work, go_to};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::StreamSelection;
 
@@ -17,7 +17,7 @@ fn run_commands(scenario: &str, commands: Vec<(u64, Command)>) -> Simulator {
     for (second, command) in commands {
         go_to(&mut simulator, Instant::START + Duration::from_secs(second));
         simulator.apply_commands(vec![command]).unwrap();
-        finish(&mut simulator);
+        finish_pending_work(&mut simulator);
     }
     simulator
 }
@@ -29,37 +29,37 @@ fn run_until(scenario: &str, second: u64) -> Simulator {
 }
 
 /// The label of the remedy that the adviser settles on; empty if there is none.
-fn offered_label(simulator: &Simulator, selected: Option<u32>) -> String {
+fn offered_label(simulator: &Simulator, selected_pod: Option<u32>) -> String {
     let stream = StreamSelection { tenant: "fake".into(), labels: Labels::parse("{app=\"blog\"}").unwrap() };
     let mut diagram = ClusterDiagram::new(stream);
     diagram.update(simulator.simulation(), None, Duration::ZERO);
     let mut adviser = Adviser::default();
     loop {
         let remedy =
-            adviser.advise(&diagram, simulator.simulation(), simulator.current().steps(), selected).cloned();
+            adviser.advise(&diagram, simulator.simulation(), simulator.current().steps(), selected_pod).cloned();
         if !adviser.is_searching() {
-            return label(remedy);
+            return label_or_empty(remedy);
         }
     }
 }
 
-fn kill(pod: &str) -> (u64, Command) {
+fn kill_at_60s(pod: &str) -> (u64, Command) {
     (60, Command::Kill { pod: pod.into(), dark: false })
 }
 
-fn label(remedy: Option<Remedy>) -> String {
+fn label_or_empty(remedy: Option<Remedy>) -> String {
     remedy.map(|remedy| remedy.words).unwrap_or_default()
 }
 
-fn needed_label(simulator: &Simulator, steps: &[TimedCommand]) -> String {
-    label(Remedy::required(simulator.simulation(), steps))
+fn required_remedy_label(simulator: &Simulator, steps: &[TimedCommand]) -> String {
+    label_or_empty(Remedy::for_permanent_failure(simulator.simulation(), steps))
 }
 
 #[test]
 fn the_remedy_for_the_selected_ingester_takes_precedence() {
     let two_missing = run_commands(
         "six-ingesters",
-        vec![kill("ingester-4"), (60, Command::Pause { pod: "ingester-1".into() })],
+        vec![kill_at_60s("ingester-4"), (60, Command::Pause { pod: "ingester-1".into() })],
     );
     assert_eq!(offered_label(&two_missing, Some(4)), "Start ingester-4");
     assert_eq!(offered_label(&two_missing, Some(1)), "Resume ingester-1");
@@ -67,7 +67,7 @@ fn the_remedy_for_the_selected_ingester_takes_precedence() {
     let partitions = vec![vec!["ingester-0".into()], vec!["ingester-1".into()]];
     let partitioned = run_commands(
         "six-ingesters",
-        vec![kill("ingester-4"), (60, Command::Partition { parts: partitions })],
+        vec![kill_at_60s("ingester-4"), (60, Command::Partition { parts: partitions })],
     );
     assert_eq!(offered_label(&partitioned, Some(4)), "Heal the network");
 }
@@ -100,20 +100,20 @@ fn the_adviser_offers_a_remedy_that_ends_the_failure() {
 
 #[test]
 fn a_remedy_is_needed_only_if_the_failure_cannot_recover_by_itself() {
-    let kill_two = || vec![kill("ingester-4"), kill("ingester-5")];
+    let kill_two = || vec![kill_at_60s("ingester-4"), kill_at_60s("ingester-5")];
     let simulator = run_commands("six-ingesters", kill_two());
-    assert_eq!(needed_label(&simulator, simulator.current().steps()), "Start ingester-4");
+    assert_eq!(required_remedy_label(&simulator, simulator.current().steps()), "Start ingester-4");
     let start = Command::Start { pod: "ingester-4".into(), rename: None, address: None };
     let scheduled_start =
         TimedCommand { at: GoDuration::secs(90), command: start.clone(), note: String::new() };
-    assert_eq!(needed_label(&simulator, &[scheduled_start]), "");
+    assert_eq!(required_remedy_label(&simulator, &[scheduled_start]), "");
     let recovering = run_commands("six-ingesters", [kill_two(), vec![(130, start)]].concat());
     assert_eq!(
-        needed_label(&recovering, recovering.current().steps()),
+        required_remedy_label(&recovering, recovering.current().steps()),
         "",
         "its first heartbeat is on the way"
     );
     // In this scenario, Kubernetes restarts killed pods.
-    let auto_restarting = run_commands("all-at-once-late-dns", vec![kill("loki-1"), kill("loki-2")]);
-    assert_eq!(needed_label(&auto_restarting, auto_restarting.current().steps()), "");
+    let auto_restarting = run_commands("all-at-once-late-dns", vec![kill_at_60s("loki-1"), kill_at_60s("loki-2")]);
+    assert_eq!(required_remedy_label(&auto_restarting, auto_restarting.current().steps()), "");
 }

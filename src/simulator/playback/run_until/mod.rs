@@ -1,7 +1,7 @@
-//! Runs until a condition is met, and stops at exactly that event.
+//! Runs until a condition is met, and stops at exactly the event that met it.
 //!
-//! Most conditions can only change when there is a new journal entry. A heartbeat becomes too old without any event,
-//! so that condition has a deadline at which the run stops to check.
+//! Most conditions can only change when there is a new journal entry. A heartbeat expires without any event,
+//! so `StopCondition::Unhealthy` has a deadline at which the run stops to check it.
 
 mod served;
 mod stale;
@@ -76,7 +76,9 @@ pub struct ConditionSearch {
     started_at: Instant,
     /// Number of journal entries already checked.
     entries_checked: u64,
+    /// The number of failed pushes at the last check.
     pushes_failed: u64,
+    /// The number of failed queries at the last check.
     queries_failed: u64,
     is_first_check: bool,
     agreement: AgreementCheck,
@@ -125,8 +127,8 @@ impl ConditionSearch {
     /// Whether the condition is met. Call this after every event and at every deadline.
     fn check(&mut self, simulation: &Simulation) -> Option<SearchHit> {
         let at = simulation.now();
-        let is_first = std::mem::replace(&mut self.is_first_check, false);
-        let hit = |description: String, pod: Option<u32>| Some(SearchHit { at, why: description, pod });
+        let is_first_check = std::mem::replace(&mut self.is_first_check, false);
+        let make_hit = |description: String, pod: Option<u32>| Some(SearchHit { at, why: description, pod });
         match &self.condition {
             StopCondition::At(instant) => (at >= *instant).then(|| SearchHit {
                 at,
@@ -140,7 +142,7 @@ impl ConditionSearch {
                 }
                 self.pushes_failed = failed_count;
                 let (description, pod) = latest_failure(simulation, "a push", push_error);
-                hit(description, pod)
+                make_hit(description, pod)
             }
             StopCondition::FirstFailedQuery => {
                 let failed_count = simulation.world.ledger.tally.queries_failed;
@@ -149,32 +151,32 @@ impl ConditionSearch {
                 }
                 self.queries_failed = failed_count;
                 let (description, pod) = latest_failure(simulation, "a query", query_error);
-                hit(description, pod)
+                make_hit(description, pod)
             }
             StopCondition::Served => {
-                self.availability.check(simulation).and_then(|description| hit(description, None))
+                self.availability.check(simulation).and_then(|description| make_hit(description, None))
             }
             StopCondition::ViewsAgree => {
                 let has_changes = self.poll_changes(simulation);
                 self.agreement
-                    .check(simulation, has_changes || is_first)
-                    .and_then(|description| hit(description, None))
+                    .check(simulation, has_changes || is_first_check)
+                    .and_then(|description| make_hit(description, None))
             }
             StopCondition::Unhealthy { .. } => {
                 let has_changes = self.poll_changes(simulation);
                 let StopCondition::Unhealthy { id } = &self.condition else { return None };
                 self.staleness
-                    .check(id, simulation, has_changes || is_first)
-                    .and_then(|(description, pod)| hit(description, Some(pod)))
+                    .check(id, simulation, has_changes || is_first_check)
+                    .and_then(|(description, pod)| make_hit(description, Some(pod)))
             }
-            StopCondition::Suspected { pod } if is_first => {
+            StopCondition::Suspected { pod } if is_first_check => {
                 let pod = pod.clone();
                 self.entries_checked = simulation.world.journal.total_written();
                 existing_suspicion(&pod, simulation)
-                    .and_then(|(description, pod)| hit(description, Some(pod)))
+                    .and_then(|(description, pod)| make_hit(description, Some(pod)))
             }
             StopCondition::Suspected { .. } | StopCondition::LogLine { .. } => self.check_journal(simulation),
-            // Milestones come from the record: see `run_to_milestone`.
+            // Milestones come from the `RunRecord`, not from the simulation; `run_to_milestone` handles them.
             StopCondition::NextMilestone => None,
         }
     }
@@ -189,7 +191,7 @@ impl ConditionSearch {
         }
     }
 
-    /// Runs until the condition is met, or until `budget` units of [`Simulation::work`] are used up.
+    /// Runs until the condition is met, or until `budget` units of [`Simulation::total_work`] are used up.
     pub fn run(&mut self, branch: &mut Branch, budget: u64) -> SearchProgress {
         let progress = match self.condition {
             StopCondition::NextMilestone => self.run_to_milestone(branch, budget),
@@ -202,9 +204,9 @@ impl ConditionSearch {
     /// Runs to the first milestone after the start of the search, ignoring `Detail` milestones. The milestone
     /// may already be in the record if the run has been simulated past it.
     fn run_to_milestone(&self, branch: &mut Branch, budget: u64) -> SearchProgress {
-        let mut remaining = budget;
-        while remaining > 0 {
-            let work_before = branch.simulation().work();
+        let mut remaining_budget = budget;
+        while remaining_budget > 0 {
+            let work_before = branch.simulation().total_work();
             let milestones = &branch.record().history.milestones;
             let first_index = milestones.partition_point(|milestone| milestone.at <= self.started_at);
             let next =
@@ -228,7 +230,7 @@ impl ConditionSearch {
                 }
                 (None, Some(_)) => branch.step(),
             }
-            remaining = remaining.saturating_sub(branch.simulation().work() - work_before + 1);
+            remaining_budget = remaining_budget.saturating_sub(branch.simulation().total_work() - work_before + 1);
         }
         SearchProgress::Going
     }
@@ -240,38 +242,39 @@ impl ConditionSearch {
             }
             // Don't simulate an hour of an outage that only the user can end.
             if self.condition == StopCondition::Served
-                && let Some(remedy) = Remedy::required(timeline.simulation(), timeline.commands())
+                && let Some(remedy) = Remedy::for_permanent_failure(timeline.simulation(), timeline.commands())
             {
                 return SearchProgress::Nothing(remedy.words);
             }
         }
-        let mut remaining = budget;
-        while remaining > 0 {
-            let (work_before, checked_before) = (timeline.simulation().work(), self.entries_checked);
+        let mut remaining_budget = budget;
+        while remaining_budget > 0 {
+            let (work_before, checked_before) = (timeline.simulation().total_work(), self.entries_checked);
             let deadline = self.deadline(timeline.simulation());
-            let limit = self.time_limit();
+            let time_limit = self.time_limit();
             let next_event_at = timeline.simulation().next_event_at();
-            let to = [next_event_at, deadline].into_iter().flatten().min();
-            match to {
+            let next_stop = [next_event_at, deadline].into_iter().flatten().min();
+            match next_stop {
                 None => return SearchProgress::Nothing(NOTHING_SCHEDULED.into()),
-                Some(to) if to > limit => {
-                    timeline.advance(limit, u64::MAX);
+                Some(next_stop) if next_stop > time_limit => {
+                    timeline.advance(time_limit, u64::MAX);
                     return SearchProgress::Nothing(format!("not within {}", GoDuration(MAX_SEARCH_TIME)));
                 }
-                // Events at the deadline come first, as they may postpone it.
-                Some(to) if next_event_at == Some(to) => timeline.step(),
-                Some(to) => {
-                    timeline.advance(to, u64::MAX);
+                // Events at the deadline run before the check, because they may postpone the deadline.
+                Some(next_stop) if next_event_at == Some(next_stop) => timeline.step(),
+                Some(next_stop) => {
+                    timeline.advance(next_stop, u64::MAX);
                 }
             }
             if let Some(hit) = self.check(timeline.simulation()) {
                 return SearchProgress::Found(hit);
             }
             let pod_count = timeline.simulation().pods.len() as u64;
-            // Comparing all copies of the ring counts as work too.
+            // A new journal entry may trigger a comparison of all copies of the ring, so that cost is charged
+            // to the budget.
             let check_cost =
                 if self.entries_checked == checked_before { 1 } else { 1 + pod_count * pod_count / 100 };
-            remaining = remaining.saturating_sub(timeline.simulation().work() - work_before + check_cost);
+            remaining_budget = remaining_budget.saturating_sub(timeline.simulation().total_work() - work_before + check_cost);
         }
         SearchProgress::Going
     }
@@ -337,20 +340,20 @@ fn query_error(event: &JournalEvent) -> Option<&String> {
     }
 }
 
-/// A description of the latest failure that `error_of` matches, and the pod involved.
+/// A description of the latest failed request for which `error_of` returns an error, and the pod involved.
 fn latest_failure(
     simulation: &Simulation,
-    request: &str,
+    request_label: &str,
     error_of: impl Fn(&JournalEvent) -> Option<&String>,
 ) -> (String, Option<u32>) {
     let recent_entries = simulation.world.journal.entries().rev().take(1000);
     let failure = recent_entries.filter_map(|entry| Some((error_of(&entry.what)?, entry.pod))).next();
     match failure {
         Some((error, Some(pod))) => {
-            (format!("{request} through {} failed: {error}", pod_name(simulation, pod)), Some(pod))
+            (format!("{request_label} through {} failed: {error}", pod_name(simulation, pod)), Some(pod))
         }
-        Some((error, None)) => (format!("{request} failed: {error}"), None),
-        None => (format!("{request} failed"), None),
+        Some((error, None)) => (format!("{request_label} failed: {error}"), None),
+        None => (format!("{request_label} failed"), None),
     }
 }
 
@@ -366,6 +369,7 @@ fn is_node_of(node: &str, pod: &str) -> bool {
     rest.is_empty() || rest.strip_prefix('-').is_some_and(is_suffix)
 }
 
+/// If a running process already suspects `pod`, returns a description and the index of the suspecting pod.
 fn existing_suspicion(pod: &str, simulation: &Simulation) -> Option<(String, u32)> {
     let names = &simulation.world.names;
     simulation.pods.iter().find_map(|observer| {
@@ -391,12 +395,12 @@ fn match_suspicion(pod: &str, entry: &JournalEntry, simulation: &Simulation) -> 
 fn match_log_line(text: &str, entry: &JournalEntry, simulation: &Simulation) -> Option<String> {
     let (JournalEvent::Log { line, .. }, Some(pod)) = (&entry.what, entry.pod) else { return None };
     let line_text = line.to_string();
-    let matches = line_text.to_ascii_lowercase().contains(&text.to_ascii_lowercase());
-    matches.then(|| format!("{} says: {line_text}", pod_name(simulation, pod)))
+    let is_match = line_text.to_ascii_lowercase().contains(&text.to_ascii_lowercase());
+    is_match.then(|| format!("{} says: {line_text}", pod_name(simulation, pod)))
 }
 
 /// The ring that conditions refer to.
-const RING: RingKind = RingKind::Ingester;
+const INGESTER_RING: RingKind = RingKind::Ingester;
 
 #[cfg(test)]
 mod tests;

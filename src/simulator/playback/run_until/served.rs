@@ -17,6 +17,7 @@ pub(super) struct AvailabilityCheck {
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 impl AvailabilityCheck {
+    /// Returns a description of the result if all requests work. Measures at most once per `POLL_INTERVAL`.
     pub(super) fn check(&mut self, simulation: &Simulation) -> Option<String> {
         if simulation.now() < self.next_check_at {
             return None;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::RING;
+use super::INGESTER_RING;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::ring::{HeartbeatHealth, InstanceState};
 use crate::sim::{GoDuration, Pod, Process, Simulation, StoreKind};
@@ -18,7 +18,8 @@ pub(super) struct StalenessCheck {
     /// The earliest instant at which a heartbeat can become too old.
     next_expiry: Option<Instant>,
     is_expiry_cached: bool,
-    /// A fingerprint of the copies received from the central store, whose updates aren't in the journal.
+    /// A fingerprint of the ring copies that processes received from the central store. It detects store
+    /// updates, which aren't in the journal.
     store_fingerprint: usize,
 }
 
@@ -35,9 +36,9 @@ impl StalenessCheck {
             self.is_expiry_cached = false;
         }
         self.deadline(id, simulation).filter(|expiry| *expiry <= simulation.now())?;
-        let check_pod = |pod: &Pod| {
+        let describe_if_stale = |pod: &Pod| {
             let process = watching_process(pod)?;
-            let entry = process.desc(RING)?.ingesters.get(id)?;
+            let entry = process.ring_desc(INGESTER_RING)?.ingesters.get(id)?;
             let timeout = process.heartbeat_timeout;
             let wall_time = process.wall_time(&simulation.world);
             let is_stale = entry.state != InstanceState::Left
@@ -53,7 +54,7 @@ impl StalenessCheck {
                 (description, pod.index)
             })
         };
-        let found = simulation.pods.iter().find_map(check_pod);
+        let found = simulation.pods.iter().find_map(describe_if_stale);
         // If nothing was found, a new heartbeat has arrived, and the expiry has to be recomputed.
         self.is_expiry_cached = found.is_some();
         found
@@ -68,12 +69,13 @@ impl StalenessCheck {
         self.next_expiry
     }
 
+    /// Whether any process has received a new copy of the ring from the central store since the last call.
     fn poll_store_update(&mut self, simulation: &Simulation) -> bool {
         if simulation.world.options.store == StoreKind::Memberlist {
             return false;
         }
         let pod_fingerprint = |pod: &Pod| {
-            let slot = pod.process.as_ref()?.slot(RING)?;
+            let slot = pod.process.as_ref()?.ring_slot(INGESTER_RING)?;
             slot.watched
                 .as_ref()
                 .map(|desc| Arc::as_ptr(desc).addr().wrapping_mul(2 * pod.index as usize + 1))
@@ -86,17 +88,17 @@ impl StalenessCheck {
 /// The pod's process, if it is running in this cluster and watches the ring.
 fn watching_process(pod: &Pod) -> Option<&Process> {
     let process = pod.process.as_deref().filter(|_| !pod.paused && !pod.foreign)?;
-    process.slot(RING).map(|_| process)
+    process.ring_slot(INGESTER_RING).map(|_| process)
 }
 
 /// The first nanosecond at which a pod's process sees the instance as UNHEALTHY.
 fn expires_at(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
     let process = watching_process(pod)?;
-    let entry = process.desc(RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
+    let entry = process.ring_desc(INGESTER_RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
     let timeout = process.heartbeat_timeout;
     let last_healthy_nanos =
         WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
-    let start_nanos = simulation.world.clock(process.clock_offset).at(Instant::START).unix_nanos();
+    let start_nanos = simulation.world.clock(process.clock_offset).wall_time_at(Instant::START).unix_nanos();
     let nanos = u64::try_from((last_healthy_nanos - start_nanos + 1).max(0)).unwrap_or(u64::MAX);
     Some(Instant::START + Duration::from_nanos(nanos))
 }

@@ -6,8 +6,8 @@ use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState};
 use crate::sim::experiment::swarm;
 use crate::sim::{Command, Pod, Scenario, StoreKind, TimedCommand};
 
-fn new_timeline(json: &str) -> Timeline {
-    Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{json}}}"#)).unwrap()).unwrap()
+fn new_timeline(extra_fields: &str) -> Timeline {
+    Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{extra_fields}}}"#)).unwrap()).unwrap()
 }
 
 fn at_secs(secs: u64) -> Instant {
@@ -38,7 +38,7 @@ fn a_killed_ingester_is_unhealthy_a_nanosecond_after_the_heartbeat_timeout() {
     let mut reference = new_timeline(KILL_AT_30);
     reference.seek(at_secs(40));
     let process = reference.simulation().pods[0].process.as_ref().unwrap();
-    let last_heartbeat = process.desc(RING).unwrap().ingesters["loki-1"].timestamp
+    let last_heartbeat = process.ring_desc(INGESTER_RING).unwrap().ingesters["loki-1"].timestamp
         - reference.simulation().world.options.epoch;
     assert!((25..=30).contains(&last_heartbeat), "{last_heartbeat}");
     for (start, budget) in [(0, 1000), (40, 1), (89, u64::MAX)] {
@@ -54,9 +54,9 @@ fn a_killed_ingester_is_unhealthy_a_nanosecond_after_the_heartbeat_timeout() {
 #[test]
 fn a_clock_that_is_ahead_sees_the_timeout_earlier() {
     let mut timeline = new_timeline(KILL_AT_30);
-    let clock = Command::Clock { pod: "loki-2".into(), step_ms: 20_000 };
+    let clock_command = Command::Clock { pod: "loki-2".into(), step_ms: 20_000 };
     timeline
-        .schedule(TimedCommand { at: GoDuration::secs(50), command: clock, note: String::new() })
+        .schedule(TimedCommand { at: GoDuration::secs(50), command: clock_command, note: String::new() })
         .unwrap();
     let hit = run_search(&mut timeline, unhealthy("loki-1"), 1000).unwrap();
     assert_eq!(hit.pod, Some(2));
@@ -86,10 +86,10 @@ fn the_search_stops_at_the_event_that_makes_the_views_agree() {
 fn a_condition_that_already_holds_is_found_at_once() {
     let mut timeline = new_timeline("");
     timeline.seek(at_secs(60));
-    let steps = timeline.simulation().event_count();
+    let events_before = timeline.simulation().event_count();
     assert_eq!(run_search(&mut timeline, StopCondition::ViewsAgree, 500).unwrap().at, at_secs(60));
     assert_eq!(run_search(&mut timeline, StopCondition::At(at_secs(60)), 500).unwrap().why, "it is 1:00");
-    assert_eq!(timeline.simulation().event_count(), steps);
+    assert_eq!(timeline.simulation().event_count(), events_before);
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn log_line_search_ignores_case() {
 
 fn observers(simulation: &Simulation) -> impl Iterator<Item = &Pod> {
     let watches_ring = |pod: &&Pod| {
-        pod.process.as_ref().is_some_and(|process| process.slot(RING).is_some())
+        pod.process.as_ref().is_some_and(|process| process.ring_slot(INGESTER_RING).is_some())
             && !pod.paused
             && !pod.foreign
     };
@@ -152,7 +152,7 @@ fn observers(simulation: &Simulation) -> impl Iterator<Item = &Pod> {
 /// The reference implementation of `ViewsAgree`: compares all views, without caching.
 fn naive_views_agree(simulation: &Simulation) -> bool {
     let live_entries = |pod: &Pod| {
-        let desc = pod.process.as_ref()?.desc(RING)?;
+        let desc = pod.process.as_ref()?.ring_desc(INGESTER_RING)?;
         let entries = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
         Some(entries.map(|(id, entry)| (id.clone(), entry.state, entry.tokens.clone())).collect::<Vec<_>>())
     };
@@ -173,8 +173,8 @@ fn naive_is_stale(simulation: &Simulation, id: &str, at: Instant) -> bool {
     let timeout = simulation.world.options.lifecycler.heartbeat_timeout.0;
     observers(simulation).any(|pod| {
         let process = pod.process.as_ref().unwrap();
-        let wall_time: WallTime = simulation.world.clock(process.clock_offset).at(at);
-        let entry: Option<&InstanceDesc> = process.desc(RING).and_then(|desc| desc.ingesters.get(id));
+        let wall_time: WallTime = simulation.world.clock(process.clock_offset).wall_time_at(at);
+        let entry: Option<&InstanceDesc> = process.ring_desc(INGESTER_RING).and_then(|desc| desc.ingesters.get(id));
         entry.is_some_and(|entry| {
             entry.state != InstanceState::Left
                 && !HeartbeatHealth::at(wall_time, timeout).is_recent(entry.timestamp)
@@ -187,7 +187,7 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
     const MAX_EVENTS: u64 = 60_000;
     let (mut agreed_count, mut stale_count) = (0, 0);
     for seed in 0..30 {
-        let scenario = swarm::scenario(seed);
+        let scenario = swarm::generate_scenario(seed);
         if scenario.options.groups.iter().map(|group| group.count).sum::<usize>() > 8 {
             continue;
         }
@@ -208,17 +208,17 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
                 agreement_search = ConditionSearch::new(StopCondition::ViewsAgree, &simulation);
             }
             stale_count += u64::from(is_stale);
-            let Some(next) = simulation.next_event_at().filter(|next| *next < at_secs(400)) else { break };
+            let Some(next_event_at) = simulation.next_event_at().filter(|next| *next < at_secs(400)) else { break };
             let mut is_stale = is_stale;
-            while let Some(due) = staleness_search.deadline(&simulation)
-                && simulation.now() < due
-                && due < next
+            while let Some(deadline) = staleness_search.deadline(&simulation)
+                && simulation.now() < deadline
+                && deadline < next_event_at
             {
-                simulation.advance(due, u64::MAX);
+                simulation.advance(deadline, u64::MAX);
                 is_stale = staleness_search.check(&simulation).is_some();
-                assert_eq!(is_stale, naive_is_stale(&simulation, &id, due), "{}", context(&simulation));
+                assert_eq!(is_stale, naive_is_stale(&simulation, &id, deadline), "{}", context(&simulation));
             }
-            let just_before_next = Instant::from_nanos(next.nanos().max(1) - 1).max(simulation.now());
+            let just_before_next = Instant::from_nanos(next_event_at.nanos().max(1) - 1).max(simulation.now());
             assert_eq!(
                 is_stale,
                 naive_is_stale(&simulation, &id, just_before_next),

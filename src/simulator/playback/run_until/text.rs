@@ -19,7 +19,7 @@ pub struct ParseConditionError {
     pub text: String,
 }
 
-/// Prefixes of conditions with a parameter.
+// The prefixes of the conditions that have a parameter.
 const UNHEALTHY_PREFIX: &str = "unhealthy:";
 const SUSPECTED_PREFIX: &str = "suspected:";
 const LOG_PREFIX: &str = "log:";
@@ -55,8 +55,9 @@ impl StopCondition {
         }
     }
 
-    /// The notation used in links; [`Self::from_str`] parses it.
-    pub fn to_link(&self) -> String {
+    /// Formats the condition as it appears in a link's query string, such as `unhealthy:loki-1`.
+    /// [`Self::from_str`] parses this form.
+    pub fn to_query_value(&self) -> String {
         match self {
             Self::FirstFailedPush => "push-fails".into(),
             Self::FirstFailedQuery => "query-fails".into(),
@@ -122,7 +123,7 @@ mod tests {
             StopCondition::NextMilestone,
         ];
         for condition in conditions {
-            assert_eq!(condition.to_link().parse::<StopCondition>().unwrap(), condition);
+            assert_eq!(condition.to_query_value().parse::<StopCondition>().unwrap(), condition);
         }
     }
 

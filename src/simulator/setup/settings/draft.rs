@@ -51,7 +51,7 @@ impl SettingsDraft {
     }
 
     /// The scenario for a new run with all pending edits. If the user changed the pod groups, the run starts
-    /// settled, unless the user set `settled` explicitly.
+    /// in its steady state (`settled`), unless the user set `settled` explicitly.
     pub fn scenario_for_new_run(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         let edited = self.apply(base)?;
         let sets_settled =
@@ -61,7 +61,7 @@ impl SettingsDraft {
         }
         let mut settled = edited.clone();
         settled.options.settled = true;
-        // Some clusters never settle.
+        // Some clusters never reach a steady state, and can't start in one.
         Ok(if settled.check().is_ok() { settled } else { edited })
     }
 
@@ -76,8 +76,8 @@ impl SettingsDraft {
         let after = edit.apply(&before)?;
         if let SettingEdit::Set { path, text } = &edit {
             // Group indices match those of the running cluster only until a group is removed.
-            let only_this_edit = if self.removes_groups() { None } else { set(running, path, text).ok() };
-            let command = only_this_edit
+            let with_only_this_edit = if self.removes_groups() { None } else { set(running, path, text).ok() };
+            let command = with_only_this_edit
                 .as_ref()
                 .filter(|scenario| *scenario != running)
                 .and_then(|scenario| live_command(scenario, path));
@@ -107,14 +107,14 @@ impl SettingsDraft {
                     (Some(index), _) => format!(" of group {}", index + 1),
                     (None, _) => String::new(),
                 };
-                let before = if group.is_some() || group_position.is_none() {
+                let old_value = if group.is_some() || group_position.is_none() {
                     values.text(path)
                 } else {
                     String::new()
                 };
                 format!(
                     "{label}{group_suffix}: {} → {}",
-                    text_or_placeholder(before),
+                    text_or_placeholder(old_value),
                     text_or_placeholder(text.clone())
                 )
             }
@@ -131,14 +131,14 @@ impl SettingsDraft {
     /// Removes earlier edits of the same setting, except where a group's removal has changed what the path
     /// refers to.
     fn remove_edits_of(&mut self, path: &str) {
-        let is_same = |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path: edit_path, .. } if edit_path == path);
+        let edits_same_path = |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path: edit_path, .. } if edit_path == path);
         let is_group_setting = path.starts_with("groups.");
         let last_removal = self.0.iter().rposition(|edit| matches!(edit, SettingEdit::RemoveGroup { .. }));
         let first_removable = if is_group_setting { last_removal.map_or(0, |index| index + 1) } else { 0 };
-        let mut count = 0;
+        let mut position = 0;
         self.0.retain(|edit| {
-            count += 1;
-            count <= first_removable || !is_same(edit)
+            position += 1;
+            position <= first_removable || !edits_same_path(edit)
         });
     }
 }
@@ -153,7 +153,8 @@ impl SettingEdit {
     }
 }
 
-/// The scenario with the settings in effect at `at`, after the changes made by its own commands.
+/// The scenario with the settings that are in effect at `at`, including the changes made by the commands that
+/// have run by then.
 pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
     let mut scenario = scenario.clone();
     let mut executed: Vec<&TimedCommand> =

@@ -25,31 +25,31 @@ pub(crate) fn group_index(path: &str) -> Option<usize> {
     path.strip_prefix("groups.")?.split('.').next()?.parse().ok()
 }
 
-/// `None` if the cluster has several ingester groups, or none.
+/// The number of ingesters and zones; `None` unless the cluster has exactly one ingester group.
 pub fn ingester_layout(scenario: &Scenario) -> Option<IngesterLayout> {
     let has_ingesters = |group: &PodGroup| !group.foreign && group.target.has_ingester();
     let mut ingester_groups =
         scenario.options.groups.iter().enumerate().filter(|(_, group)| has_ingesters(group));
     let (index, group) = ingester_groups.next()?;
-    let zones = group.zones.iter().collect::<std::collections::BTreeSet<_>>().len().max(1);
-    ingester_groups.next().is_none().then_some(IngesterLayout { group: index, ingesters: group.count, zones })
+    let zone_count = group.zones.iter().collect::<std::collections::BTreeSet<_>>().len().max(1);
+    ingester_groups.next().is_none().then_some(IngesterLayout { group: index, ingesters: group.count, zones: zone_count })
 }
 
-/// The scenario with this many ingesters. Nothing changes unless there is a single ingester group.
-pub fn with_ingesters(scenario: &Scenario, ingesters: usize) -> Result<Scenario, ScenarioError> {
-    with_ingester_group(scenario, |group| group.count = ingesters)
+/// The scenario with `ingester_count` ingesters. Nothing changes unless there is a single ingester group.
+pub fn with_ingesters(scenario: &Scenario, ingester_count: usize) -> Result<Scenario, ScenarioError> {
+    with_ingester_group(scenario, |group| group.count = ingester_count)
 }
 
-/// The scenario with its ingesters in `zones` zones, called `zone-a` and so on; a single zone has no name.
-/// Nothing changes unless there is a single ingester group.
-pub fn with_zones(scenario: &Scenario, zones: usize) -> Result<Scenario, ScenarioError> {
+/// The scenario with its ingesters in `zone_count` zones, called `zone-a` and so on; a single zone has no
+/// name. Nothing changes unless there is a single ingester group.
+pub fn with_zones(scenario: &Scenario, zone_count: usize) -> Result<Scenario, ScenarioError> {
     const MAX_ZONES: usize = 26;
 
-    if !(1..=MAX_ZONES).contains(&zones) {
-        return Err(invalid_option("zones", zones.to_string(), format!("1 to {MAX_ZONES}")));
+    if !(1..=MAX_ZONES).contains(&zone_count) {
+        return Err(invalid_option("zones", zone_count.to_string(), format!("1 to {MAX_ZONES}")));
     }
-    let names = ('a'..='z').take(zones).map(|letter| format!("zone-{letter}"));
-    with_ingester_group(scenario, |group| group.zones = if zones == 1 { Vec::new() } else { names.collect() })
+    let names = ('a'..='z').take(zone_count).map(|letter| format!("zone-{letter}"));
+    with_ingester_group(scenario, |group| group.zones = if zone_count == 1 { Vec::new() } else { names.collect() })
 }
 
 /// The scenario with one more group: three pods of this target, named after the target.

@@ -45,7 +45,7 @@ impl Setting {
     }
 }
 
-/// The headings of the cluster panel.
+/// The sections of the settings panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SettingSection {
     /// Which pods run, and in which zones.
@@ -53,6 +53,7 @@ pub enum SettingSection {
     /// How instances join, stay in and leave rings.
     Ring,
     /// How members discover each other and gossip.
+    /// The seed and the length of the run.
     Memberlist,
     /// The WAL, flushing and auto-forget.
     Ingester,
@@ -138,7 +139,7 @@ pub fn all() -> impl Iterator<Item = &'static Setting> + Clone {
     table::CLUSTER.iter().chain(table::MEMBERLIST).chain(table::ENVIRONMENT)
 }
 
-/// The settings that every group of pods has for itself.
+/// The settings that are set separately for each group of pods.
 pub const fn group_settings() -> &'static [Setting] {
     table::GROUP
 }
@@ -174,7 +175,7 @@ impl SettingValues {
         Self::from_scenario(&default_scenario())
     }
 
-    /// The value at a path; empty when there is none.
+    /// The value at a path, formatted as text; empty if there is no such setting.
     pub fn text(&self, path: &str) -> String {
         let value = find(path).and_then(|setting| Some((setting, self.0.pointer(&json_pointer(path))?)));
         value.map(|(setting, value)| text::format_value(setting.kind, value)).unwrap_or_default()
@@ -185,7 +186,7 @@ impl SettingValues {
     }
 
     /// The settings that differ from their defaults.
-    pub fn changed(&self) -> Vec<SettingChange> {
+    pub fn non_default(&self) -> Vec<SettingChange> {
         self.changed_since(&Self::defaults())
     }
 
@@ -196,14 +197,14 @@ impl SettingValues {
             group_settings().iter().map(move |setting| (format!("groups.{index}.{}", setting.path), setting))
         });
         let paths = all().map(|setting| (setting.path.to_owned(), setting)).chain(group_paths);
-        let compared = paths.map(|(path, setting)| {
-            let old = match baseline.0.pointer(&json_pointer(&path)) {
+        let candidates = paths.map(|(path, setting)| {
+            let baseline_value = match baseline.0.pointer(&json_pointer(&path)) {
                 Some(value) => text::format_value(setting.kind, value),
                 None => setting.default.to_owned(),
             };
-            SettingChange { value: self.text(&path), before: old, path, setting }
+            SettingChange { value: self.text(&path), before: baseline_value, path, setting }
         });
-        compared.filter(|change| change.value != change.before).collect()
+        candidates.filter(|change| change.value != change.before).collect()
     }
 }
 
@@ -220,8 +221,8 @@ pub fn set(scenario: &Scenario, path: &str, text: &str) -> Result<Scenario, Scen
     Scenario::from_value(&values.0)
 }
 
-/// The command that applies the setting at `path` in the `changed` scenario to a running cluster; `None` if
-/// that needs a new run.
+/// The command that applies one setting to a running cluster. `changed` is the scenario with the new value at
+/// `path`. Returns `None` if the setting only takes effect in a new run.
 pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
     const MAX_GROUP_SIZE: usize = 1000;
 
@@ -266,7 +267,7 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
 }
 
 /// Whether the setting at `path` can be changed in a running cluster.
-pub fn is_live(path: &str) -> bool {
+pub fn can_change_live(path: &str) -> bool {
     let path = path.strip_prefix("options.").unwrap_or(path);
     let is_count = path.starts_with("groups.") && path.ends_with(".count");
     let needs_new_run = matches!(path, "workload.push_timeout" | "workload.tenant");

@@ -209,7 +209,7 @@ pub(super) const ENVIRONMENT: &[Setting] = &[
         "How long the run lasts."),
 ];
 
-/// The settings that each group of pods has for itself.
+/// The settings that are set separately for each group of pods.
 #[rustfmt::skip]
 pub(super) const GROUP: &[Setting] = &[
     group_row("name", "Name", Text, "loki",

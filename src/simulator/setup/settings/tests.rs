@@ -47,7 +47,7 @@ fn setting_defaults_match_the_default_options() {
         assert_eq!(defaults.text(&path), setting.default, "{path}");
         assert!(defaults.is_default(&path));
     }
-    assert_eq!(defaults.changed(), []);
+    assert_eq!(defaults.non_default(), []);
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn every_setting_round_trips_a_non_default_value() {
         let changed = set(&scenario, &path, &value).unwrap_or_else(|error| panic!("{path}: {error}"));
         let values = SettingValues::from_scenario(&changed);
         assert_eq!(values.text(&path), value, "{path}");
-        let changes = values.changed();
+        let changes = values.non_default();
         assert_eq!(changes.len(), 1, "{path}: {changes:?}");
         assert_eq!(
             (&*changes[0].path, &*changes[0].value, &*changes[0].before),
@@ -106,12 +106,12 @@ fn setting_bounds_match_the_simulations_validation() {
             SettingKind::Percent => ("0%".into(), "100%".into()),
             _ => continue,
         };
-        let has_dependent_min = ["groups.0.count", "central.latency_max", "network.latency_max"];
-        let has_dependent_max = ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
-        if !has_dependent_min.contains(&&*path) && path != "memberlist.max_join_backoff" {
+        let paths_with_dependent_min = ["groups.0.count", "central.latency_max", "network.latency_max"];
+        let paths_with_dependent_max = ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
+        if !paths_with_dependent_min.contains(&&*path) && path != "memberlist.max_join_backoff" {
             set(&scenario, &path, &min_text).unwrap_or_else(|error| panic!("{path}: {error}"));
         }
-        if !has_dependent_max.contains(&&*path) {
+        if !paths_with_dependent_max.contains(&&*path) {
             // A maximum may be too large in combination with other settings. The error then suggests a value.
             let result = set(&scenario, &path, &max_text).map_err(|error| error.to_string());
             assert!(result.as_ref().err().is_none_or(|error| error.contains("; use ")), "{path}: {result:?}");
@@ -193,7 +193,7 @@ fn live_settings_have_a_command() {
     assert_eq!(command("memberlist.gossip_interval", "1s"), None);
     for (path, setting) in settings_with_paths() {
         let command = command(&path, &non_default_value(setting));
-        assert_eq!(command.is_some(), is_live(&path), "{path}");
+        assert_eq!(command.is_some(), can_change_live(&path), "{path}");
         if let Some(command) = command {
             crate::sim::Simulation::from_scenario(&default_scenario()).unwrap().check(&command).unwrap();
         }

@@ -70,7 +70,7 @@ fn describe_allowed(kind: SettingKind) -> String {
     }
 }
 
-/// Formats millionths as a percentage without the sign: `2`, `0.25`.
+/// Formats millionths as a percentage without the `%` sign: `2`, `0.25`.
 pub(crate) fn millionths_as_percent(millionths: u32) -> String {
     let number = format!("{}.{:04}", millionths / 10_000, millionths % 10_000);
     number.trim_end_matches('0').trim_end_matches('.').to_owned()

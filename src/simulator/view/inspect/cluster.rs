@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::gossip::format_size;
 use super::{InspectorSection, RowTone, pod_name};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::Instant;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
@@ -17,19 +17,19 @@ const MAX_ROWS: usize = 10;
 /// The number of samples that rates are averaged over.
 const RATE_SAMPLES: usize = 10;
 
-/// An overview of the cluster. `samples` are the run's measurements so far, oldest first.
+/// The inspector's sections for the whole cluster. `samples` are the run's measurements so far, oldest first.
 pub fn inspect_cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<InspectorSection> {
     let now = simulation.now().nanos();
     let past_samples = &samples[..samples.partition_point(|sample| sample.at_nanos <= now)];
     vec![
-        nodes_section(simulation, past_samples),
+        overview_section(simulation, past_samples),
         faults_section(simulation),
         traffic_section(simulation, past_samples),
     ]
 }
 
-/// The pods of a zone; empty if there is no such zone.
-pub fn zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
+/// The inspector's section that lists a zone's pods; empty if there is no such zone.
+pub fn inspect_zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
     if usize::from(zone) >= simulation.world.zones.len() {
         return Vec::new();
     }
@@ -38,15 +38,15 @@ pub fn zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
     section.add_row("Pods", pods.len().to_string());
     let ready_count = pods.iter().filter(|pod| pod.ready).count();
     section.add_row("Ready", format!("{ready_count} of {}", pods.len()));
-    let row = |pod: &&Pod| {
+    let pod_row = |pod: &&Pod| {
         let state = process_state(pod);
-        (Cow::from(pod.name.to_string()), state.name().to_owned(), tone_of(state))
+        (Cow::from(pod.name.to_string()), state.name().to_owned(), process_tone(state))
     };
-    section.add_rows(pods.iter().map(row), MAX_ROWS);
+    section.add_rows(pods.iter().map(pod_row), MAX_ROWS);
     vec![section]
 }
 
-const fn tone_of(process: ProcessState) -> RowTone {
+const fn process_tone(process: ProcessState) -> RowTone {
     match process {
         ProcessState::Up => RowTone::Good,
         ProcessState::Waiting | ProcessState::Unknown => RowTone::Warn,
@@ -54,21 +54,21 @@ const fn tone_of(process: ProcessState) -> RowTone {
     }
 }
 
-fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
+fn overview_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
     let mut section = InspectorSection::new("Cluster");
     let pods = || simulation.pods.iter().filter(|pod| !pod.foreign);
     let count_in = |state: ProcessState| pods().filter(|pod| process_state(pod) == state).count();
     let mut states = vec![ProcessState::Up, ProcessState::Paused, ProcessState::Down, ProcessState::Waiting];
     states.retain(|state| count_in(*state) > 0);
     let text = states.iter().map(|state| format!("{} {}", count_in(*state), state.name()));
-    let tone = states.iter().map(|state| tone_of(*state)).max().unwrap_or_default();
-    section.add_row("Processes", text.into_iter().collect::<Vec<_>>().join(", ")).tone(tone);
+    let tone = states.iter().map(|state| process_tone(*state)).max().unwrap_or_default();
+    section.add_row("Processes", text.into_iter().collect::<Vec<_>>().join(", ")).set_tone(tone);
     let ready_count = pods().filter(|pod| pod.ready).count();
-    section.add_row("Ready", format!("{ready_count} of {}", pods().count())).help(
+    section.add_row("Ready", format!("{ready_count} of {}", pods().count())).set_help(
         "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
     );
     let ingester_states = pods().filter_map(|pod| {
-        let lifecycler = pod.process.as_ref()?.slot(RingKind::Ingester)?.lifecycler.as_ref()?;
+        let lifecycler = pod.process.as_ref()?.ring_slot(RingKind::Ingester)?.lifecycler.as_ref()?;
         lifecycler.is_running().then(|| lifecycler.state().name())
     });
     let mut state_counts: Vec<(&str, usize)> = Vec::new();
@@ -82,7 +82,7 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
     let text = text.into_iter().collect::<Vec<_>>().join(", ");
     section
         .add_row("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
-        .help("The state each instance has for itself.");
+        .set_help("The state each instance has for itself.");
     let zone_count = simulation.world.zones.iter().filter(|zone| !zone.is_empty()).count();
     section.add_row("Zones", if zone_count == 0 { "none".into() } else { zone_count.to_string() });
     if let Some(last) = samples.last() {
@@ -90,8 +90,8 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
         let at = Instant::from_nanos(last.at_nanos).format_compact();
         section
             .add_row("Correct copies", format!("{agreeing} of {observers}, at {at}"))
-            .tone(if agreeing == observers { RowTone::Good } else { RowTone::Warn })
-            .help("Processes whose copy of the ingesters' ring is correct, ignoring heartbeats.");
+            .set_tone(if agreeing == observers { RowTone::Good } else { RowTone::Warn })
+            .set_help("Processes whose copy of the ingesters' ring is correct, ignoring heartbeats.");
     }
     section
 }
@@ -130,7 +130,7 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     }));
     rows.extend(
         network
-            .blocked_ports()
+            .hosts_with_blocked_port()
             .map(|host| format!("The memberlist port of {} is blocked.", pod_name(simulation, host))),
     );
     if network.loss().millionths() > 0 {
@@ -146,7 +146,7 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
         rows.push("The ring store is down.".into());
     }
     if rows.is_empty() {
-        section.add_text_row("No active faults.").tone(RowTone::Good);
+        section.add_text_row("No active faults.").set_tone(RowTone::Good);
     }
     section.add_text_rows(rows, RowTone::Bad, MAX_ROWS);
     section
@@ -169,21 +169,21 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
             (_, 0) => RowTone::Good,
             _ => RowTone::Warn,
         };
-        section.add_row(label, text).tone(tone).help("Since the start.");
+        section.add_row(label, text).set_tone(tone).set_help("Since the start.");
     }
     if totals.lines_accepted > 0 {
         let lost = totals.lines_lost;
         section
             .add_row("Log lines", format!("{} accepted, {lost} of them lost", totals.lines_accepted))
-            .tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
-            .help("Lost means: the push succeeded, but no copy of the line exists any more.");
+            .set_tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
+            .set_help("Lost means: the push succeeded, but no copy of the line exists any more.");
     }
     let mut errors: Vec<_> = ledger.errors.iter().collect();
     errors.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
-    let row = |(text, count): (&String, &u64)| {
-        (Cow::from(plain_plural(*count as usize, "time")), text.clone(), RowTone::Warn)
+    let error_row = |(text, count): (&String, &u64)| {
+        (Cow::from(plural_without_separators(*count as usize, "time")), text.clone(), RowTone::Warn)
     };
-    section.add_rows(errors.into_iter().map(row), 3);
+    section.add_rows(errors.into_iter().map(error_row), 3);
     let recent = &samples[samples.len().saturating_sub(RATE_SAMPLES + 1)..];
     if let [first, .., last] = recent {
         let seconds = last.at_nanos.saturating_sub(first.at_nanos).max(1) as f64 / 1e9;
@@ -192,7 +192,7 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
         let byte_rate = rate(|sample| sample.bytes.iter().sum());
         section
             .add_row("Gossip", format!("{message_rate:.1} messages/s, {}/s", format_size(byte_rate as u64)))
-            .help(
+            .set_help(
                 "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
             );
     }

@@ -3,13 +3,13 @@
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{self, Response, Simulation};
 
-/// A pod's response to `GET path`. Unlike a real request, this doesn't affect the run: a real request to
-/// `/ready` starts `min_ready_duration`.
+/// A pod's response to `GET path`, without affecting the run. A real request to `/ready` would have a side
+/// effect: it starts the `min_ready_duration` timer.
 pub fn peek_endpoint(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
     if path != "/ready" {
         return sim::http_get(simulation, pod, path);
     }
-    // Any endpoint shows whether the process responds at all.
+    // Request an endpoint without side effects to find out whether the process responds at all.
     let probe = sim::http_get(simulation, pod, "/services");
     if probe.status != 200 {
         return probe;
@@ -22,15 +22,15 @@ pub fn peek_endpoint(simulation: &mut Simulation, pod: u32, path: &str) -> Respo
 /// serves.
 pub fn endpoint_paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     let process = simulation.pods.get(pod as usize).and_then(|pod| pod.process.as_ref());
-    let mut kinds: Vec<_> = process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
-    kinds.sort_by_key(|kind| *kind != RingKind::Ingester);
-    let mut paths: Vec<_> = kinds.iter().map(|kind| kind.preset(false).page.to_owned()).collect();
+    let mut ring_kinds: Vec<_> = process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
+    ring_kinds.sort_by_key(|kind| *kind != RingKind::Ingester);
+    let mut paths: Vec<_> = ring_kinds.iter().map(|kind| kind.preset(false).page.to_owned()).collect();
     if paths.is_empty() {
         paths.push("/ring".into());
     }
     paths.push("/memberlist".into());
     if process.is_some_and(|process| process.swim.is_some())
-        && let Some(kind) = kinds.first()
+        && let Some(kind) = ring_kinds.first()
     {
         let key = kind.preset(false).key.replace('/', "%2F");
         paths.push(format!("/memberlist?viewKey={key}&format=json"));

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::{InspectorSection, RowTone};
 use crate::base::go::duration;
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::format_age;
 use crate::dskit::memberlist::formula::retransmit_limit;
 use crate::dskit::memberlist::{MemberState, MemberUpdate, Memberlist, NodeName};
@@ -16,18 +16,18 @@ const MAX_ROWS: usize = 8;
 /// The section on a process's memberlist: its members, its health score and its queued updates.
 pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> Option<InspectorSection> {
     let swim = process.swim.as_ref()?;
-    let name = |name: NodeName| node_name(name, simulation);
+    let name_text = |name: NodeName| node_name(name, simulation);
     let mut section = InspectorSection::new("Memberlist");
-    section.add_row("Node name", name(swim.name()).to_owned());
+    section.add_row("Node name", name_text(swim.name()).to_owned());
     section
         .add_row("Incarnation", swim.incarnation().to_string())
-        .help("Goes up each time the node refutes a claim that it is suspect or dead.");
+        .set_help("Goes up each time the node refutes a claim that it is suspect or dead.");
     add_members(&mut section, swim);
     add_health_score(&mut section, swim);
     let now = simulation.now();
     if let Some((target, deadline)) = swim.current_probe() {
         let remaining = format_age(deadline.since(now));
-        section.add_row("Probing", format!("{}, suspect in {remaining} unless it answers", name(target)));
+        section.add_row("Probing", format!("{}, suspect in {remaining} unless it answers", name_text(target)));
     }
     let suspects = swim.members().iter().filter(|member| member.state == MemberState::Suspect);
     let suspect_row = |member: &crate::dskit::memberlist::NodeState| {
@@ -37,7 +37,7 @@ pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> 
         let suspect_for = format_age(now.since(member.state_change));
         (
             Cow::from("Suspect"),
-            format!("{} for {suspect_for}{deadline_note}", name(member.name)),
+            format!("{} for {suspect_for}{deadline_note}", name_text(member.name)),
             RowTone::Warn,
         )
     };
@@ -59,8 +59,8 @@ fn add_members(section: &mut InspectorSection, swim: &Memberlist) {
     let has_failures = count_in(MemberState::Suspect) + count_in(MemberState::Dead) > 0;
     section
         .add_row("Members", text)
-        .tone(if has_failures { RowTone::Warn } else { RowTone::Good })
-        .help("Including itself. Dead members and those that left stay in the table for a while.");
+        .set_tone(if has_failures { RowTone::Warn } else { RowTone::Good })
+        .set_help("Including itself. Dead members and those that left stay in the table for a while.");
 }
 
 fn add_health_score(section: &mut InspectorSection, swim: &Memberlist) {
@@ -77,7 +77,7 @@ fn add_health_score(section: &mut InspectorSection, swim: &Memberlist) {
             )
         }
     };
-    section.add_row("Health score", text).tone(if score == 0 { RowTone::Good } else { RowTone::Warn }).help(
+    section.add_row("Health score", text).set_tone(if score == 0 { RowTone::Good } else { RowTone::Warn }).set_help(
         "Goes up when the node's own probes fail, as the node itself may be the problem. Each point gives probed \
          nodes more time to answer.",
     );
@@ -86,52 +86,52 @@ fn add_health_score(section: &mut InspectorSection, swim: &Memberlist) {
 fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberlist, simulation: &Simulation) {
     let retransmit_mult = swim.config().retransmit_mult;
     let update_count = swim.queued_updates().count();
-    let limit = retransmit_limit(retransmit_mult, swim.estimated_nodes());
-    section.add_row("Member updates to send", update_count.to_string()).help(
+    let max_transmits = retransmit_limit(retransmit_mult, swim.estimated_node_count());
+    section.add_row("Member updates to send", update_count.to_string()).set_help(
         "Each update is sent a limited number of times: retransmit_factor times the number of digits in the \
                cluster's size.",
     );
-    let transmits_left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
-    let texts = swim.queued_updates().map(|(update, sent)| {
-        format!("{}; {} left", describe_update(update, simulation), transmits_left(sent))
+    let transmits_left = |transmit_count: u32| plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit");
+    let texts = swim.queued_updates().map(|(update, transmit_count)| {
+        format!("{}; {} left", describe_update(update, simulation), transmits_left(transmit_count))
     });
     section.add_text_rows(texts, RowTone::Plain, MAX_ROWS);
     let kv = &process.kv;
-    let queued = format!(
+    let queue_summary = format!(
         "{} of its own, {} forwarded, {} in total",
-        kv.queued_local(),
-        kv.queued_gossip(),
+        kv.queued_local_count(),
+        kv.queued_gossip_count(),
         format_size(kv.queued_bytes() as u64)
     );
-    section.add_row("Ring updates to send", queued);
-    let limit = retransmit_limit(retransmit_mult, swim.num_members());
-    let transmits_left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
-    let texts = kv.queued().map(|(message, sent)| {
+    section.add_row("Ring updates to send", queue_summary);
+    let max_transmits = retransmit_limit(retransmit_mult, swim.num_members());
+    let transmits_left = |transmit_count: u32| plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit");
+    let texts = kv.queued_messages().map(|(message, transmit_count)| {
         let ring = simulation.world.rings.get(usize::from(message.key.0)).map_or("?", |kind| kind.name());
         let text = match message.change.ingesters.as_slice() {
             [(id, entry)] => format!("{ring}: {id} {}", entry.state),
-            entries => format!("{ring}: {}", plain_plural(entries.len(), "instance")),
+            entries => format!("{ring}: {}", plural_without_separators(entries.len(), "instance")),
         };
-        format!("{text}; {} left", transmits_left(sent))
+        format!("{text}; {} left", transmits_left(transmit_count))
     });
     section.add_text_rows(texts, RowTone::Plain, MAX_ROWS);
 }
 
 /// Describes a member update (alive, suspect, dead or left).
-pub(super) fn describe_update(rumour: &MemberUpdate, simulation: &Simulation) -> String {
-    let name = |name: NodeName| node_name(name, simulation);
-    match *rumour {
+pub(super) fn describe_update(update: &MemberUpdate, simulation: &Simulation) -> String {
+    let name_text = |name: NodeName| node_name(name, simulation);
+    match *update {
         MemberUpdate::Alive { name: member, address, incarnation, .. } => {
-            format!("alive: {} at {address}, incarnation {incarnation}", name(member))
+            format!("alive: {} at {address}, incarnation {incarnation}", name_text(member))
         }
         MemberUpdate::Suspect { name: member, incarnation, from } => {
-            format!("suspect: {}, incarnation {incarnation}, says {}", name(member), name(from))
+            format!("suspect: {}, incarnation {incarnation}, says {}", name_text(member), name_text(from))
         }
         MemberUpdate::Dead { name: member, incarnation, from } if member == from => {
-            format!("left: {}, incarnation {incarnation}", name(member))
+            format!("left: {}, incarnation {incarnation}", name_text(member))
         }
         MemberUpdate::Dead { name: member, incarnation, from } => {
-            format!("dead: {}, incarnation {incarnation}, says {}", name(member), name(from))
+            format!("dead: {}, incarnation {incarnation}, says {}", name_text(member), name_text(from))
         }
     }
 }

@@ -22,9 +22,9 @@ pub(super) fn add_entry_rows(
     section: &mut InspectorSection,
     desc: &InstanceDesc,
     now: WallTime,
-    timeout: Duration,
+    heartbeat_timeout: Duration,
 ) {
-    let health = HeartbeatHealth::at(now, timeout);
+    let health = HeartbeatHealth::at(now, heartbeat_timeout);
     let state = DisplayedState::from_instance(desc, health);
     let state_text = match state {
         DisplayedState::Unhealthy => format!("{state}; its own state is {}", desc.state),
@@ -35,22 +35,22 @@ pub(super) fn add_entry_rows(
         DisplayedState::ACTIVE => RowTone::Good,
         DisplayedState::Stated(_) => RowTone::Warn,
     };
-    section.add_row("State", state_text).tone(tone).help(
+    section.add_row("State", state_text).set_tone(tone).set_help(
         "The state the instance wrote. UNHEALTHY is never written: readers derive it from the age of the heartbeat.",
     );
-    let is_ahead = now.since(WallTime::from_unix_secs(desc.timestamp)).is_none();
-    let tone = match (health.is_recent(desc.timestamp), is_ahead) {
+    let heartbeat_is_in_future = now.since(WallTime::from_unix_secs(desc.timestamp)).is_none();
+    let tone = match (health.is_recent(desc.timestamp), heartbeat_is_in_future) {
         (false, _) => RowTone::Bad,
         (true, true) => RowTone::Warn,
         (true, false) => RowTone::Good,
     };
-    let heartbeat = format!(
+    let heartbeat_text = format!(
         "{} ({}), limit {}",
         format_relative_time(desc.timestamp, now),
-        WallTime::from_unix_secs(desc.timestamp).time_of_day(),
-        duration::format(timeout)
+        WallTime::from_unix_secs(desc.timestamp).format_time_of_day(),
+        duration::format(heartbeat_timeout)
     );
-    section.add_row("Heartbeat", heartbeat).tone(tone).help(
+    section.add_row("Heartbeat", heartbeat_text).set_tone(tone).set_help(
         "In whole seconds of the instance's own clock. When two copies differ, the one with the newer heartbeat wins.",
     );
     section.add_row("Address", &*desc.addr);
@@ -63,15 +63,15 @@ pub(super) fn add_entry_rows(
             format!(
                 "{} ({})",
                 format_relative_time(registered, now),
-                WallTime::from_unix_secs(registered).time_of_day()
+                WallTime::from_unix_secs(registered).format_time_of_day()
             ),
         );
     }
     if desc.read_only {
-        section.add_row("Read-only", "yes").tone(RowTone::Warn);
+        section.add_row("Read-only", "yes").set_tone(RowTone::Warn);
     }
     let token_count = desc.tokens.len();
-    section.add_row("Tokens", token_count.to_string()).tone(if token_count == 0 {
+    section.add_row("Tokens", token_count.to_string()).set_tone(if token_count == 0 {
         RowTone::Warn
     } else {
         RowTone::Plain
@@ -81,14 +81,14 @@ pub(super) fn add_entry_rows(
 /// Adds a row for an instance's share of the token space.
 pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, index: u32) {
     let topology = ring.topology();
-    let owned = topology.owned_keys().get(index as usize).copied().unwrap_or(0);
-    let in_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
+    let owned = topology.owned_key_counts().get(index as usize).copied().unwrap_or(0);
+    let is_in_same_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
     let token_count_of = |other: usize| ring.instances()[other].1.tokens.len();
-    let zone_tokens: usize = (0..ring.instances().len()).filter(in_zone).map(token_count_of).sum();
-    let even_percent = if zone_tokens == 0 {
+    let zone_token_count: usize = (0..ring.instances().len()).filter(is_in_same_zone).map(token_count_of).sum();
+    let fair_share_percent = if zone_token_count == 0 {
         0.0
     } else {
-        token_count_of(index as usize) as f64 / zone_tokens as f64 * 100.0
+        token_count_of(index as usize) as f64 / zone_token_count as f64 * 100.0
     };
     section
         .add_row(
@@ -96,10 +96,10 @@ pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, ind
             format!(
                 "{}; {} if tokens were spread evenly",
                 format_percent(ownership_percent(owned)),
-                format_percent(even_percent)
+                format_percent(fair_share_percent)
             ),
         )
-        .help(
+        .set_help(
             "Its share of the tokens within its zone, as the ring page shows it. Replicas are not counted.",
         );
 }

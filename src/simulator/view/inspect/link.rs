@@ -1,12 +1,12 @@
 //! The inspector's sections for the link between two pods.
 
 use super::{InspectorSection, RowTone, messages_between, pod_name};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::format_age;
 use crate::sim::{GoDuration, Simulation};
 use crate::simulator::setup::settings::millionths_as_percent;
 
-const MAX_MESSAGES: usize = 6;
+const MAX_MESSAGE_ROWS: usize = 6;
 
 /// One section for each direction between two pods; empty if either pod doesn't exist.
 pub fn inspect_link(simulation: &Simulation, from: u32, to: u32) -> Vec<InspectorSection> {
@@ -24,39 +24,39 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
     let is_cut = network.cuts().any(|cut| cut == (from, to));
     let delay = network.link_delays().find(|(source, target, _)| (*source, *target) == (from, to));
     let loss = network.link_losses().find(|(source, target, _)| (*source, *target) == (from, to));
-    let mut parts = Vec::new();
+    let mut state_phrases = Vec::new();
     let tone = if is_cut {
-        parts.push("cut: nothing gets through".to_owned());
+        state_phrases.push("cut: nothing gets through".to_owned());
         RowTone::Bad
     } else if !network.in_same_partition(from, to) {
-        parts.push("cut: the network is partitioned".to_owned());
+        state_phrases.push("cut: the network is partitioned".to_owned());
         RowTone::Bad
-    } else if network.blocked_ports().any(|host| host == to) {
-        parts.push(format!("the memberlist port of {to_name} is blocked"));
+    } else if network.hosts_with_blocked_port().any(|host| host == to) {
+        state_phrases.push(format!("the memberlist port of {to_name} is blocked"));
         RowTone::Bad
     } else if delay.is_none() && loss.is_none() {
-        parts.push("open".to_owned());
+        state_phrases.push("open".to_owned());
         RowTone::Good
     } else {
-        parts.push("open".to_owned());
+        state_phrases.push("open".to_owned());
         RowTone::Warn
     };
     if let Some((_, _, delay)) = delay {
-        parts.push(format!("{} slower", GoDuration(delay)));
+        state_phrases.push(format!("{} slower", GoDuration(delay)));
     }
     if let Some((_, _, loss)) = loss {
-        parts.push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
+        state_phrases.push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
     }
-    section.add_row("State", parts.join("; ")).tone(tone);
+    section.add_row("State", state_phrases.join("; ")).set_tone(tone);
     let in_flight = messages_between(simulation, from, to);
     section.add_row(
         "In flight",
-        if in_flight.is_empty() { "nothing".into() } else { plain_plural(in_flight.len(), "message") },
+        if in_flight.is_empty() { "nothing".into() } else { plural_without_separators(in_flight.len(), "message") },
     );
     let describe_message = |message: &super::InFlightMessage| {
         let remaining = format_age(message.arrives.since(simulation.now()));
         format!("{} {}, arrives in {remaining}", message.kind, message.id)
     };
-    section.add_text_rows(in_flight.iter().map(describe_message), RowTone::Plain, MAX_MESSAGES);
+    section.add_text_rows(in_flight.iter().map(describe_message), RowTone::Plain, MAX_MESSAGE_ROWS);
     section
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::gossip::{describe_update, format_size, node_name};
 use super::{InspectorSection, RowTone, pod_name};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::kv::KvMessage;
 use crate::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
@@ -36,7 +36,7 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
             }
             EventKind::StreamIn(request) => (request.id, Some(request.sender), MessageKind::PushPull.name()),
             EventKind::StreamBack(response) => {
-                (response.id, find_sent(simulation, response.id).map(|sent| sent.from), "push/pull, response")
+                (response.id, find_sent_message(simulation, response.id).map(|sent| sent.from), "push/pull, response")
             }
             _ => return None,
         };
@@ -47,13 +47,14 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
     messages
 }
 
-/// The contents of a message that is in flight. After its arrival, only the journal's record of it is shown.
+/// The inspector's sections for a message. While the message is in flight, they show its contents;
+/// afterwards, only the journal's record of it.
 pub fn inspect_message(simulation: &Simulation, id: u64) -> Vec<InspectorSection> {
     let mut scheduled = simulation.world.scheduler.iter();
     match scheduled.find(|(_, event)| event.what.message_id() == Some(id)) {
         Some((arrives, event)) => in_flight_sections(simulation, id, arrives, event),
         None => {
-            find_sent(simulation, id).map(|sent| finished_section(simulation, &sent)).into_iter().collect()
+            find_sent_message(simulation, id).map(|sent| past_message_section(simulation, &sent)).into_iter().collect()
         }
     }
 }
@@ -65,7 +66,7 @@ fn in_flight_sections(
     event: &Event,
 ) -> Vec<InspectorSection> {
     let to = event.pod;
-    let sent = find_sent(simulation, id);
+    let sent = find_sent_message(simulation, id);
     let mut section = InspectorSection::new("Message");
     let (sender, content_sections) = match &event.what {
         EventKind::Packet(arrival) => {
@@ -106,12 +107,13 @@ struct SentMessage {
     at: Instant,
     from: u32,
     to: u32,
+    /// `None` if the message is lost.
     arrives: Option<Instant>,
     kind: &'static str,
     bytes: u32,
 }
 
-fn find_sent(simulation: &Simulation, message_id: u64) -> Option<SentMessage> {
+fn find_sent_message(simulation: &Simulation, message_id: u64) -> Option<SentMessage> {
     simulation.world.journal.entries().rev().find_map(|entry| {
         let from = entry.pod?;
         let (to, arrives, kind, bytes) = match entry.what {
@@ -128,7 +130,7 @@ fn find_sent(simulation: &Simulation, message_id: u64) -> Option<SentMessage> {
 }
 
 /// The section for a message that has arrived or was lost.
-fn finished_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSection {
+fn past_message_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSection {
     let mut section = InspectorSection::new("Message");
     section.add_row("Kind", sent.kind);
     section.add_row("Size", format_size(sent.bytes.into()));
@@ -147,7 +149,7 @@ fn finished_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSec
             section.add_text_row("It was dropped, or its arrival time was changed.");
         }
         None => {
-            section.add_text_row("It never arrives: nothing answers at its address.").tone(RowTone::Bad);
+            section.add_text_row("It never arrives: nothing answers at its address.").set_tone(RowTone::Bad);
         }
     }
     section
@@ -162,13 +164,13 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
     let Some(swim) = swim else {
         section
             .add_text_row(format!("{receiver} is not running memberlist, so it is dropped."))
-            .tone(RowTone::Bad);
+            .set_tone(RowTone::Bad);
         return section;
     };
     if pod.paused {
         section
             .add_text_row(format!("{receiver} is paused and handles it when it resumes."))
-            .tone(RowTone::Warn);
+            .set_tone(RowTone::Warn);
     }
     match event {
         EventKind::Packet(arrival) => {
@@ -186,7 +188,7 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
                             node_name(target, simulation),
                             node_name(swim.name(), simulation)
                         ))
-                        .tone(RowTone::Warn);
+                        .set_tone(RowTone::Warn);
                 }
                 Some(ProbeMessage::IndirectPing { target, .. }) => {
                     let target = node_name(target, simulation);
@@ -234,6 +236,8 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
     section
 }
 
+/// Adds the packet's kind and size to `section`, and returns further sections for the updates that it
+/// carries.
 fn packet_sections(
     section: &mut InspectorSection,
     arrival: &PacketArrival,
@@ -256,14 +260,14 @@ fn packet_sections(
     section.add_row("Size", format_size(packet.bytes.into()));
     let mut sections = Vec::new();
     if !packet.rumours.is_empty() {
-        let mut updates = InspectorSection::new("Member updates");
+        let mut updates_section = InspectorSection::new("Member updates");
         let rows = packet.rumours.iter().map(|update| {
             let tone =
                 if matches!(update, MemberUpdate::Alive { .. }) { RowTone::Plain } else { RowTone::Warn };
             (Cow::from(""), describe_update(update, simulation), tone)
         });
-        updates.add_rows(rows, MAX_ROWS);
-        sections.push(updates);
+        updates_section.add_rows(rows, MAX_ROWS);
+        sections.push(updates_section);
     }
     if let Some(batch) = &packet.batch {
         sections.push(ring_updates_section(batch.messages(), to, simulation));
@@ -276,20 +280,20 @@ fn push_pull_sections(
     to: u32,
     simulation: &Simulation,
 ) -> Vec<InspectorSection> {
-    let mut members = InspectorSection::new("Members");
+    let mut members_section = InspectorSection::new("Members");
     let count_in = |wanted: MemberState| state.nodes.iter().filter(|node| node.state == wanted).count();
     let states = [MemberState::Alive, MemberState::Suspect, MemberState::Dead, MemberState::Left].into_iter();
     let counts = states
         .filter(|state| count_in(*state) > 0)
         .map(|state| format!("{} {}", count_in(state), member_state_label(state)));
-    members.add_row("Members the sender knows", counts.into_iter().collect::<Vec<_>>().join(", "));
+    members_section.add_row("Members the sender knows", counts.into_iter().collect::<Vec<_>>().join(", "));
     let not_alive = state.nodes.iter().filter(|node| node.state != MemberState::Alive);
-    let row = |node: &PushNodeState| {
+    let member_row = |node: &PushNodeState| {
         let text = format!("{}, incarnation {}", node_name(node.name, simulation), node.incarnation);
         (Cow::from(member_state_label(node.state)), text, RowTone::Warn)
     };
-    members.add_rows(not_alive.map(row), MAX_ROWS);
-    let mut sections = vec![members];
+    members_section.add_rows(not_alive.map(member_row), MAX_ROWS);
+    let mut sections = vec![members_section];
     if let Some(messages) = &state.user_state {
         sections.push(ring_updates_section(messages.iter().map(|message| &**message), to, simulation));
     }
@@ -319,20 +323,21 @@ fn ring_updates_section<'a>(
         "Total",
         format!(
             "{}, {new_count} of them new to {}",
-            plain_plural(rows.len(), "entry").replace("entrys", "entries"),
+            plural_without_separators(rows.len(), "entry").replace("entrys", "entries"),
             pod_name(simulation, to)
         ),
     );
-    let row = |(is_known, ring, id, entry): (bool, &'static str, &Arc<str>, &InstanceDesc)| {
+    let entry_row = |(is_known, ring, id, entry): (bool, &'static str, &Arc<str>, &InstanceDesc)| {
         let tone = if is_known { RowTone::Plain } else { RowTone::Good };
         let status = if is_known { "known" } else { "new" };
         (Cow::from(ring), format!("{}; {status}", entry_text(id, entry)), tone)
     };
-    section.add_rows(rows.into_iter().map(row), MAX_ROWS);
+    section.add_rows(rows.into_iter().map(entry_row), MAX_ROWS);
     section
 }
 
-/// Whether a merge would accept an entry.
+/// Whether `entry` is new to the process, that is, whether merging it would change the process's copy of the
+/// ring.
 fn is_new_to(process: &Process, message: &KvMessage, id: &str, entry: &InstanceDesc) -> bool {
     let current = process.kv.store.get(message.key).and_then(|value| value.desc().ingesters.get(id));
     current.is_none_or(|current| entry.precedence() > current.precedence())
@@ -341,11 +346,11 @@ fn is_new_to(process: &Process, message: &KvMessage, id: &str, entry: &InstanceD
 fn entry_text(id: &str, entry: &InstanceDesc) -> String {
     let tokens = match entry.state {
         InstanceState::Left => String::new(),
-        _ => format!(", {}", plain_plural(entry.tokens.len(), "token")),
+        _ => format!(", {}", plural_without_separators(entry.tokens.len(), "token")),
     };
     format!(
         "{id} {}, heartbeat {}{tokens}",
         entry.state,
-        WallTime::from_unix_secs(entry.timestamp).time_of_day()
+        WallTime::from_unix_secs(entry.timestamp).format_time_of_day()
     )
 }

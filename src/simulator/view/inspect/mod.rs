@@ -16,7 +16,7 @@ mod wrong_beliefs;
 
 use std::borrow::Cow;
 
-pub use cluster::{inspect_cluster, zone};
+pub use cluster::{inspect_cluster, inspect_zone};
 pub use instance::inspect_instance;
 pub use link::inspect_link;
 pub use message::{InFlightMessage, inspect_message, messages_between};
@@ -49,7 +49,6 @@ pub enum RowTone {
     /// Neutral.
     #[default]
     Plain,
-    /// As it should be.
     Good,
     Warn,
     Bad,
@@ -76,38 +75,38 @@ impl InspectorSection {
         self.add_row("", value)
     }
 
-    /// Adds up to `limit` rows without labels, followed by a count of the remaining ones.
-    fn add_text_rows(&mut self, texts: impl IntoIterator<Item = String>, tone: RowTone, limit: usize) {
-        self.add_rows(texts.into_iter().map(|text| (Cow::from(""), text, tone)), limit);
+    /// Adds up to `max_rows` rows without labels, followed by a count of the remaining ones.
+    fn add_text_rows(&mut self, texts: impl IntoIterator<Item = String>, tone: RowTone, max_rows: usize) {
+        self.add_rows(texts.into_iter().map(|text| (Cow::from(""), text, tone)), max_rows);
     }
 
-    /// Adds up to `limit` rows, followed by a count of the remaining ones.
+    /// Adds up to `max_rows` rows, followed by a count of the remaining ones.
     fn add_rows(
         &mut self,
         rows: impl IntoIterator<Item = (Cow<'static, str>, String, RowTone)>,
-        limit: usize,
+        max_rows: usize,
     ) {
-        let mut omitted = 0_usize;
+        let mut omitted_count = 0_usize;
         for (index, (label, value, tone)) in rows.into_iter().enumerate() {
-            if index < limit {
-                self.add_row(label, value).tone(tone);
+            if index < max_rows {
+                self.add_row(label, value).set_tone(tone);
             } else {
-                omitted += 1;
+                omitted_count += 1;
             }
         }
-        if omitted > 0 {
-            self.add_text_row(format!("and {omitted} more"));
+        if omitted_count > 0 {
+            self.add_text_row(format!("and {omitted_count} more"));
         }
     }
 }
 
 impl InspectorRow {
-    fn tone(&mut self, tone: RowTone) -> &mut Self {
+    fn set_tone(&mut self, tone: RowTone) -> &mut Self {
         self.tone = tone;
         self
     }
 
-    fn help(&mut self, help: &'static str) -> &mut Self {
+    fn set_help(&mut self, help: &'static str) -> &mut Self {
         self.help = Some(help);
         self
     }

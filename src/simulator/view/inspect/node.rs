@@ -1,7 +1,7 @@
 //! The inspector's sections for one pod and its process.
 
 use super::{InspectorSection, RowTone, gossip, instance, timers, wrong_beliefs};
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::format_age;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{InstanceState, Ring};
@@ -22,7 +22,7 @@ pub fn inspect_node(simulation: &Simulation, pod: u32, ring: Option<&Ring>) -> V
         sections.extend(other_rings_section(process));
         sections.push(services_section(process));
     }
-    sections.push(data_section(pod));
+    sections.push(storage_section(pod));
     sections
 }
 
@@ -36,11 +36,11 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         }
         None => ("down; its address refuses connections".into(), RowTone::Bad),
         Some(process) => {
-            let age = process.uptime(simulation.now());
-            let predates_run = age > simulation.now().since(process.began);
+            let uptime = process.uptime(simulation.now());
+            let predates_run = uptime > simulation.now().since(process.began);
             let start_text =
                 if predates_run { "before the run".into() } else { process.began.format_compact() };
-            let uptime_text = format!("{}, since {start_text}", format_age(age));
+            let uptime_text = format!("{}, since {start_text}", format_age(uptime));
             match (pod.paused, process.stop_received) {
                 (true, _) => (format!("paused; runs for {uptime_text}"), RowTone::Bad),
                 (_, true) => (format!("stopping; runs for {uptime_text}"), RowTone::Warn),
@@ -48,9 +48,9 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
             }
         }
     };
-    section.add_row("Process", state).tone(tone);
+    section.add_row("Process", state).set_tone(tone);
     let start_count = pod.epoch;
-    section.add_row("Started", plain_plural(start_count as usize, "time")).tone(if start_count > 1 {
+    section.add_row("Started", plural_without_separators(start_count as usize, "time")).set_tone(if start_count > 1 {
         RowTone::Warn
     } else {
         RowTone::Plain
@@ -59,8 +59,8 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     let tone = if pod.ready { RowTone::Good } else { RowTone::Warn };
     section
         .add_row("Readiness", readiness)
-        .tone(tone)
-        .help("What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that.");
+        .set_tone(tone)
+        .set_help("What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that.");
     if let Some(process) = pod.process.as_deref() {
         let (tone, response) = if pod.paused {
             (RowTone::Bad, "no answer: the process is paused".to_owned())
@@ -69,7 +69,7 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
             let tone = if status == 200 { RowTone::Good } else { RowTone::Warn };
             (tone, format!("{status} {}", body.trim_end().replace('\n', " ")))
         };
-        section.add_row("/ready", response).tone(tone).help(
+        section.add_row("/ready", response).set_tone(tone).set_help(
             "What /ready would return now. A real request starts min_ready_duration; this display does not.",
         );
     }
@@ -83,7 +83,7 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     if pod.clock_offset != 0 {
         let offset = GoDuration(std::time::Duration::from_nanos(pod.clock_offset.unsigned_abs()));
         let direction = if pod.clock_offset > 0 { "ahead" } else { "behind" };
-        section.add_row("Clock", format!("{offset} {direction}")).tone(RowTone::Warn);
+        section.add_row("Clock", format!("{offset} {direction}")).set_tone(RowTone::Warn);
     }
     section
 }
@@ -96,18 +96,18 @@ fn own_entry_section(
     simulation: &Simulation,
 ) -> InspectorSection {
     let mut section = InspectorSection::new("Its own instance, as it sees it");
-    let slot = process.slot(RingKind::Ingester);
+    let slot = process.ring_slot(RingKind::Ingester);
     let lifecycler = slot.and_then(|slot| slot.lifecycler.as_ref());
     let Some(lifecycler) = lifecycler else {
         section.add_text_row("It is not an ingester, so it is not in the ingesters' ring.");
         return section;
     };
-    let entry = process.desc(RingKind::Ingester).and_then(|desc| desc.ingesters.get(&pod.name));
+    let entry = process.ring_desc(RingKind::Ingester).and_then(|desc| desc.ingesters.get(&pod.name));
     match entry {
         None => {
             let reason =
                 if lifecycler.is_running() { "It has not registered yet." } else { "It has not joined yet." };
-            section.add_text_row(reason).tone(RowTone::Warn);
+            section.add_text_row(reason).set_tone(RowTone::Warn);
         }
         Some(entry) if entry.state == InstanceState::Left => {
             section.add_text_row("It has left the ring. Only a tombstone remains, which readers do not see.");
@@ -126,20 +126,20 @@ fn own_entry_section(
                 let state = lifecycler.state();
                 section
                     .add_text_row(format!("It considers itself {state}; the ring shows {}.", entry.state))
-                    .tone(RowTone::Warn);
+                    .set_tone(RowTone::Warn);
             }
             if lifecycler.is_running() && lifecycler.tokens() != &entry.tokens {
-                let (own_tokens, ring_tokens) = (lifecycler.tokens().len(), entry.tokens.len());
+                let (own_token_count, ring_token_count) = (lifecycler.tokens().len(), entry.tokens.len());
                 section
                     .add_text_row(format!(
-                        "It thinks it owns {}; the ring shows {ring_tokens}.",
-                        plain_plural(own_tokens, "token")
+                        "It thinks it owns {}; the ring shows {ring_token_count}.",
+                        plural_without_separators(own_token_count, "token")
                     ))
-                    .tone(RowTone::Warn);
+                    .set_tone(RowTone::Warn);
             }
         }
     }
-    section.add_row("Heartbeats", lifecycler.heartbeats().to_string());
+    section.add_row("Heartbeats", lifecycler.heartbeat_count().to_string());
     section
 }
 
@@ -167,26 +167,27 @@ fn services_section(process: &Process) -> InspectorSection {
             ServiceState::Terminated => RowTone::Plain,
             _ => RowTone::Warn,
         };
-        section.add_row(module_instance.module.name, module_instance.state.name()).tone(tone);
+        section.add_row(module_instance.module.name, module_instance.state.name()).set_tone(tone);
     }
     section
 }
 
-fn data_section(pod: &Pod) -> InspectorSection {
+/// The section on the log data that the pod holds: in memory, in its WAL, and its tokens files.
+fn storage_section(pod: &Pod) -> InspectorSection {
     let mut section = InspectorSection::new("Data");
-    let in_memory = pod.process.as_ref().map_or(0, |process| process.requests.in_memory_count());
+    let in_memory_count = pod.process.as_ref().map_or(0, |process| process.requests.in_memory_count());
     section
-        .add_row("In memory", plain_plural(in_memory, "record"))
-        .help("One record is one stream of one push. The next flush writes it to the object store.");
+        .add_row("In memory", plural_without_separators(in_memory_count, "record"))
+        .set_help("One record is one stream of one push. The next flush writes it to the object store.");
     section.add_row(
         "In its write-ahead log",
-        format!("{} to be replayed", plain_plural(pod.wal_record_count(), "record")),
+        format!("{} to be replayed", plural_without_separators(pod.wal_record_count(), "record")),
     );
     for (kind, tokens) in &pod.tokens {
-        section.add_row(format!("{} tokens file", kind.name()), plain_plural(tokens.len(), "token"));
+        section.add_row(format!("{} tokens file", kind.name()), plural_without_separators(tokens.len(), "token"));
     }
     if pod.disk_full {
-        section.add_row("Disk", "full: it cannot write its WAL or tokens").tone(RowTone::Bad);
+        section.add_row("Disk", "full: it cannot write its WAL or tokens").set_tone(RowTone::Bad);
     }
     section
 }

@@ -21,7 +21,7 @@ pub fn summary_section(
     let Some(pod) = simulation.pods.get(pod as usize) else { return section };
     let entry = shown_ring.and_then(|(ring, now)| Some((ring, now, ring.index_of(&pod.name)?)));
     match entry {
-        None => section.add_row("the ring says", "nothing: it has no entry").tone(RowTone::Plain),
+        None => section.add_row("the ring says", "nothing: it has no entry").set_tone(RowTone::Plain),
         Some((ring, now, index)) => {
             let desc = ring.instance(index);
             let timeout = ring.config().heartbeat_timeout;
@@ -29,7 +29,7 @@ pub fn summary_section(
             let heartbeat_age = now.since(WallTime::from_unix_secs(desc.timestamp)).unwrap_or_default();
             let (text, tone) = match state {
                 DisplayedState::Unhealthy => (state.to_string(), RowTone::Bad),
-                // The ring has not noticed yet what happened to the process.
+                // The process is down or paused, but its heartbeat hasn't expired yet.
                 DisplayedState::Stated(_) if !pod.is_responsive() => (
                     format!("{state}, UNHEALTHY in {}", format_age(timeout.saturating_sub(heartbeat_age))),
                     RowTone::Warn,
@@ -37,15 +37,15 @@ pub fn summary_section(
                 DisplayedState::ACTIVE => (state.to_string(), RowTone::Plain),
                 DisplayedState::Stated(_) => (state.to_string(), RowTone::Warn),
             };
-            section.add_row("the ring says", text).tone(tone)
+            section.add_row("the ring says", text).set_tone(tone)
         }
     };
     if let Some((text, tone)) = memberlist_status(pod, simulation) {
-        section.add_row("memberlist says", text).tone(tone);
+        section.add_row("memberlist says", text).set_tone(tone);
     }
     if let Some((ring, now, index)) = entry {
-        let owned = ring.topology().owned_keys().get(index as usize).copied().unwrap_or(0);
-        section.add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned))));
+        let owned_key_count = ring.topology().owned_key_counts().get(index as usize).copied().unwrap_or(0);
+        section.add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned_key_count))));
         section.add_row("last heartbeat", format_relative_time(ring.instance(index).timestamp, now));
     }
     section
@@ -55,22 +55,22 @@ pub fn summary_section(
 fn memberlist_status(pod: &Pod, simulation: &Simulation) -> Option<(Cow<'static, str>, RowTone)> {
     // Each of a pod's processes has its own node name. Use the most recent one.
     let belongs_to_pod = |name: &str| name.rsplit_once('-').is_some_and(|(prefix, _)| prefix == &*pod.name);
-    let name = simulation.world.names.iter().rposition(|name| belongs_to_pod(name))?;
-    let name = NodeName(u32::try_from(name).ok()?);
+    let name_index = simulation.world.names.iter().rposition(|name| belongs_to_pod(name))?;
+    let node_name = NodeName(u32::try_from(name_index).ok()?);
     let others = simulation.pods.iter().filter(|other| other.index != pod.index);
-    let members = others.filter_map(|other| other.process.as_ref()?.swim.as_ref()?.member(name));
+    let members = others.filter_map(|other| other.process.as_ref()?.swim.as_ref()?.member(node_name));
     let states: Vec<_> = members.map(|member| member.state).collect();
-    let count = |state: MemberState| states.iter().filter(|other| **other == state).count();
+    let count_in = |state: MemberState| states.iter().filter(|other| **other == state).count();
     let total = states.len();
     for (state, label, tone) in [
         (MemberState::Dead, "dead", RowTone::Bad),
         (MemberState::Suspect, "suspect", RowTone::Warn),
         (MemberState::Left, "left", RowTone::Plain),
     ] {
-        match count(state) {
+        match count_in(state) {
             0 => {}
-            matching if matching == total => return Some((label.into(), tone)),
-            matching => return Some((format!("{label}, say {matching} of {total}").into(), tone)),
+            count if count == total => return Some((label.into(), tone)),
+            count => return Some((format!("{label}, say {count} of {total}").into(), tone)),
         }
     }
     (total > 0).then(|| ("alive".into(), RowTone::Plain))

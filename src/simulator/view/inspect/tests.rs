@@ -20,14 +20,14 @@ fn at_secs(secs: u64) -> Instant {
     Instant::START + Duration::from_secs(secs)
 }
 
-fn kill(timeline: &mut Timeline, pod: &str) {
+fn kill_with_node(timeline: &mut Timeline, pod: &str) {
     timeline.apply(Command::Kill { pod: pod.into(), dark: true }).unwrap();
     let next_instant = timeline.now() + Duration::from_nanos(1);
     timeline.seek(next_instant);
 }
 
 fn ring_of_pod(simulation: &Simulation, pod: usize) -> Ring {
-    let desc = simulation.pods[pod].process.as_ref().unwrap().desc(RingKind::Ingester).unwrap();
+    let desc = simulation.pods[pod].process.as_ref().unwrap().ring_desc(RingKind::Ingester).unwrap();
     Ring::new(desc, RingConfig::default())
 }
 
@@ -54,17 +54,17 @@ fn a_node_of_a_healthy_cluster_has_no_warnings() {
     let sections = inspect_node(simulation, 0, Some(&ring_of_pod(simulation, 0)));
     let rows = sections.iter().flat_map(|section| &section.rows);
     assert_eq!(rows.filter(|row| row.tone > RowTone::Good).collect::<Vec<_>>(), Vec::<&InspectorRow>::new());
-    let value = |title, label| find_row(&sections, title, label).value.clone();
-    assert_eq!(value("Pod", "/ready"), "200 ready");
-    assert_eq!(value("Pod", "Target"), "all");
-    assert_eq!(value("Its own instance", "State"), "ACTIVE");
-    assert!(value("Its own instance", "Owns").ends_with("\u{202f}% if tokens were spread evenly"));
-    assert_eq!(value("Memberlist", "Members"), "3 alive");
-    assert_eq!(value("Memberlist", "Health score"), "0: healthy");
+    let row_value = |title, label| find_row(&sections, title, label).value.clone();
+    assert_eq!(row_value("Pod", "/ready"), "200 ready");
+    assert_eq!(row_value("Pod", "Target"), "all");
+    assert_eq!(row_value("Its own instance", "State"), "ACTIVE");
+    assert!(row_value("Its own instance", "Owns").ends_with("\u{202f}% if tokens were spread evenly"));
+    assert_eq!(row_value("Memberlist", "Members"), "3 alive");
+    assert_eq!(row_value("Memberlist", "Health score"), "0: healthy");
     let view_rows = text_rows(find_section(&sections, "Its view"));
     assert_eq!(view_rows, ["Everything it believes is correct."]);
-    assert_eq!(value("Services", "ingester"), "Running");
-    assert_eq!(value("Other rings", "distributor"), "ACTIVE");
+    assert_eq!(row_value("Services", "ingester"), "Running");
+    assert_eq!(row_value("Other rings", "distributor"), "ACTIVE");
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn timers_are_listed_in_order_and_disappear_when_they_fire() {
 #[test]
 fn a_killed_peer_shows_as_alive_then_suspect_then_dead() {
     let mut timeline = timeline_at(60);
-    kill(&mut timeline, "loki-1");
+    kill_with_node(&mut timeline, "loki-1");
     let dead_pod = inspect_node(timeline.simulation(), 1, None);
     assert_eq!(find_row(&dead_pod, "Pod", "Process").value, "down; nothing answers at its address");
     let after_kill = inspect_node(timeline.simulation(), 0, None);
@@ -186,7 +186,7 @@ fn next_in_flight(timeline: &mut Timeline, predicate: impl Fn(&EventKind) -> boo
 fn message_contents_are_only_shown_while_in_flight() {
     let mut timeline = timeline_at(60);
     timeline.simulation_mut().world.watch_packets = true;
-    kill(&mut timeline, "loki-1");
+    kill_with_node(&mut timeline, "loki-1");
     let (id, arrives, to) = next_in_flight(&mut timeline, |event| match event {
         EventKind::Packet(arrival) => arrival.packet.head.is_some() && !arrival.packet.rumours.is_empty(),
         _ => false,
@@ -213,16 +213,16 @@ fn message_contents_are_only_shown_while_in_flight() {
 #[test]
 fn a_link_shows_both_directions() {
     let mut timeline = timeline_at(60);
-    let state = |timeline: &Timeline, title| {
+    let link_state = |timeline: &Timeline, title| {
         find_row(&inspect_link(timeline.simulation(), 0, 1), title, "State").value.clone()
     };
     let titles = ["From loki-0 to loki-1", "From loki-1 to loki-0"];
-    assert_eq!(titles.map(|title| state(&timeline, title)), ["open", "open"]);
+    assert_eq!(titles.map(|title| link_state(&timeline, title)), ["open", "open"]);
     timeline.apply(Command::Cut { from: "loki-0".into(), to: "loki-1".into() }).unwrap();
     let slow_down = Command::Clog { from: "loki-1".into(), to: "loki-0".into(), delay: GoDuration::secs(2) };
     timeline.apply(slow_down).unwrap();
     timeline.seek(at_secs(61));
-    assert_eq!(titles.map(|title| state(&timeline, title)), ["cut: nothing gets through", "open; 2s slower"]);
+    assert_eq!(titles.map(|title| link_state(&timeline, title)), ["cut: nothing gets through", "open; 2s slower"]);
 }
 
 #[test]
@@ -233,7 +233,7 @@ fn the_cluster_overview_counts_processes_and_lists_faults() {
     assert_eq!(text_rows(find_section(&sections, "Active faults")), ["No active faults."]);
     timeline.apply(Command::Pause { pod: "loki-2".into() }).unwrap();
     timeline.apply(Command::Dns { down: true }).unwrap();
-    kill(&mut timeline, "loki-1");
+    kill_with_node(&mut timeline, "loki-1");
     let sections = inspect_cluster(timeline.simulation(), &[]);
     assert_eq!(find_row(&sections, "Cluster", "Processes").value, "1 up, 1 paused, 1 down");
     let faults = text_rows(find_section(&sections, "Active faults"));
@@ -271,28 +271,28 @@ fn a_push_pull_request_and_its_response_are_described() {
 #[test]
 fn the_summary_of_a_dead_pod_follows_the_ring_and_memberlist() {
     let mut timeline = timeline_at(60);
-    let rows = |timeline: &Timeline| {
+    let summary_rows = |timeline: &Timeline| {
         let simulation = timeline.simulation();
         let mut ring = None;
         let now = observe_ring(simulation, Some(0), &mut ring);
         let section = summary_section(simulation, 1, ring.as_ref().map(|ring| (ring, now)));
         section.rows.into_iter().map(|row| (row.label, row.value, row.tone)).collect::<Vec<_>>()
     };
-    let value = |rows: &[(Cow<'static, str>, String, RowTone)], label: &str| {
+    let value_and_tone = |rows: &[(Cow<'static, str>, String, RowTone)], label: &str| {
         let (_, value, tone) = rows.iter().find(|(name, ..)| name == label).unwrap();
         (value.clone(), *tone)
     };
-    let healthy = rows(&timeline);
-    assert_eq!(value(&healthy, "the ring says"), ("ACTIVE".into(), RowTone::Plain));
-    assert_eq!(value(&healthy, "memberlist says"), ("alive".into(), RowTone::Plain));
-    kill(&mut timeline, "loki-1");
+    let healthy = summary_rows(&timeline);
+    assert_eq!(value_and_tone(&healthy, "the ring says"), ("ACTIVE".into(), RowTone::Plain));
+    assert_eq!(value_and_tone(&healthy, "memberlist says"), ("alive".into(), RowTone::Plain));
+    kill_with_node(&mut timeline, "loki-1");
     timeline.seek(at_secs(90));
-    let after_kill = rows(&timeline);
-    let (text, tone) = value(&after_kill, "the ring says");
+    let after_kill = summary_rows(&timeline);
+    let (text, tone) = value_and_tone(&after_kill, "the ring says");
     assert!(text.starts_with("ACTIVE, UNHEALTHY in ") && tone == RowTone::Warn, "{text}");
-    assert_eq!(value(&after_kill, "memberlist says"), ("suspect".into(), RowTone::Warn));
+    assert_eq!(value_and_tone(&after_kill, "memberlist says"), ("suspect".into(), RowTone::Warn));
     timeline.seek(at_secs(100));
-    assert_eq!(value(&rows(&timeline), "memberlist says"), ("dead".into(), RowTone::Bad));
+    assert_eq!(value_and_tone(&summary_rows(&timeline), "memberlist says"), ("dead".into(), RowTone::Bad));
     timeline.seek(at_secs(150));
-    assert_eq!(value(&rows(&timeline), "the ring says"), ("UNHEALTHY".into(), RowTone::Bad));
+    assert_eq!(value_and_tone(&summary_rows(&timeline), "the ring says"), ("UNHEALTHY".into(), RowTone::Bad));
 }

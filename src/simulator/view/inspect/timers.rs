@@ -23,7 +23,7 @@ pub(super) fn timers_section(pod: &Pod, simulation: &Simulation) -> InspectorSec
     timers.sort();
     let mut section = InspectorSection::new("Due next");
     if pod.paused {
-        section.add_text_row("It is paused, so all of this waits until it resumes.").tone(RowTone::Warn);
+        section.add_text_row("It is paused, so all of this waits until it resumes.").set_tone(RowTone::Warn);
     }
     if timers.is_empty() {
         section.add_text_row("Nothing.");
@@ -115,12 +115,12 @@ fn describe_swim_timer(
     })
 }
 
-fn describe_lifecycler_timer(timer: lifecycle::LifecyclerTimer, ring: &str) -> Option<String> {
+fn describe_lifecycler_timer(timer: lifecycle::LifecyclerTimer, ring_name: &str) -> Option<String> {
     Some(match timer {
-        lifecycle::LifecyclerTimer::Heartbeat => format!("a heartbeat in the {ring} ring"),
-        lifecycle::LifecyclerTimer::JoinAfter => format!("it joins the {ring} ring: join_after is over"),
+        lifecycle::LifecyclerTimer::Heartbeat => format!("a heartbeat in the {ring_name} ring"),
+        lifecycle::LifecyclerTimer::JoinAfter => format!("it joins the {ring_name} ring: join_after is over"),
         lifecycle::LifecyclerTimer::Observe => {
-            format!("it checks its tokens in the {ring} ring: observe_period is over")
+            format!("it checks its tokens in the {ring_name} ring: observe_period is over")
         }
         lifecycle::LifecyclerTimer::FinalSleep => "final_sleep is over".into(),
         lifecycle::LifecyclerTimer::AutoForget => "it checks which unhealthy ingesters to forget".into(),

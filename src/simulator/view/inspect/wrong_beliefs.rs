@@ -18,14 +18,14 @@ pub(super) fn differences_section(
     process: &Process,
     simulation: &Simulation,
 ) -> Option<InspectorSection> {
-    if process.slot(RingKind::Ingester).is_none() && process.swim.is_none() {
+    if process.ring_slot(RingKind::Ingester).is_none() && process.swim.is_none() {
         return None;
     }
     let mut differences = ring_differences(pod, process, simulation);
     differences.extend(member_differences(pod, process, simulation));
     let mut section = InspectorSection::new("Its view compared with the true state");
     if differences.is_empty() {
-        section.add_text_row("Everything it believes is correct.").tone(RowTone::Good);
+        section.add_text_row("Everything it believes is correct.").set_tone(RowTone::Good);
     }
     section.add_text_rows(differences, RowTone::Warn, MAX_DIFFERENCES);
     Some(section)
@@ -33,7 +33,7 @@ pub(super) fn differences_section(
 
 /// The state that a pod's ingester considers itself to be in; `None` if it isn't in the ring.
 fn own_state(pod: &Pod) -> Option<InstanceState> {
-    let slot = pod.process.as_ref()?.slot(RingKind::Ingester)?;
+    let slot = pod.process.as_ref()?.ring_slot(RingKind::Ingester)?;
     let lifecycler = slot.lifecycler.as_ref().filter(|lifecycler| !lifecycler.is_done())?;
     // Until the ingester has written its first entry, no other process can know that it is PENDING.
     let is_in_ring = lifecycler.is_running() || lifecycler.state() == InstanceState::Leaving;
@@ -42,21 +42,21 @@ fn own_state(pod: &Pod) -> Option<InstanceState> {
 
 fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Vec<String> {
     let mut differences = Vec::new();
-    if process.slot(RingKind::Ingester).is_none() {
+    if process.ring_slot(RingKind::Ingester).is_none() {
         return differences;
     }
-    let Some(desc) = process.desc(RingKind::Ingester) else {
+    let Some(desc) = process.ring_desc(RingKind::Ingester) else {
         differences.push("It has no copy of the ring yet.".to_owned());
         return differences;
     };
-    let health = process.health(&simulation.world);
+    let health = process.heartbeat_health(&simulation.world);
     let is_same_cluster = |other: &&Pod| other.foreign == pod.foreign;
     // If several pods have the same name, the newest one wins.
-    let by_name: BTreeMap<_, _> =
+    let pods_by_name: BTreeMap<_, _> =
         simulation.pods.iter().filter(is_same_cluster).map(|other| (&other.name, other)).collect();
     for (id, entry) in desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left) {
         let shown_state = DisplayedState::from_instance(entry, health);
-        match by_name.get(id) {
+        match pods_by_name.get(id) {
             None => {
                 differences.push(format!("Its ring shows {id} as {shown_state}, but there is no such pod."))
             }
@@ -66,12 +66,12 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
             Some(other) => {
                 let actual_state = own_state(other);
                 if actual_state.map(DisplayedState::Stated) != Some(shown_state) {
-                    let actual_name = actual_state.map_or("has not joined", InstanceState::name);
+                    let actual_state_name = actual_state.map_or("has not joined", InstanceState::name);
                     let paused_note = if other.paused { ", and is paused" } else { "" };
-                    let state_clause = if actual_name == "has not joined" {
-                        actual_name.to_owned()
+                    let state_clause = if actual_state_name == "has not joined" {
+                        actual_state_name.to_owned()
                     } else {
-                        format!("is {actual_name}")
+                        format!("is {actual_state_name}")
                     };
                     differences.push(format!(
                         "Its ring shows {id} as {shown_state}, but {id} {state_clause}{paused_note}."
@@ -99,9 +99,9 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     let node_name_of = |other: &Pod| {
         other.process.as_ref().and_then(|process| process.swim.as_ref()).map(|swim| swim.name())
     };
-    let mut running: Vec<_> = others.filter_map(|other| Some((node_name_of(other)?, &other.name))).collect();
-    running.sort();
-    for (node, name) in &running {
+    let mut running_nodes: Vec<_> = others.filter_map(|other| Some((node_name_of(other)?, &other.name))).collect();
+    running_nodes.sort();
+    for (node, name) in &running_nodes {
         match swim.member(*node).map(|member| member.state) {
             Some(MemberState::Alive) => {}
             Some(state) => differences.push(format!(
@@ -112,7 +112,7 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
         }
     }
     let is_running =
-        |node| node == swim.name() || running.binary_search_by_key(&node, |(node, _)| *node).is_ok();
+        |node| node == swim.name() || running_nodes.binary_search_by_key(&node, |(node, _)| *node).is_ok();
     let is_foreign = |node| {
         simulation.pods.iter().any(|other| other.foreign != pod.foreign && node_name_of(other) == Some(node))
     };

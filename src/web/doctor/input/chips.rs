@@ -1,5 +1,5 @@
-//! All inputs as chips: polled processes, pasted ring pages, logs and configurations. Each chip opens a card
-//! with its actions.
+//! The list of inputs, shown as chips: polled processes, pasted `/ring` responses, logs and configurations.
+//! Each chip opens a card with its actions.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ use crate::web::doctor::live::polling::format_coarse_age;
 use crate::web::doctor::logs::progress::LogProgress;
 use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, TrackedSource};
 use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
-use crate::web::page::listen;
+use crate::web::page::listen_on_window;
 
 /// How many chips the collapsed list shows besides those with problems, so that the verdict stays in view.
 /// Must match the stylesheet.
@@ -30,7 +30,7 @@ const CARD_SELECTORS: [&str; 2] = [".chip-card[open]", "#given-options[open]"];
 
 /// Closes open cards when something else is clicked, or with Escape.
 pub(crate) fn auto_close_cards() {
-    let close = |clicked: Option<Element>| {
+    let close_other_cards = |clicked: Option<Element>| {
         let Some(document) = browser::window().and_then(|window| window.document()) else { return };
         let cards =
             CARD_SELECTORS.into_iter().filter_map(|selector| document.query_selector(selector).ok()?);
@@ -38,10 +38,10 @@ pub(crate) fn auto_close_cards() {
             let _ = card.remove_attribute("open");
         }
     };
-    listen(ev::click, move |event| close(event.target().and_then(|target| target.dyn_into().ok())));
-    listen(ev::keydown, move |event| {
+    listen_on_window(ev::click, move |event| close_other_cards(event.target().and_then(|target| target.dyn_into().ok())));
+    listen_on_window(ev::keydown, move |event| {
         if event.key() == "Escape" {
-            close(None);
+            close_other_cards(None);
         }
     });
 }
@@ -49,16 +49,17 @@ pub(crate) fn auto_close_cards() {
 #[component]
 pub(crate) fn InputList() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    // A process's other rings come after the ingester rings, and are collapsed.
+    // The chips as `(source ID, is_secondary)`. Ingester rings come first. Another ring is secondary
+    // (collapsed) if its process also has an ingester ring in the list.
     let processes = Memo::new(move |_| {
         session.tracked_sources.with(|sources| {
             let (other_rings, ingester_rings) =
                 sources.iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
-            let origin =
+            let origin_of =
                 |tracked: &TrackedSource| address::split_origin(&tracked.source.address).0.to_owned();
-            let origins: BTreeSet<_> = ingester_rings.iter().map(|tracked| origin(tracked)).collect();
+            let origins: BTreeSet<_> = ingester_rings.iter().map(|tracked| origin_of(tracked)).collect();
             let other_rings =
-                other_rings.into_iter().map(|tracked| (tracked.id, origins.contains(&origin(tracked))));
+                other_rings.into_iter().map(|tracked| (tracked.id, origins.contains(&origin_of(tracked))));
             ingester_rings.iter().map(|tracked| (tracked.id, false)).chain(other_rings).collect::<Vec<_>>()
         })
     });
@@ -67,25 +68,25 @@ pub(crate) fn InputList() -> impl IntoView {
     });
     let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
     let is_collapsed = RwSignal::new(true);
-    let count = Memo::new(move |_| processes.with(Vec::len) + files.with(Vec::len));
+    let chip_count = Memo::new(move |_| processes.with(Vec::len) + files.with(Vec::len));
     // A single extra chip takes no more space than the "Show all" button, so it doesn't collapse the list.
     let secondary_count =
         move || processes.with(|entries| entries.iter().filter(|(_, is_secondary)| *is_secondary).count());
-    let has_many = Memo::new(move |_| count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
+    let is_collapsible = Memo::new(move |_| chip_count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
     view! {
-        <ul class="chips" class:folded=move || is_collapsed.get() && has_many.get() id="sources" aria-label="Inputs">
+        <ul class="chips" class:folded=move || is_collapsed.get() && is_collapsible.get() id="sources" aria-label="Inputs">
             <For each=move || processes.get() key=|entry| *entry
                 children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
             <For each=move || files.get() key=|id| *id children=|id| view! { <FileChip id /> } />
-            <Show when=move || has_many.get()>
+            <Show when=move || is_collapsible.get()>
                 <li><button type="button" class="quiet" id="all-sources" aria-expanded=move || (!is_collapsed.get()).to_string()
                     on:click=move |_| is_collapsed.update(|is_collapsed| *is_collapsed = !*is_collapsed)>
-                    {move || if is_collapsed.get() { format!("Show all {}", count.get()) } else { "Show fewer".to_owned() }}
+                    {move || if is_collapsed.get() { format!("Show all {}", chip_count.get()) } else { "Show fewer".to_owned() }}
                 </button></li>
             </Show>
             // If there is no diagnosis yet, this button is shown at the top of the page instead.
             <Show when=move || has_diagnosis.get()><li><ConsentButton /></li></Show>
-            <Show when=move || { count.get() > 0 }>
+            <Show when=move || { chip_count.get() > 0 }>
                 <li>
                     <button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>
                         "Start over"
@@ -97,14 +98,14 @@ pub(crate) fn InputList() -> impl IntoView {
     }
 }
 
-/// The chip of a polled process, or of ring pages pasted from one.
+/// The chip of a polled process, or of `/ring` responses pasted from one.
 #[component]
 fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let name = Memo::new(move |_| {
         session
             .with_source(id, |tracked| {
-                tracked.source.display_name(tracked.source.history.latest()).to_string()
+                tracked.source.display_name(tracked.source.history.latest_frame()).to_string()
             })
             .unwrap_or_default()
     });
@@ -125,7 +126,7 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
         ("silent", ..) => " isn’t responding".to_owned(),
         _ => " can’t be read".to_owned(),
     };
-    let differing_factor = Memo::new(move |_| {
+    let differing_replication_factor = Memo::new(move |_| {
         let reported = session
             .with_source(id, |tracked| tracked.source.metrics.as_ref()?.replication_factor)??
             .to_string();
@@ -141,7 +142,7 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
                 <div class="card">
                     <p class=move || format!("note {}", status.get().1) data-testid="source-status">{move || status.get().2}</p>
                     <p class="note">{move || session.with_source(id, source_summary)}</p>
-                    {move || differing_factor.get().map(|factor| view! {
+                    {move || differing_replication_factor.get().map(|factor| view! {
                         <p class="note">
                             {format!("Its metrics report replication factor {factor}. ")}
                             <button type="button" class="chip" data-testid="use-rf" on:click=move |_| {
@@ -151,8 +152,8 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
                     })}
                     <div class="row wrap">
                         <button type="button" class="chip" data-testid="source-name"
-                            aria-pressed=move || (session.selected.get() == Some(id)).to_string()
-                            on:click=move |_| session.selected.set(Some(id))>"Show its ring"</button>
+                            aria-pressed=move || (session.selected_source_id.get() == Some(id)).to_string()
+                            on:click=move |_| session.selected_source_id.set(Some(id))>"Show its ring"</button>
                         <Show when=move || is_paused.with(Option::is_some)>
                             <button type="button" class="chip" data-testid="source-pause"
                                 aria-label=move || format!("{} {}", toggle_label(), name.get())
@@ -173,7 +174,7 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
     }
 }
 
-/// A source's status as `(key, CSS class, description)`.
+/// A source's status as `(value of the data-status attribute, CSS class, description)`.
 fn status_of(tracked: &TrackedSource) -> (&'static str, &'static str, String) {
     if let Some((_, failure)) = &tracked.failure {
         return (failure.key(), "bad", failure.summary());
@@ -186,7 +187,7 @@ fn status_of(tracked: &TrackedSource) -> (&'static str, &'static str, String) {
         SourceKind::Recorded => ("recorded", "", "From a recording"),
         SourceKind::Polled if tracked.poller_is(Poller::is_paused) => ("paused", "warn", "Paused"),
         SourceKind::Polled
-            if tracked.source.history.latest().is_none() && tracked.poller_is(Poller::is_in_flight) =>
+            if tracked.source.history.latest_frame().is_none() && tracked.poller_is(Poller::is_in_flight) =>
         {
             ("asking", "", "Asking…")
         }
@@ -195,11 +196,11 @@ fn status_of(tracked: &TrackedSource) -> (&'static str, &'static str, String) {
     (key, tone, description.to_owned())
 }
 
-/// For example, `3 instances · 3 members · 4 ms · 12 pages`.
+/// A one-line summary of a source, such as `3 instances · 3 members · 4 ms · 12 pages`.
 fn source_summary(tracked: &TrackedSource) -> String {
     let (source, count) = (&tracked.source, |count: usize, noun| text::plural(count as u64, noun));
     let parts = [
-        source.history.latest().map(|frame| count(frame.roster.entries().len(), "instance")),
+        source.history.latest_frame().map(|frame| count(frame.roster.entries().len(), "instance")),
         source.memberlist.as_ref().map(|page| count(page.members.len(), "member")),
         tracked.last_latency.map(|duration| format!("{} ms", duration.as_millis())),
         Some(text::plural(source.history.recorded_count(), "page")),
@@ -223,14 +224,14 @@ fn FileChip(id: u32) -> impl IntoView {
             _ => None,
         })?
     });
-    let is_bad = move || problem.with(Option::is_some);
+    let has_problem = move || problem.with(Option::is_some);
     // If there is no diagnosis yet, the top of the page shows the error, so the card stays closed.
     let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
     view! {
         <li data-testid="input" data-kind=move || kind.get().key()>
-            <details class="chip-card" name="given-card" open=move || is_bad() && has_diagnosis.get()>
+            <details class="chip-card" name="given-card" open=move || has_problem() && has_diagnosis.get()>
                 <summary>
-                    <i class="dot" class:bad=is_bad aria-hidden="true"></i>
+                    <i class="dot" class:bad=has_problem aria-hidden="true"></i>
                     <bdi>{name.clone()}</bdi>
                     {is_example.then(|| view! { <span class="tag">"Example"</span> })}
                 </summary>

@@ -6,8 +6,8 @@ use crate::cluster::poller::Poller;
 use crate::web::doctor::session::ClusterSession;
 
 impl ClusterSession {
-    /// The IDs of all paused sources, if any of them has never returned a page.
-    fn awaiting_consent(self) -> Vec<u32> {
+    /// The IDs of all paused sources if at least one of them has never returned a response; otherwise empty.
+    fn ids_awaiting_consent(self) -> Vec<u32> {
         self.tracked_sources.with(|sources| {
             let paused: Vec<_> =
                 sources.iter().filter(|tracked| tracked.poller_is(Poller::is_paused)).collect();
@@ -25,12 +25,12 @@ impl ClusterSession {
 #[component]
 pub(crate) fn ConsentButton() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let pending = Memo::new(move |_| session.awaiting_consent());
+    let pending_ids = Memo::new(move |_| session.ids_awaiting_consent());
     let start_polling =
-        move |_| pending.get_untracked().into_iter().for_each(|id| session.set_paused(id, false));
-    let label = move || if pending.with(Vec::len) == 1 { "Ask it now" } else { "Ask them now" };
+        move |_| pending_ids.get_untracked().into_iter().for_each(|id| session.set_paused(id, false));
+    let label = move || if pending_ids.with(Vec::len) == 1 { "Ask it now" } else { "Ask them now" };
     view! {
-        <Show when=move || pending.with(|ids| !ids.is_empty())>
+        <Show when=move || pending_ids.with(|ids| !ids.is_empty())>
             <button type="button" class="primary" id="ask-all" on:click=start_polling>{label}</button>
         </Show>
     }

@@ -26,7 +26,7 @@ impl ClusterSession {
                 .set(Some("The field is empty. Paste a log, a configuration or a ring page first.".into()));
             return;
         }
-        // Ring pages of two processes look alike, so every paste gets its own name.
+        // `/ring` responses of two processes look alike, so every paste gets its own name.
         self.paste_count.update_value(|count| *count += 1);
         let name = match self.paste_count.get_value() {
             1 => PASTE_NAME.to_owned(),
@@ -55,7 +55,7 @@ impl ClusterSession {
     fn add_inputs(self, inputs: Vec<(String, Blob)>, is_example: bool) {
         self.input_error.set(None);
         self.drop_examples();
-        let sources_before = self.tracked_sources.with_untracked(Vec::len);
+        let source_count_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {
             let mut new_files = Vec::new();
@@ -82,21 +82,23 @@ impl ClusterSession {
             if self.has_user_input() {
                 self.drop_examples();
             }
-            if self.tracked_sources.with_untracked(Vec::len) > sources_before + 1 {
+            if self.tracked_sources.with_untracked(Vec::len) > source_count_before + 1 {
                 self.select_majority_ring();
             }
             self.read_logs();
             self.opening_count.update(|count| *count -= 1);
-            // On a phone, the verdict is off screen while the input field below it is in use.
+            // Scroll to the verdict, because on a phone it is off screen while the input field below it is in
+            // use.
             request_animation_frame(|| browser::scroll_up_to("verdict"));
         });
     }
 
-    /// If `blob` is a longer version of an existing input, removes that input and returns its name. Returns
-    /// `None` if `blob` has nothing new, and `name` if it is unrelated to all inputs.
+    /// Resolves overlap with existing inputs, and returns the name under which to add `blob`. If `blob`
+    /// extends an existing input, that input is removed and its name is returned. If `blob` has nothing new,
+    /// returns `None`. Otherwise returns `name`.
     async fn replace_if_extends(self, name: String, blob: &Blob) -> Option<String> {
-        // Two pods may log the same lines, so files with different names are different logs. A paste has no
-        // name of its own.
+        // Only compare files with the same name, because two pods may log the same lines. Pastes have no real
+        // name, so they are all compared with each other.
         let is_paste = |name: &str| name.starts_with(PASTE_NAME);
         let is_candidate = |file: &&InputFile| file.name == name || is_paste(&file.name) && is_paste(&name);
         let candidates = self.files.with_untracked(|files| {
@@ -104,7 +106,7 @@ impl ClusterSession {
             matching.map(|file| (file.id, file.name.clone(), file.blob.clone())).collect::<Vec<_>>()
         });
         for (id, existing_name, existing_blob) in candidates {
-            if !reader::is_either_a_prefix(&existing_blob, blob).await {
+            if !reader::one_is_prefix_of_other(&existing_blob, blob).await {
                 continue;
             }
             if blob.size() <= existing_blob.size() {
@@ -117,8 +119,8 @@ impl ClusterSession {
         Some(name)
     }
 
-    /// Detects a file's kind and loads it. `None` if it can't be read, or if it is a ring page, which becomes
-    /// a source instead.
+    /// Detects a file's kind and loads it. `None` if it can't be read, or if it is a `/ring` response, which
+    /// becomes a source instead.
     async fn open_file(self, name: String, blob: Blob, is_example: bool) -> Option<InputFile> {
         let size = blob.size();
         let Some(prefix) = reader::read_range(&blob, 0.0, size.min(DETECTION_BYTES as f64)).await else {
@@ -135,7 +137,7 @@ impl ClusterSession {
         Some(InputFile { id: self.next_id(), name, kind, blob, is_example, content })
     }
 
-    /// Loads a file as the given kind. `None` for a ring page, which becomes a source instead.
+    /// Loads a file as the given kind. `None` for a `/ring` response, which becomes a source instead.
     async fn load_content(
         self,
         kind: InputKind,
@@ -203,7 +205,7 @@ impl ClusterSession {
         self.remove_where(|_, is_example| is_example);
         self.settings.update(|settings| {
             if !std::mem::take(&mut settings.sample).is_empty() {
-                // The setting came with the example.
+                // Reset zone awareness, because the example set it.
                 settings.zone_awareness = false;
             }
         });
@@ -212,22 +214,22 @@ impl ClusterSession {
     /// Removes the inputs for which `should_remove(id, is_example)` is true.
     fn remove_where(self, should_remove: impl Fn(u32, bool) -> bool) {
         self.files.maybe_update(|files| {
-            let before = files.len();
+            let count_before = files.len();
             files.retain(|file| !should_remove(file.id, file.is_example));
-            files.len() != before
+            files.len() != count_before
         });
         self.read_logs();
         self.tracked_sources.maybe_update(|sources| {
             let removed: Vec<_> =
                 sources.extract_if(.., |tracked| should_remove(tracked.id, tracked.is_example)).collect();
-            removed.iter().filter_map(|tracked| tracked.controller.as_ref()).for_each(AbortController::abort);
+            removed.iter().filter_map(|tracked| tracked.abort_controller.as_ref()).for_each(AbortController::abort);
             !removed.is_empty()
         });
         let first_id =
             self.tracked_sources.with_untracked(|sources| sources.first().map(|tracked| tracked.id));
         let is_gone = |id| untrack(|| self.with_source(id, |_| ())).is_none();
-        if self.selected.get_untracked().is_some_and(is_gone) {
-            self.selected.set(first_id);
+        if self.selected_source_id.get_untracked().is_some_and(is_gone) {
+            self.selected_source_id.set(first_id);
         }
         if first_id.is_none() {
             self.cursor.set(None);

@@ -8,26 +8,26 @@ use web_sys::HtmlElement;
 use super::field::{self, FIELD_ID};
 use crate::cluster::access::address;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::page::{carries_files, listen};
+use crate::web::page::{drag_has_files, listen_on_window};
 
 /// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
 /// dragged over the page.
 pub(crate) fn accept_drops(session: ClusterSession, is_dragging: RwSignal<bool>) {
-    listen(ev::dragover, move |event| {
-        if carries_files(&event) {
+    listen_on_window(ev::dragover, move |event| {
+        if drag_has_files(&event) {
             event.prevent_default();
             is_dragging.set(true);
         }
     });
-    listen(ev::dragleave, move |event| {
+    listen_on_window(ev::dragleave, move |event| {
         // When the pointer leaves the window, there is no related element.
         if event.related_target().is_none() {
             is_dragging.set(false);
         }
     });
-    listen(ev::drop, move |event| {
+    listen_on_window(ev::drop, move |event| {
         is_dragging.set(false);
-        if carries_files(&event) {
+        if drag_has_files(&event) {
             event.prevent_default();
             if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
                 session.add_files(&files);
@@ -38,13 +38,13 @@ pub(crate) fn accept_drops(session: ClusterSession, is_dragging: RwSignal<bool>)
 
 /// Accepts text pasted anywhere on the page, except into another text field.
 pub(crate) fn accept_pastes(session: ClusterSession) {
-    listen(ev::paste, move |event| {
+    listen_on_window(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
         let is_other_field = target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA"))
             && !is_main_field;
-        let has_text = is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
-        let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !has_text) else { return };
+        let main_field_has_text = is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
+        let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !main_field_has_text) else { return };
         if let Some(files) = data.files().filter(|files| files.length() > 0) {
             event.prevent_default();
             session.add_files(&files);

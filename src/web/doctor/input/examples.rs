@@ -14,12 +14,13 @@ struct Example {
     /// The name of the input once it is open: the process's name, or the file's.
     name: &'static str,
     title: &'static str,
+    /// The button's tooltip, which says where the data comes from.
     note: &'static str,
     /// Whether the ring uses zone awareness.
     has_zones: bool,
 }
 
-/// The example for links that name no ring.
+/// The example that opens for a `#/ring` link without settings.
 pub(crate) const DEFAULT_EXAMPLE: &str = "three-healthy";
 
 const EXAMPLES: [Example; 7] = [

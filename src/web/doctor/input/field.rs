@@ -20,12 +20,13 @@ use crate::web::browser;
 use crate::web::doctor::live::connect::HowToConnect;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::prose::CommandBlock;
-use crate::web::fetch::Headers;
+use crate::web::fetch::UserHeaders;
 
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 
 pub(crate) const FIELD_ID: &str = "given";
 
+/// The main input field's DOM element.
 pub(crate) fn element() -> Option<HtmlTextAreaElement> {
     browser::element(FIELD_ID)?.dyn_into().ok()
 }
@@ -172,7 +173,7 @@ fn FilePicker() -> impl IntoView {
         if let Some(files) = input.files().filter(|files| files.length() > 0) {
             session.add_files(&files);
         }
-        // Otherwise choosing the same file again would not be a change.
+        // Clear the input, or choosing the same file again wouldn't fire a change event.
         input.set_value("");
     };
     view! {
@@ -195,7 +196,7 @@ fn ModeLink() -> impl IntoView {
     }
 }
 
-/// How to get a first input.
+/// Instructions for getting a first input, shown while there is none.
 #[component]
 fn FirstSteps() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
@@ -222,6 +223,7 @@ struct AddressOptions {
     tenant: NodeRef<Input>,
     user: NodeRef<Input>,
     secret: NodeRef<Input>,
+    /// The checkbox for also fetching `/memberlist`, `/metrics` and `/partition-ring`.
     fetch_extra: NodeRef<Input>,
 }
 
@@ -287,8 +289,8 @@ fn TextInput(
     }
 }
 
-/// The headers that the user entered. Rejects characters that would end a header.
-fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, String> {
+/// Builds the request headers from the user's input. Rejects control characters, which could end a header.
+fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<UserHeaders, String> {
     for (field_name, text) in [("The tenant", tenant), ("The user", user), ("The password or token", secret)]
     {
         if text.chars().any(char::is_control) {
@@ -304,7 +306,7 @@ fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, Stri
         (user, password) => format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}"))),
     };
     if tenant.is_ascii() {
-        Ok(Headers { tenant: tenant.trim().to_owned(), authorization })
+        Ok(UserHeaders { tenant: tenant.trim().to_owned(), authorization })
     } else {
         Err("A tenant may only contain ASCII characters.".to_owned())
     }
@@ -313,7 +315,7 @@ fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, Stri
 #[component]
 fn IntervalSelect() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let current_secs = move || session.interval.get().as_secs();
+    let current_secs = move || session.poll_interval.get().as_secs();
     view! {
         <div class="row">
             <label for="live-interval">"Ask every"</label>

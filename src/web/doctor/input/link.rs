@@ -49,10 +49,12 @@ pub(in crate::web) fn is_cluster_route(hash: &str) -> bool {
     )
 }
 
+/// Formats the URL hash that `UrlState::parse` reads. `settings_query` is the ring settings as a query
+/// string.
 pub(crate) fn format_hash(
     addresses: &BTreeSet<String>,
     interval: Duration,
-    settings: &str,
+    settings_query: &str,
     show_connect: bool,
 ) -> String {
     let interval = duration::format(interval);
@@ -63,6 +65,6 @@ pub(crate) fn format_hash(
     }
     let polling_query = query::encode(pairs);
     let parts: Vec<_> =
-        [polling_query.as_str(), settings].into_iter().filter(|part| !part.is_empty()).collect();
+        [polling_query.as_str(), settings_query].into_iter().filter(|part| !part.is_empty()).collect();
     if parts.is_empty() { "/cluster".to_owned() } else { format!("/cluster?{}", parts.join("&")) }
 }

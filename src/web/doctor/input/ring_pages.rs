@@ -16,7 +16,7 @@ use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ProcessEvidence, Readiness};
 use crate::web::browser;
 use crate::web::doctor::session::{ClusterSession, TrackedSource};
-use crate::web::fetch::Headers;
+use crate::web::fetch::UserHeaders;
 
 impl ClusterSession {
     /// Adds the pages in a text, or a recording. The error says what is wrong with the text.
@@ -25,7 +25,7 @@ impl ClusterSession {
             return self.add_recording(name, text);
         }
         let mut processes = Vec::new();
-        let is_page = gather::add_pages(&mut processes, name, text);
+        let found_page = gather::add_pages(&mut processes, name, text);
         if processes.is_empty() {
             if let Some(error_line) = text.lines().find(|line| line.starts_with(KUBECTL_ERROR_PREFIX)) {
                 return Err(format!("Kubernetes says: {error_line}"));
@@ -36,7 +36,7 @@ impl ClusterSession {
         }
         // A page without a ring is accepted if there are other sources, because users often save all pages of
         // a process.
-        if !processes.is_empty() || is_page && !self.tracked_sources.with_untracked(Vec::is_empty) {
+        if !processes.is_empty() || found_page && !self.tracked_sources.with_untracked(Vec::is_empty) {
             for ProcessEvidence { name, host, answer: response, readiness, .. } in processes {
                 let origin =
                     host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
@@ -54,12 +54,12 @@ impl ClusterSession {
             return Ok(());
         }
         let Err(error) = pasted::parse(text) else { return Ok(()) };
-        let help = match error.help() {
+        let help_suffix = match error.help() {
             Some(command) if command.starts_with("curl ") => format!(" This command prints one: {command}"),
             Some(help) => format!(" {}.", capitalize(help)),
             None => String::new(),
         };
-        Err(format!("{}.{help}", capitalize(&error.to_string())))
+        Err(format!("{}.{help_suffix}", capitalize(&error.to_string())))
     }
 
     /// Records the error that a process returned instead of a page.
@@ -70,7 +70,8 @@ impl ClusterSession {
         self.notify_sources();
     }
 
-    /// Records a pod from Kubernetes' pod list, which has names, and addresses without ports.
+    /// Records a pod from Kubernetes' pod list. That list has addresses without ports, so sources are matched
+    /// by name or by host.
     fn add_listed_pod(self, name: &str, address: &str, pod: ListedPod) {
         let existing = self.find_source(|tracked| {
             has_name(tracked, name)
@@ -93,25 +94,25 @@ impl ClusterSession {
         let origin = pages.origin.take().unwrap_or_default();
         let name =
             if origin.is_empty() { name.to_owned() } else { address::display_name(&origin).to_owned() };
-        let address = |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
-        let ingester_ring = pages.ring.take().map(|page| (name.clone(), address("/ring"), page));
-        let others = pages.others.drain(..).map(|other| match other.kind {
+        let address_for = |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
+        let ingester_ring = pages.ring.take().map(|page| (name.clone(), address_for("/ring"), page));
+        let other_rings = pages.others.drain(..).map(|other| match other.kind {
             // The path in the address identifies the ring.
             Some(kind) => {
                 let path = kind.preset(false).page;
                 (format!("{name} {}", kind.name()), format!("{origin}{path}"), other.page)
             }
-            None => (name.clone(), address(""), other.page),
+            None => (name.clone(), address_for(""), other.page),
         });
         let mut first_id = None;
-        for (name, address, page) in ingester_ring.into_iter().chain(others) {
+        for (name, address, page) in ingester_ring.into_iter().chain(other_rings) {
             let id = self.add_ring_page(&name, &address, pages.at, &page);
             first_id = first_id.or(Some(id));
         }
         if !pages.is_empty() || readiness.is_some() {
             let id = first_id.or_else(|| self.find_by_origin(&name, &origin));
             let id =
-                id.unwrap_or_else(|| self.add_source(Source::new(&name, &address(""), SourceKind::Given)));
+                id.unwrap_or_else(|| self.add_source(Source::new(&name, &address_for(""), SourceKind::Given)));
             self.update_source(id, |tracked| {
                 tracked.source.memberlist = pages.memberlist.or(tracked.source.memberlist.take());
                 tracked.source.has_no_memberlist |= pages.has_no_memberlist;
@@ -125,12 +126,12 @@ impl ClusterSession {
         let Some(first_id) = first_id else { return };
         self.update_source(first_id, |tracked| tracked.is_example = is_example);
         // Select the new source, unless it has no ring or the selected one is being polled.
-        let has_ring = |tracked: &mut TrackedSource| tracked.source.history.latest().is_some();
+        let has_ring = |tracked: &mut TrackedSource| tracked.source.history.latest_frame().is_some();
         let new_has_ring = self.update_source(first_id, has_ring) == Some(true);
-        let stays_selected =
+        let should_stay_selected =
             |tracked: &mut TrackedSource| has_ring(tracked) && (tracked.poller.is_some() || !new_has_ring);
-        if self.selected.get_untracked().and_then(|id| self.update_source(id, stays_selected)) != Some(true) {
-            self.selected.set(Some(first_id));
+        if self.selected_source_id.get_untracked().and_then(|id| self.update_source(id, should_stay_selected)) != Some(true) {
+            self.selected_source_id.set(Some(first_id));
         }
         self.notify_sources();
     }
@@ -144,7 +145,7 @@ impl ClusterSession {
                 "" => has_name(tracked, name),
                 address => *tracked.source.address == *address,
             };
-            let last = tracked.source.history.latest().filter(|_| is_same_source).map(|last| last.to_page());
+            let last = tracked.source.history.latest_frame().filter(|_| is_same_source).map(|last| last.to_page());
             let is_newer = last.as_ref().is_none_or(|last| last.could_precede(page));
             let is_older = || last.as_ref().is_some_and(|last| page.could_precede(last));
             (is_same_source && (is_newer || is_older())).then_some((tracked.id, is_newer))
@@ -152,16 +153,17 @@ impl ClusterSession {
         let existing = self.tracked_sources.with_untracked(|sources| sources.iter().find_map(match_source));
         let (id, is_newer) = existing
             .unwrap_or_else(|| (self.add_source(Source::new(name, address, SourceKind::Given)), true));
-        // A dump of all pages of a process has the ring twice; the value in the KV store is slightly older.
+        // Skip an older page. A dump of all of a process's endpoints contains the ring twice, and the copy
+        // from the KV store is slightly older.
         if !is_newer {
             return id;
         }
-        // Use the page's own time, capped at the time of pasting, which is also the fallback.
+        // Use the page's own timestamp, but no later than now. Without a timestamp, use the current time.
         let now = browser::wall_clock();
         let at = at.or(page.now).map_or(now, |at| at.min(now));
-        let gap = max_heartbeat_gap_for(self.heartbeat_timeout());
+        let max_heartbeat_gap = max_heartbeat_gap_for(self.heartbeat_timeout());
         self.update_source(id, |tracked| {
-            tracked.source.history.record(at, page, gap);
+            tracked.source.history.record(at, page, max_heartbeat_gap);
             tracked.source.clear_error();
             tracked.failure = None;
         });
@@ -169,11 +171,11 @@ impl ClusterSession {
     }
 
     fn add_recording(self, name: &str, text: &str) -> Result<(), String> {
-        let gap = max_heartbeat_gap_for(self.heartbeat_timeout());
-        for source in recording::parse(text, gap).map_err(|error| format!("{name}: {error}."))? {
+        let max_heartbeat_gap = max_heartbeat_gap_for(self.heartbeat_timeout());
+        for source in recording::parse(text, max_heartbeat_gap).map_err(|error| format!("{name}: {error}."))? {
             let id = self.add_source(source.into());
-            if self.selected.get_untracked().is_none() {
-                self.selected.set(Some(id));
+            if self.selected_source_id.get_untracked().is_none() {
+                self.selected_source_id.set(Some(id));
             }
         }
         self.notify_sources();
@@ -193,9 +195,9 @@ impl ClusterSession {
             source,
             is_example: false,
             poller: None,
-            headers: Headers::default(),
+            headers: UserHeaders::default(),
             extra_paths: Vec::new(),
-            controller: None,
+            abort_controller: None,
             failure: None,
             last_latency: None,
             responded_at: None,
@@ -205,7 +207,8 @@ impl ClusterSession {
     }
 }
 
-/// Whether a source has this name, and the name identifies a process rather than a page.
+/// Whether a source is called `name`. Always false if `name` is an endpoint's name rather than a process's,
+/// because that identifies no source.
 fn has_name(tracked: &TrackedSource, name: &str) -> bool {
-    *tracked.source.name == *name && !gather::is_named_after_page(name)
+    *tracked.source.name == *name && !gather::is_named_after_endpoint(name)
 }

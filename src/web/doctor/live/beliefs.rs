@@ -22,7 +22,7 @@ struct BeliefCanvas {
 }
 
 impl BeliefCanvas {
-    fn describe(&self) -> String {
+    fn describe_hovered_cell(&self) -> String {
         self.hovered_cell.map(|cell| beliefs::describe_cell(&self.snapshot, cell)).unwrap_or_default()
     }
 }
@@ -40,19 +40,19 @@ pub(crate) fn Beliefs() -> impl IntoView {
     Effect::new(move || {
         let Some((_, end)) = session.recorded_range() else { return };
         let (at, timeout) = (session.cursor.get().unwrap_or(end), session.heartbeat_timeout());
-        drawing.with(|state| {
+        drawing.with_content(|state| {
             session.with_ring_copies(|sources| {
                 observed::fill_beliefs(sources, at, timeout, &mut state.snapshot)
             });
-            summary.set(format!("Copies side by side. {}", beliefs::summary(&state.snapshot)));
-            text.set(state.describe());
+            summary.set(format!("Copies side by side. {}", beliefs::describe_matrix(&state.snapshot)));
+            text.set(state.describe_hovered_cell());
         });
         drawing.repaint();
     });
-    let hover = move |position: Option<Point>| {
-        drawing.with(|state| {
+    let on_hover = move |position: Option<Point>| {
+        drawing.with_content(|state| {
             state.hovered_cell = position.and_then(|position| state.diagram.hit_test(position));
-            text.set(state.describe());
+            text.set(state.describe_hovered_cell());
         });
         drawing.repaint();
     };
@@ -61,9 +61,9 @@ pub(crate) fn Beliefs() -> impl IntoView {
             <div class="canvas-box">
                 <canvas class="live-canvas" data-testid="canvas-beliefs" tabindex="0" role="img"
                     aria-label=move || summary.get() node_ref=drawing.node
-                    on:pointerdown=move |event| hover(Some(pointer_position(&event)))
-                    on:pointermove=move |event| hover(Some(pointer_position(&event)))
-                    on:pointerleave=move |_| hover(None)></canvas>
+                    on:pointerdown=move |event| on_hover(Some(pointer_position(&event)))
+                    on:pointermove=move |event| on_hover(Some(pointer_position(&event)))
+                    on:pointerleave=move |_| on_hover(None)></canvas>
             </div>
             <HoverReadout text hint=HINT />
         </figure>

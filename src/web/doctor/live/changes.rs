@@ -20,7 +20,7 @@ fn change_row(change: &InstanceChange) -> ChangeRow {
 pub(crate) fn Changes() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let filter = RwSignal::new(String::new());
-    let matches = Memo::new(move |_| {
+    let filtered_changes = Memo::new(move |_| {
         let query = filter.get().to_lowercase();
         let is_match =
             |row: &ChangeRow| [&row.1, &row.2].iter().any(|text| text.to_lowercase().contains(&query));
@@ -32,10 +32,10 @@ pub(crate) fn Changes() -> impl IntoView {
         });
         result.unwrap_or_default()
     });
-    let rows = Signal::derive(move || matches.with(|(rows, ..)| rows.clone()));
+    let rows = Signal::derive(move || filtered_changes.with(|(rows, ..)| rows.clone()));
     let count_text = move || {
         let (shown_count, total, dropped) =
-            matches.with(|(rows, total, dropped)| (rows.len() as u64, *total, *dropped));
+            filtered_changes.with(|(rows, total, dropped)| (rows.len() as u64, *total, *dropped));
         let dropped_note = match dropped {
             0 => String::new(),
             count => format!(", {} older ones aren’t kept", text::format_count(count)),
@@ -52,7 +52,7 @@ pub(crate) fn Changes() -> impl IntoView {
                     placeholder="Filter: name, UNHEALTHY…"
                     on:input=move |event| filter.set(event_target_value(&event)) />
             </div>
-            <Show when=move || matches.with(|(rows, ..)| !rows.is_empty())
+            <Show when=move || filtered_changes.with(|(rows, ..)| !rows.is_empty())
                 fallback=|| view! { <p class="soft">"Nothing has changed since the first response."</p> }>
                 <ChangeTable rows id="changes-table" />
             </Show>
@@ -86,16 +86,16 @@ fn ChangeTable(rows: Signal<Vec<ChangeRow>>, id: &'static str) -> impl IntoView 
 fn TimeComparison() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let difference = Memo::new(move |_| {
-        let (mark, current, gap) = (
+        let (marked_at, current, max_heartbeat_gap) = (
             session.marked_at.get()?,
             session.current_frame()?,
             max_heartbeat_gap_for(session.heartbeat_timeout()),
         );
         session.with_selected_source(|source| {
-            let marked = source.history.frame_at(mark)?;
-            // The earlier one comes first, whether or not it is the marked one.
+            let marked = source.history.frame_at(marked_at)?;
+            // Compare from the earlier frame to the later one, whichever of them is marked.
             let (old, new) = if marked.at <= current.at { (marked, &current) } else { (&current, marked) };
-            let rows: Vec<_> = changes_between(old, new, gap).iter().map(change_row).collect();
+            let rows: Vec<_> = changes_between(old, new, max_heartbeat_gap).iter().map(change_row).collect();
             Some((old.at.to_rfc3339(), new.at.to_rfc3339(), rows))
         })?
     });

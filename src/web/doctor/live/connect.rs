@@ -30,8 +30,8 @@ fn access_snippets(address: &str, needs_consent: bool) -> Vec<ProxySnippet> {
 /// are collapsed.
 #[component]
 pub(crate) fn HowToConnect() -> impl IntoView {
-    let mut options = access_snippets(LOCAL_ADDRESS, false).into_iter();
-    let first_option = options.next().map(|ProxySnippet { text, note, .. }| {
+    let mut remaining_snippets = access_snippets(LOCAL_ADDRESS, false).into_iter();
+    let first_option = remaining_snippets.next().map(|ProxySnippet { text, note, .. }| {
         view! {
             <h2>"Let this page read your ring"</h2>
             <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
@@ -43,7 +43,7 @@ pub(crate) fn HowToConnect() -> impl IntoView {
     view! {
         <section id="how-to-connect">
             {first_option}
-            <SnippetList title="For a whole team: configure the proxy in front of Loki" options=options.collect() />
+            <SnippetList title="For a whole team: configure the proxy in front of Loki" options=remaining_snippets.collect() />
         </section>
     }
 }

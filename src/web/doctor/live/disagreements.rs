@@ -18,14 +18,15 @@ pub(crate) fn Disagreements() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let has_wrong_clock = expect_context::<DiagnosisMemo>().select(|result| result.has_wrong_clock);
     let differences = Memo::new(move |_| {
-        // A pod with a wrong clock disagrees with all others, which a finding already reports.
+        // Hide the list if a pod has a wrong clock: that pod disagrees with all others, and a finding already
+        // reports it.
         if has_wrong_clock.get() != Some(false) {
             return None;
         }
         let (_, end) = session.recorded_range()?;
         let at = session.cursor.get().unwrap_or(end);
         session.with_ring_copies(|sources| {
-            if sources.iter().filter(|source| source.history.latest().is_some()).count() < 2 {
+            if sources.iter().filter(|source| source.history.latest_frame().is_some()).count() < 2 {
                 return None;
             }
             // The last response of a pod that isn't responding is stale, so it doesn't count.

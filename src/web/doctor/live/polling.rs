@@ -17,10 +17,10 @@ use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::simulator::setup::demo;
 use crate::simulator::setup::demo::DemoCluster;
 use crate::web::doctor::session::{ClusterSession, TrackedSource};
-use crate::web::fetch::{FetchError, FetchedPage, Headers};
+use crate::web::fetch::{FetchError, FetchedResponse, UserHeaders};
 use crate::web::{browser, fetch};
 
-/// This endpoint only exists with Kafka.
+/// The path of the partition ring's endpoint, which only exists if Loki ingests through Kafka.
 const PARTITIONS_PATH: &str = "/partition-ring";
 
 impl ClusterSession {
@@ -29,7 +29,7 @@ impl ClusterSession {
         self,
         name: &str,
         address: &str,
-        headers: Headers,
+        headers: UserHeaders,
         with_extra_pages: bool,
     ) {
         self.drop_examples();
@@ -41,12 +41,12 @@ impl ClusterSession {
         self,
         name: &str,
         address: &str,
-        headers: Headers,
+        headers: UserHeaders,
         with_extra_pages: bool,
         paused: bool,
     ) -> u32 {
-        // The health of the partitions' owners is only in `/ring`, so that endpoint is polled as the main
-        // one.
+        // If the address is that of the partition ring, poll `/ring` as the main endpoint, because only
+        // `/ring` has the health of the partitions' owners.
         let is_partition_ring = address.ends_with(PARTITIONS_PATH) && !address.contains("/dataobj-consumer/");
         let ring_address = is_partition_ring.then(|| address::sibling_endpoint(address, "/ring"));
         let address = ring_address.as_deref().unwrap_or(address);
@@ -71,13 +71,13 @@ impl ClusterSession {
         self.update_source(id, |tracked| {
             (tracked.headers, tracked.extra_paths) = (headers, extra_paths);
             if tracked.poller.is_none() {
-                let mut poller = Poller::new(self.interval.get_untracked(), seed);
+                let mut poller = Poller::new(self.poll_interval.get_untracked(), seed);
                 poller.set_paused(paused);
                 (tracked.poller, tracked.source.kind) = (Some(poller), SourceKind::Polled);
             }
         });
-        if self.selected.get_untracked().is_none() {
-            self.selected.set(Some(id));
+        if self.selected_source_id.get_untracked().is_none() {
+            self.selected_source_id.set(Some(id));
         }
         self.notify_sources();
         if !paused {
@@ -92,7 +92,7 @@ impl ClusterSession {
         self.demo.set_value(Some(DemoCluster::start(browser::wall_clock())));
         self.set_interval(Duration::from_secs(2));
         for pod in demo::PODS {
-            let id = self.watch(pod, &demo::ring_url(pod), Headers::default(), true, false);
+            let id = self.watch(pod, &demo::ring_url(pod), UserHeaders::default(), true, false);
             self.update_source(id, |tracked| tracked.is_example = true);
         }
         self.notify_sources();
@@ -101,27 +101,27 @@ impl ClusterSession {
     /// Requests every source that is due. Call this several times per second.
     pub(crate) fn poll_due_sources(self) {
         let now = monotonic_now();
-        let mut due = Vec::new();
+        let mut due_ids = Vec::new();
         self.for_each_poller(|id, poller| {
             if poller.next_action(now) == PollAction::Fetch {
-                due.push(id);
+                due_ids.push(id);
             }
         });
-        due.into_iter().for_each(|id| self.fetch_source(id));
+        due_ids.into_iter().for_each(|id| self.fetch_source(id));
     }
 
-    /// Requests a source now.
+    /// Fetches a source immediately, without waiting for its next poll.
     pub(crate) fn refresh(self, id: u32) {
-        let refresh = |tracked: &mut TrackedSource| Some(tracked.poller.as_mut()?.refresh(monotonic_now()));
-        if self.update_source(id, refresh).flatten() == Some(PollAction::Fetch) {
+        let refresh_poller = |tracked: &mut TrackedSource| Some(tracked.poller.as_mut()?.refresh(monotonic_now()));
+        if self.update_source(id, refresh_poller).flatten() == Some(PollAction::Fetch) {
             self.fetch_source(id);
         }
     }
 
-    fn for_each_poller(self, mut change: impl FnMut(u32, &mut Poller)) {
+    fn for_each_poller(self, mut update: impl FnMut(u32, &mut Poller)) {
         self.tracked_sources.update_untracked(|sources| {
             for tracked in sources {
-                tracked.poller.iter_mut().for_each(|poller| change(tracked.id, poller));
+                tracked.poller.iter_mut().for_each(|poller| update(tracked.id, poller));
             }
         });
     }
@@ -129,18 +129,18 @@ impl ClusterSession {
     fn fetch_source(self, id: u32) {
         let Ok(controller) = AbortController::new() else { return };
         let request = self.update_source(id, |tracked| {
-            tracked.controller = Some(controller.clone());
-            let is_first = tracked.source.history.latest().is_none();
+            tracked.abort_controller = Some(controller.clone());
+            let is_first_request = tracked.source.history.latest_frame().is_none();
             (
                 Arc::clone(&tracked.source.address),
                 tracked.headers.clone(),
                 tracked.extra_paths.clone(),
-                is_first,
+                is_first_request,
             )
         });
-        let Some((address, headers, extra_paths, is_first)) = request else { return };
+        let Some((address, headers, extra_paths, is_first_request)) = request else { return };
         // Only the first request changes the displayed status while it is in flight.
-        if is_first {
+        if is_first_request {
             self.notify_sources();
         }
         wasm_bindgen_futures::spawn_local(async move {
@@ -159,22 +159,22 @@ impl ClusterSession {
     async fn fetch_page_or_demo(
         self,
         address: &str,
-        headers: &Headers,
+        headers: &UserHeaders,
         controller: &AbortController,
-    ) -> Result<FetchedPage, FetchError> {
+    ) -> Result<FetchedResponse, FetchError> {
         let simulated = self
             .demo
             .try_update_value(|demo| demo.as_mut()?.handle_get(address, browser::wall_clock()))
             .flatten();
         let Some(demo_response) = simulated else {
-            return fetch::fetch_page(address, headers, controller).await;
+            return fetch::fetch_endpoint(address, headers, controller).await;
         };
         let failure = match demo_response.status {
             0 => Some(FetchFailure::Unreachable),
             status => FetchFailure::from_status(status),
         };
         match failure {
-            None => Ok(FetchedPage { text: demo_response.body, latency: Duration::ZERO }),
+            None => Ok(FetchedResponse { text: demo_response.body, latency: Duration::ZERO }),
             Some(failure) => {
                 let request = FailedRequest { address: address.to_owned(), ..FailedRequest::default() };
                 Err(FetchError::Failed(request, failure))
@@ -183,8 +183,8 @@ impl ClusterSession {
     }
 
     /// Records the response to a ring request. Returns whether it contained a ring.
-    fn record_response(self, id: u32, response: Result<FetchedPage, FetchError>) -> bool {
-        let (at, now, gap) =
+    fn record_response(self, id: u32, response: Result<FetchedResponse, FetchError>) -> bool {
+        let (received_at, now, max_heartbeat_gap) =
             (browser::wall_clock(), monotonic_now(), max_heartbeat_gap_for(self.heartbeat_timeout()));
         let has_ring = self.update_source(id, |tracked| {
             let failure = match response {
@@ -197,10 +197,10 @@ impl ClusterSession {
                     tracked.last_latency = Some(response.latency);
                     match ring::parse(&response.text) {
                         Ok(page) => {
-                            // The server's time is estimated to be halfway through the request.
+                            // Assume that the server generated the response halfway through the request.
                             let half_latency_nanos =
                                 i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
-                            tracked.source.history.record(at.add_nanos(-half_latency_nanos), &page, gap);
+                            tracked.source.history.record(received_at.add_nanos(-half_latency_nanos), &page, max_heartbeat_gap);
                             None
                         }
                         Err(error) => {
@@ -222,8 +222,8 @@ impl ClusterSession {
                 }
                 Some((_, failure)) => {
                     poller.on_failure(now);
-                    if failure.may_be_down() {
-                        tracked.source.history.record_failure(at, &failure.summary());
+                    if failure.process_may_be_down() {
+                        tracked.source.history.record_failure(received_at, &failure.summary());
                     }
                 }
             }
@@ -234,6 +234,8 @@ impl ClusterSession {
         has_ring == Some(true)
     }
 
+    /// Stores the response of an extra endpoint. If the request failed (`text` is `None`), that endpoint
+    /// isn't polled again.
     fn record_extra_page(self, id: u32, path: &'static str, text: Option<String>) {
         self.update_source(id, |tracked| match (path, &text) {
             (_, None) => tracked.extra_paths.retain(|other| *other != path),
@@ -256,23 +258,23 @@ impl ClusterSession {
     }
 
     pub(crate) fn set_interval(self, interval: Duration) {
-        self.interval.set(interval);
+        self.poll_interval.set(interval);
         let now = monotonic_now();
         self.for_each_poller(|_, poller| poller.set_interval(interval, now));
     }
 
-    /// Call this when the tab is hidden or shown.
-    pub(crate) fn set_hidden(self, hidden: bool) {
-        self.for_each_poller(|_, poller| poller.set_hidden(hidden));
+    /// Tells the pollers whether the browser tab is hidden. Call this whenever that changes.
+    pub(crate) fn set_tab_hidden(self, hidden: bool) {
+        self.for_each_poller(|_, poller| poller.set_tab_hidden(hidden));
         if !hidden {
             self.poll_due_sources();
         }
     }
 
     /// Cancels the requests in flight, when the user leaves the page.
-    pub(crate) fn abort_all(self) {
+    pub(crate) fn abort_all_requests(self) {
         self.tracked_sources.with_untracked(|sources| {
-            sources.iter().filter_map(|tracked| tracked.controller.as_ref()).for_each(AbortController::abort);
+            sources.iter().filter_map(|tracked| tracked.abort_controller.as_ref()).for_each(AbortController::abort);
         });
     }
 
@@ -300,15 +302,15 @@ impl ClusterSession {
         self.tick.track();
         self.with_source(id, |tracked| match tracked.responded_at {
             Some(at) => Some(monotonic_now().since(at)),
-            None => browser::wall_clock().since(tracked.source.history.latest()?.at),
+            None => browser::wall_clock().since(tracked.source.history.latest_frame()?.at),
         })?
     }
 
     /// The warning shown over the diagram if its data is stale, recorded, or from the past.
     pub(crate) fn staleness_notice(self) -> Option<String> {
-        let id = self.selected.get()?;
+        let id = self.selected_source_id.get()?;
         let (kind, is_paused, is_failing) = self.with_source(id, |tracked| {
-            tracked.source.history.latest().filter(|_| !tracked.is_example)?;
+            tracked.source.history.latest_frame().filter(|_| !tracked.is_example)?;
             let is_paused = tracked.poller_is(Poller::is_paused);
             Some((tracked.source.kind, is_paused, tracked.failure.is_some()))
         })??;
@@ -316,18 +318,18 @@ impl ClusterSession {
             return Some(format!("PAST: the ring at {}", cursor.to_rfc3339()));
         }
         let age = self.response_age(id)?;
-        let text = format_coarse_age(age);
+        let age_text = format_coarse_age(age);
         match kind {
             SourceKind::Recorded => Some("RECORDED: not your cluster now".to_owned()),
-            SourceKind::Given if age > Duration::from_secs(60) => Some(format!("PASTED: {text} old")),
+            SourceKind::Given if age > Duration::from_secs(60) => Some(format!("PASTED: {age_text} old")),
             SourceKind::Given => None,
-            SourceKind::Polled if is_failing || is_stale(age, self.interval.get()) => {
+            SourceKind::Polled if is_failing || is_stale(age, self.poll_interval.get()) => {
                 let suffix = match (is_failing, is_paused) {
                     (true, _) => ", no ring since",
                     (false, true) => ", paused",
                     (false, false) => "",
                 };
-                Some(format!("STALE: {text} old{suffix}"))
+                Some(format!("STALE: {age_text} old{suffix}"))
             }
             SourceKind::Polled => None,
         }

@@ -27,7 +27,7 @@ pub(crate) fn SourceFailures() -> impl IntoView {
             failing.collect::<Vec<FailingSource>>()
         })
     });
-    // Without any ring this is the most important section, so it starts open.
+    // If no source has returned a ring, this is the most important section, so it starts open.
     let has_ring = Memo::new(move |_| session.has_ring());
     let title = move || {
         let names = failing.with(|failing| failing.iter().map(|source| source.1.clone()).collect::<Vec<_>>());

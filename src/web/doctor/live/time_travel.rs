@@ -13,7 +13,7 @@ use crate::web::handover::PendingScenario;
 #[component]
 pub(crate) fn HistoryControls() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let pending = expect_context::<PendingScenario>();
+    let pending_scenario = expect_context::<PendingScenario>();
     let has_history = Memo::new(move |_| {
         session.with_sources(|sources| sources.iter().any(|source| source.history.frames().nth(1).is_some()))
     });
@@ -41,18 +41,18 @@ pub(crate) fn HistoryControls() -> impl IntoView {
     let position_text = move || {
         let at = session.cursor.get().or_else(|| frame_times.with(|times| times.last().copied()));
         let at = at.map(|at| at.to_rfc3339()).unwrap_or_default();
-        let latest = if session.cursor.get().is_none() { " (latest)" } else { "" };
-        format!("Response {} of {}{latest}, {at}", current_index() + 1, frame_times.with(Vec::len))
+        let latest_suffix = if session.cursor.get().is_none() { " (latest)" } else { "" };
+        format!("Response {} of {}{latest_suffix}, {at}", current_index() + 1, frame_times.with(Vec::len))
     };
     let error_message = RwSignal::new(None::<String>);
     let open_in_simulator = move |_| match session
         .with_ring_untracked(|ring_view| scenario_from_ring(ring_view.ring(), ring_view.now))
     {
-        Some(Ok(scenario)) => pending.open_in_simulator(scenario),
+        Some(Ok(scenario)) => pending_scenario.open_in_simulator(scenario),
         Some(Err(error)) => error_message.set(Some(error.to_string())),
         None => {}
     };
-    let save = move |_| {
+    let save_recording = move |_| {
         let now = browser::wall_clock().to_rfc3339();
         let timestamp: String = now.chars().filter(|c| c.is_ascii_digit() || *c == 'T').take(15).collect();
         browser::download(
@@ -86,7 +86,7 @@ pub(crate) fn HistoryControls() -> impl IntoView {
                 <p class="note" id="live-when">{position_text}</p>
                 <div class="row">
                     <button type="button" id="what-if" on:click=open_in_simulator>"Continue in the simulator"</button>
-                    <button type="button" id="save-recording" on:click=save>"Save recording"</button>
+                    <button type="button" id="save-recording" on:click=save_recording>"Save recording"</button>
                 </div>
                 <p class="error" role="alert">{move || error_message.get()}</p>
             </div>

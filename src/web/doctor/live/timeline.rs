@@ -22,42 +22,44 @@ struct TimelineState {
     history: History,
     diagram: TimelineDiagram,
     /// The time range shown, if the user has zoomed.
-    window: Option<TimeWindow>,
+    zoom_window: Option<TimeWindow>,
     hover: Option<Hover>,
-    start: Option<WallTime>,
+    /// The wall-clock time that corresponds to `Instant::START` in `history`.
+    start_time: Option<WallTime>,
     is_pressed: bool,
 }
 
 impl TimelineState {
-    /// The zoomed range, or else the whole history with a margin, at least half a minute.
+    /// The time range to draw: the zoomed range if there is one, otherwise the whole history (at least 30 s)
+    /// plus a margin.
     fn visible_window(&self) -> TimeWindow {
         let end = self.history.explored.max(Instant::from_nanos(30_000_000_000));
-        self.window.unwrap_or(TimeWindow { from: Instant::START, to: end + end.since(Instant::START) / 20 })
+        self.zoom_window.unwrap_or(TimeWindow { from: Instant::START, to: end + end.since(Instant::START) / 20 })
     }
 
     /// The time at position `x`; `None` for the right end, which means the present.
     fn time_at(&self, x: f64) -> Option<WallTime> {
         let at = self.diagram.instant_at(x);
-        self.start.filter(|_| at < self.history.explored).map(|start| observed::to_wall_time(start, at))
+        self.start_time.filter(|_| at < self.history.explored).map(|start| observed::to_wall_time(start, at))
     }
 
     /// Describes what is under the pointer.
-    fn describe(&self) -> String {
+    fn describe_hovered(&self) -> String {
         let name = |node: u32| self.snapshot.nodes.get(node as usize).map_or("", |node| &*node.name);
-        let time = |at: Instant| {
-            self.start.map(|start| observed::to_wall_time(start, at).to_rfc3339()).unwrap_or_default()
+        let format_time = |at: Instant| {
+            self.start_time.map(|start| observed::to_wall_time(start, at).to_rfc3339()).unwrap_or_default()
         };
         match self.hover {
             Some(Hover::Node(node)) => name(node).to_owned(),
             Some(Hover::Lane { node, at }) => {
                 let phase = self.history.lanes.get(node as usize).map_or("", |lane| lane.phase_at(at).name());
                 let phase = if phase == "not started" { "not in the ring yet" } else { phase };
-                format!("{} at {}: {phase}", name(node), time(at))
+                format!("{} at {}: {phase}", name(node), format_time(at))
             }
             Some(Hover::Milestone(index)) => {
                 let milestone = self.history.milestones.get(index);
                 milestone
-                    .map_or(String::new(), |milestone| format!("{} {}", time(milestone.at), milestone.text))
+                    .map_or(String::new(), |milestone| format!("{} {}", format_time(milestone.at), milestone.text))
             }
             _ => String::new(),
         }
@@ -74,16 +76,16 @@ pub(crate) fn Timeline() -> impl IntoView {
         false
     });
     let (text, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
-    show_history(session, drawing, text, summary);
-    let hover = move |position: Option<Point>| {
-        drawing.with(|state| {
+    sync_with_history(session, drawing, text, summary);
+    let on_hover = move |position: Option<Point>| {
+        drawing.with_content(|state| {
             state.hover = position.and_then(|position| state.diagram.hit_test(position, HIT_TOLERANCE));
-            text.set(state.describe());
+            text.set(state.describe_hovered());
         });
         drawing.repaint();
     };
     let seek = move |x: f64| {
-        if let Some(to) = drawing.with(|state| state.time_at(x)) {
+        if let Some(to) = drawing.with_content(|state| state.time_at(x)) {
             session.cursor.set(to);
         }
     };
@@ -93,7 +95,7 @@ pub(crate) fn Timeline() -> impl IntoView {
         }
         capture_pointer(&event);
         let position = pointer_position(&event);
-        let x = drawing.with(|state| {
+        let milestone_x = drawing.with_content(|state| {
             state.is_pressed = true;
             match state.diagram.hit_test(position, HIT_TOLERANCE) {
                 // Seek to just after the milestone, so that the ring includes its change.
@@ -103,25 +105,25 @@ pub(crate) fn Timeline() -> impl IntoView {
                 _ => None,
             }
         });
-        seek(x.flatten().unwrap_or(position.x));
+        seek(milestone_x.flatten().unwrap_or(position.x));
     };
-    let on_pointer_move = move |event: PointerEvent| match drawing.with(|state| state.is_pressed) {
+    let on_pointer_move = move |event: PointerEvent| match drawing.with_content(|state| state.is_pressed) {
         Some(true) => seek(pointer_position(&event).x),
-        _ => hover(Some(pointer_position(&event))),
+        _ => on_hover(Some(pointer_position(&event))),
     };
     let on_release = move |_: PointerEvent| {
-        drawing.with(|state| state.is_pressed = false);
+        drawing.with_content(|state| state.is_pressed = false);
     };
     let set_window = move |new_window: &dyn Fn(&TimelineState) -> Option<TimeWindow>| {
-        drawing.with(|state| state.window = new_window(state));
+        drawing.with_content(|state| state.zoom_window = new_window(state));
         drawing.repaint();
     };
     let on_wheel = move |event: WheelEvent| {
         event.prevent_default();
-        let factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
+        let zoom_factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
         set_window(&|state| {
             let mut window = state.visible_window();
-            window.zoom_at(state.diagram.instant_at(f64::from(event.offset_x())), factor);
+            window.zoom_at(state.diagram.instant_at(f64::from(event.offset_x())), zoom_factor);
             Some(window)
         });
     };
@@ -132,7 +134,7 @@ pub(crate) fn Timeline() -> impl IntoView {
                     aria-label=move || summary.get() node_ref=drawing.node
                     on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:pointerup=on_release
                     on:pointercancel=on_release
-                    on:pointerleave=move |_| hover(None) on:wheel=on_wheel on:dblclick=move |_| set_window(&|_| None)></canvas>
+                    on:pointerleave=move |_| on_hover(None) on:wheel=on_wheel on:dblclick=move |_| set_window(&|_| None)></canvas>
             </div>
             <HoverReadout text hint="Drag to go back in time, scroll to zoom, double-click to show everything." />
         </figure>
@@ -140,20 +142,20 @@ pub(crate) fn Timeline() -> impl IntoView {
 }
 
 /// Keeps the diagram, its readout and its summary up to date with the polled history.
-fn show_history(
+fn sync_with_history(
     session: ClusterSession,
-    drawing: CanvasHandle<TimelineState>,
-    text: RwSignal<String>,
+    canvas: CanvasHandle<TimelineState>,
+    readout: RwSignal<String>,
     summary: RwSignal<String>,
 ) {
     Effect::new(move || {
         let Some((start, end)) = session.recorded_range() else { return };
-        let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
+        let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected_source_id.get());
         let source_index = session
             .tracked_sources
             .with(|sources| sources.iter().position(|tracked| Some(tracked.id) == selected));
-        drawing.with(|state| {
-            state.start = Some(start);
+        canvas.with_content(|state| {
+            state.start_time = Some(start);
             (state.snapshot, state.history) = session.with_sources(|sources| {
                 observed::build_timeline(sources, source_index.unwrap_or_default(), at)
             });
@@ -162,8 +164,8 @@ fn show_history(
                 state.history.lanes.len(),
                 state.history.milestones.len()
             ));
-            text.set(state.describe());
+            readout.set(state.describe_hovered());
         });
-        drawing.repaint();
+        canvas.repaint();
     });
 }

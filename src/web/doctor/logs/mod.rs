@@ -20,10 +20,11 @@ use crate::doctor::logs::{EvidenceLine, Incident, LogReport, RelatedLines, Unkno
 use crate::doctor::rings::{Finding, IncidentSection};
 use crate::sim::experiment::catalog;
 
-const INITIAL_EVIDENCE_LINES: usize = 4;
-const INITIAL_LINKS: usize = 3;
-const INITIAL_PEERS: usize = 12;
-const INITIAL_UNKNOWN_KINDS: usize = 12;
+// How many items of each list are shown before the user expands it.
+const INITIAL_EVIDENCE_ROWS: usize = 4;
+const INITIAL_LINK_ROWS: usize = 3;
+const INITIAL_PEER_ROWS: usize = 12;
+const INITIAL_UNKNOWN_ROWS: usize = 12;
 
 #[component]
 pub(super) fn LogSection() -> impl IntoView {
@@ -51,12 +52,13 @@ fn LogReportView(report: Arc<LogReport>, has_ring: bool) -> impl IntoView {
             {incidents.is_empty().then(|| view! { <p class="soft">"No incidents"</p> })}
             <ul class="findings" id="incidents">
                 {incidents.into_iter().enumerate().map(|(index, incident)| {
-                    // Opens the first incident and equally urgent ones, up to a screenful.
+                    // Open the first incident. The next two are also opened if they are equally urgent and
+                    // not harmless.
                     let is_open = index == 0 || index < 3 && incident.verdict == top_urgency && top_urgency > Urgency::Harmless;
                     incident_view(incident, index == 0, is_open, has_ring)
                 }).collect_view()}
             </ul>
-            {line_counts(Some("routine"), routine, |lines| format!("Routine: {lines} you can ignore"))}
+            {line_count_list(Some("routine"), routine, |lines| format!("Routine: {lines} you can ignore"))}
             <LogTimeline events=report.timeline.clone() />
             {(!unknown.is_empty()).then(|| view! { <UnknownLines unknown others /> })}
         </CollapsibleSection>
@@ -101,8 +103,8 @@ fn incident_view(incident: Incident, is_first: bool, is_open: bool, has_ring: bo
 }
 
 fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl IntoView + use<> {
-    // The summary at the top already shows parts of the most urgent incident.
-    let repeats_part = move |section: IncidentSection| {
+    // Omit the parts of the first (most urgent) incident that the diagnosis summary at the top already shows.
+    let is_repeated_by = move |section: IncidentSection| {
         move |candidate: &Finding| is_first && candidate.repeats.contains(&section)
     };
     let evidence = incident.evidence.clone();
@@ -110,32 +112,33 @@ fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl In
     let links = if is_urgent { incident.links.clone() } else { Vec::new() };
     view! {
             <p>{render_text(&incident.happened)}</p>
-            {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{render_text(reason)}</p> })}
+            {unless_in_summary(&incident.why, is_repeated_by(IncidentSection::Why), |reason| view! { <p>{render_text(reason)}</p> })}
             {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
             {if is_urgent && has_ring && incident.asks_rings {
-    // The advice follows from the ring pages, not from this line.
+    // The user has already supplied the `/ring` responses that this incident asks for, so the advice comes
+    // from the diagnosis.
     view! { <p class="note">"The ring pages that you gave answer that: see the top of this page."</p> }.into_any()
     } else {
     view! {
-                    {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| {
+                    {is_urgent.then(|| unless_in_summary(&incident.check, is_repeated_by(IncidentSection::Check), |check| {
                         labelled_text("Check", check)
                     }))}
-                    {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| {
+                    {is_urgent.then(|| unless_in_summary(&incident.advice(), is_repeated_by(IncidentSection::Fix), |fix| {
                         labelled_text("Do", fix)
                     }))}
                 }.into_any()
     }}
             {peer_list(incident)}
-            {line_counts(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
-            {line_counts(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
+            {line_count_list(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
+            {line_count_list(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
             {(!evidence.is_empty()).then(|| view! {
                 <ul class="evidence" aria-label="Lines">
-                    {expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}
+                    {expandable_list(evidence, INITIAL_EVIDENCE_ROWS, "lines", evidence_row)}
                 </ul>
             })}
             {(!links.is_empty()).then(|| view! {
                 <ul class="doctor-links" aria-label="Threads">
-                    {expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}
+                    {expandable_list(links, INITIAL_LINK_ROWS, "links", |link| view! { <li>{external_link(link)}</li> })}
                 </ul>
             })}
             {incident.versions.clone().map(|versions| view! { <p class="soft">{versions}</p> })}
@@ -161,7 +164,7 @@ fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
         view! {
             <p class="told"><strong>"About: "</strong></p>
             <ul class="doctor-peers">
-                {expandable_list(peers, INITIAL_PEERS, "names", |peer| view! {
+                {expandable_list(peers, INITIAL_PEER_ROWS, "names", |peer| view! {
                     <li>
                         <bdi class="mono">{peer.name.clone()}</bdi>" "
                         <span class="soft">{format!("{}×", text::format_count(peer.count))}</span>
@@ -172,18 +175,18 @@ fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
     })
 }
 
-/// A collapsed list of kinds of lines with their counts. `title` builds the heading from the total, such as
-/// "3 lines".
-fn line_counts(
+/// A collapsed list of kinds of lines with their counts. `format_title` builds the heading from the total,
+/// such as "3 lines".
+fn line_count_list(
     id: Option<&'static str>,
     kinds: Vec<RelatedLines>,
-    title: fn(String) -> String,
+    format_title: fn(String) -> String,
 ) -> Option<impl IntoView + use<>> {
     let lines = text::plural(kinds.iter().map(|kind| kind.count).sum(), "line");
     (!kinds.is_empty()).then(|| {
         view! {
             <details class="related" id=id>
-                <summary>{title(lines)}</summary>
+                <summary>{format_title(lines)}</summary>
                 <ul>
                     {kinds.into_iter().map(|kind| view! {
                         <li>
@@ -208,7 +211,8 @@ fn evidence_row(evidence: &EvidenceLine) -> impl IntoView + use<> {
     }
 }
 
-/// The section that counts and lists the warnings and errors that aren't in the catalogue.
+/// The section that counts and lists the warnings and errors that aren't in the catalogue of known log lines.
+/// `others` is the number of further lines that aren't listed.
 #[component]
 fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     let count = unknown.iter().map(|line| line.count).sum::<u64>() + others;
@@ -219,7 +223,7 @@ fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
                 {format!("{} that Ringside doesn’t know. They don’t count for the verdict.", text::plural(count, "line"))}
             </p>
             <ul class="evidence">
-                {expandable_list(unknown, INITIAL_UNKNOWN_KINDS, "kinds", |line| view! {
+                {expandable_list(unknown, INITIAL_UNKNOWN_ROWS, "kinds", |line| view! {
                     <li data-testid="unknown">
                         <span class="soft">
                             {format!("{}× {}, ", text::format_count(line.count), line.level)}

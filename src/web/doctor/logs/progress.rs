@@ -15,10 +15,10 @@ impl ClusterSession {
             logs.map(|file| (file.id, LogFile { name: file.name.clone(), blob: file.blob.clone() }))
                 .unzip::<_, _, Vec<u32>, Vec<LogFile>>()
         });
-        if self.last_read_logs.with_value(|previous_ids| *previous_ids == ids) {
+        if self.last_read_log_ids.with_value(|previous_ids| *previous_ids == ids) {
             return;
         }
-        self.last_read_logs.set_value(ids);
+        self.last_read_log_ids.set_value(ids);
         self.raw_log_report.set(None);
         self.log_job.set_value(None);
         if logs.is_empty() {
@@ -40,11 +40,11 @@ impl ClusterSession {
 
     /// Restarts reading after a cancellation or a failure.
     fn read_logs_again(self) {
-        self.last_read_logs.set_value(Vec::new());
+        self.last_read_log_ids.set_value(Vec::new());
         self.read_logs();
     }
 
-    /// Stops reading logs. Other inputs stay.
+    /// Cancels reading the logs. No input is removed.
     fn stop_reading_logs(self) {
         self.log_job.set_value(None);
         self.log_state.set(LogReadState::Cancelled);
@@ -59,7 +59,7 @@ pub(crate) fn LogProgress() -> impl IntoView {
         LogReadState::Running(progress) => progress,
         _ => ReadProgress::default(),
     };
-    let fraction = move || progress().bytes_read / progress().total_bytes.max(1.0);
+    let fraction_read = move || progress().bytes_read / progress().total_bytes.max(1.0);
     let progress_text = move || {
         let ReadProgress { bytes_read, total_bytes, lines } = progress();
         let (read_text, total_text) =
@@ -69,7 +69,7 @@ pub(crate) fn LogProgress() -> impl IntoView {
     view! {
         {move || is_running.get().then(|| view! {
             <div class="doctor-progress" id="doctor-progress">
-                <progress max="1" prop:value=fraction aria-label="Logs read"></progress>
+                <progress max="1" prop:value=fraction_read aria-label="Logs read"></progress>
                 <span class="note">{progress_text}</span>
                 <button type="button" class="chip" id="doctor-cancel" on:click=move |_| session.stop_reading_logs()>
                     "Cancel"

@@ -66,7 +66,7 @@ pub(crate) async fn read_range(blob: &Blob, from: f64, to: f64) -> Option<Vec<u8
 
 /// Whether the shorter blob is a prefix of the longer one, ending at a line boundary. Stops reading at the
 /// first difference.
-pub(crate) async fn is_either_a_prefix(a: &Blob, b: &Blob) -> bool {
+pub(crate) async fn one_is_prefix_of_other(a: &Blob, b: &Blob) -> bool {
     let (shorter, longer) = if a.size() <= b.size() { (a, b) } else { (b, a) };
     let (mut offset, length) = (0.0, shorter.size());
     while offset < length {
@@ -83,7 +83,7 @@ pub(crate) async fn is_either_a_prefix(a: &Blob, b: &Blob) -> bool {
     length > 0.0 && (length == longer.size() || boundary.is_some_and(|boundary| boundary.contains(&b'\n')))
 }
 
-/// The whole text of a configuration or a page, whatever its compression and encoding.
+/// The whole text of a configuration or an endpoint's response, decompressed and decoded.
 pub(crate) async fn read_text(blob: &Blob, max_bytes: usize) -> Option<String> {
     let bytes = read_range(blob, 0.0, blob.size()).await?;
     Some(String::from_utf8_lossy(&archive::decode_text(&bytes, max_bytes + 1)).into_owned())
@@ -96,8 +96,8 @@ pub(crate) async fn unpack_archive(name: String, blob: Blob) -> Result<Vec<(Stri
         return Ok(vec![(name, blob)]);
     }
     // Read one byte beyond the limit, so that `unpack` can detect an oversized archive.
-    let archive = read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0)).await;
-    let files = archive::unpack(&archive.unwrap_or_default()).map_err(|error| format!("{name}: {error}."))?;
+    let archive_bytes = read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0)).await;
+    let files = archive::unpack(&archive_bytes.unwrap_or_default()).map_err(|error| format!("{name}: {error}."))?;
     let to_named_blob = |ArchivedFile { name: inner_name, bytes }: ArchivedFile| {
         let parts = js_sys::Array::of1(&Uint8Array::from(&*bytes));
         Some((format!("{name}/{inner_name}"), Blob::new_with_u8_array_sequence(&parts).ok()?))

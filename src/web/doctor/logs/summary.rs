@@ -8,16 +8,16 @@ use crate::doctor::logs::report::lanes::build_lanes;
 use crate::doctor::logs::{LogEvent, LogEventKind, LogReport, LogTime};
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
-use crate::web::doctor::verdict::local_time;
+use crate::web::doctor::verdict::local_time_view;
 
 /// The maximum number of key events. The log section lists all events.
-const MAX_EVENTS: usize = 5;
+const MAX_KEY_EVENTS: usize = 5;
 
 /// The list starts this many seconds before the problem.
-const LEAD_SECS: i64 = 120;
+const LOOKBACK_SECS: i64 = 120;
 
 /// Whether there is a diagram of when each pod ran that is small enough to go beside the verdict.
-pub(crate) fn has_lanes(report: &LogReport) -> bool {
+pub(crate) fn has_compact_lanes(report: &LogReport) -> bool {
     fits_beside_verdict(&report.timeline) && build_lanes(&report.timeline).is_some()
 }
 
@@ -26,22 +26,22 @@ pub(crate) fn has_lanes(report: &LogReport) -> bool {
 #[component]
 pub(crate) fn KeyEvents() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let since = diagnosis.select(|result| result.diagnosis.since);
+    let problem_start = diagnosis.select(|result| result.diagnosis.since);
     let events = Memo::new(move |_| {
         let report = session.log_report.get();
         let selected = report
-            .map(|report| select_key_events(&report.timeline, since.get().flatten()))
+            .map(|report| select_key_events(&report.timeline, problem_start.get().flatten()))
             .unwrap_or_default();
         if selected.len() > 1 { selected } else { Vec::new() }
     });
-    let row = |event: LogEvent| {
+    let event_row = |event: LogEvent| {
         let at = WallTime::from_unix_nanos(event.at.0.into());
-        view! { <li data-testid="event"><span class="mono soft">{local_time(at)}</span><span>{event.text}</span></li> }
+        view! { <li data-testid="event"><span class="mono soft">{local_time_view(at)}</span><span>{event.text}</span></li> }
     };
     view! {
         <Show when=move || events.with(|events| !events.is_empty())>
             <ol class="story" id="events" aria-label="What happened">
-                {move || events.get().into_iter().map(row).collect_view()}
+                {move || events.get().into_iter().map(event_row).collect_view()}
             </ol>
         </Show>
     }
@@ -49,19 +49,19 @@ pub(crate) fn KeyEvents() -> impl IntoView {
 
 /// The events that led to the problem, or the first ones if there is no problem. If there are many, normal
 /// starts and stops are left out.
-fn select_key_events(timeline: &[LogEvent], since: Option<WallTime>) -> Vec<LogEvent> {
+fn select_key_events(timeline: &[LogEvent], problem_start: Option<WallTime>) -> Vec<LogEvent> {
     let is_routine = |event: &LogEvent| {
         matches!(
             event.kind,
             LogEventKind::Start | LogEventKind::Joined | LogEventKind::Up | LogEventKind::Stopped
         )
     };
-    let window_start = since
+    let window_start = problem_start
         .and_then(|since| i64::try_from(since.unix_nanos()).ok())
-        .map(|at| LogTime(at).plus_secs(-LEAD_SECS));
+        .map(|at| LogTime(at).plus_secs(-LOOKBACK_SECS));
     let in_window = timeline.iter().filter(|event| Some(event.at) >= window_start);
-    let is_short = in_window.clone().nth(MAX_EVENTS).is_none();
-    in_window.filter(|event| is_short || !is_routine(event)).take(MAX_EVENTS).cloned().collect()
+    let all_fit = in_window.clone().nth(MAX_KEY_EVENTS).is_none();
+    in_window.filter(|event| all_fit || !is_routine(event)).take(MAX_KEY_EVENTS).cloned().collect()
 }
 
 /// The diagram of when each pod ran.

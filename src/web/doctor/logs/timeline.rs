@@ -16,7 +16,8 @@ use crate::web::doctor::widgets::prose::expandable_list;
 /// The number of lanes that fit beside the verdict.
 const MAX_COMPACT_LANES: usize = 12;
 
-const INITIAL_EVENTS: usize = 30;
+/// How many events are shown before the user expands the list.
+const INITIAL_EVENT_ROWS: usize = 30;
 
 /// Whether there are several pods, and few enough for the small diagram beside the verdict.
 pub(crate) fn fits_beside_verdict(events: &[LogEvent]) -> bool {
@@ -35,12 +36,13 @@ pub(crate) fn LogTimeline(events: Vec<LogEvent>) -> impl IntoView {
             <section class="panel" aria-labelledby="timeline-title" id="timeline">
                 <h2 id="timeline-title">"All events (UTC)"</h2>
                 {diagram}
-                <ol class="moments">{expandable_list(events, INITIAL_EVENTS, "moments", event_row)}</ol>
+                <ol class="moments">{expandable_list(events, INITIAL_EVENT_ROWS, "moments", event_row)}</ol>
             </section>
         }
     })
 }
 
+/// The diagram of when each pod ran, with one lane per pod.
 #[component]
 pub(crate) fn PodLanes(snapshot: Snapshot, history: History) -> impl IntoView {
     let (lane_count, event_count) = (history.lanes.len(), history.milestones.len());

@@ -35,7 +35,7 @@ const WORKER_START_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) enum JobEvent {
     Progress(ReadProgress),
-    /// The main thread reads the logs instead of a worker, for this reason.
+    /// No worker could be started, so the main thread reads the logs. Holds the reason.
     FellBack(String),
     Done(Box<LogReport>),
     Failed(String),
@@ -52,7 +52,7 @@ impl LogJob {
         let (worker, is_cancelled) = (start_worker(), Rc::new(Cell::new(false)));
         let job = Self { worker: worker.clone().ok(), is_cancelled: Rc::clone(&is_cancelled) };
         spawn_local(async move {
-            // Returns whether to continue.
+            // Forwards an event unless the job was cancelled, and returns whether the job should continue.
             let notify = |event| {
                 if !is_cancelled.get() {
                     on_event(event);
@@ -74,7 +74,7 @@ impl Drop for LogJob {
         self.is_cancelled.set(true);
         if let Some(worker) = &self.worker {
             worker.terminate();
-            // Otherwise `next_message` would wait forever.
+            // Dispatch an error event, or `next_message` would wait forever for the terminated worker.
             if let Ok(event) = Event::new("error") {
                 let _ = worker.dispatch_event(&event);
             }
@@ -103,10 +103,10 @@ async fn read_logs(
     logs: &[LogFile],
     notify: &impl Fn(JobEvent) -> bool,
 ) -> Result<Option<LogReport>, String> {
-    let is_ready = Cell::new(false);
+    let has_worker_started = Cell::new(false);
     let result = match worker {
         Ok(worker) => {
-            let result = drive_worker(&worker, logs, notify, &is_ready).await;
+            let result = drive_worker(&worker, logs, notify, &has_worker_started).await;
             worker.terminate();
             result
         }
@@ -114,7 +114,7 @@ async fn read_logs(
     };
     match result {
         // Fall back only if the worker never started. A later error would also occur on the main thread.
-        Err(reason) if !is_ready.get() && notify(JobEvent::FellBack(reason.clone())) => {
+        Err(reason) if !has_worker_started.get() && notify(JobEvent::FellBack(reason.clone())) => {
             reader::analyze_logs(logs, MAIN_THREAD_CHUNK_BYTES, |progress| {
                 notify(JobEvent::Progress(progress))
             })
@@ -128,45 +128,45 @@ async fn drive_worker(
     worker: &Worker,
     logs: &[LogFile],
     notify: &impl Fn(JobEvent) -> bool,
-    is_ready: &Cell<bool>,
+    has_worker_started: &Cell<bool>,
 ) -> Result<LogReport, String> {
     loop {
-        let message = next_message(worker, is_ready.get()).await?;
-        let number = |index| message.get(index).as_f64().unwrap_or_default();
-        let text = |index| message.get(index).as_string().unwrap_or_default();
-        match &*text(0) {
+        let message = next_message(worker, has_worker_started.get()).await?;
+        let number_at = |index| message.get(index).as_f64().unwrap_or_default();
+        let text_at = |index| message.get(index).as_string().unwrap_or_default();
+        match &*text_at(0) {
             "ready" => {
-                is_ready.set(true);
+                has_worker_started.set(true);
                 let logs: Array =
                     logs.iter().map(|log| Array::of2(&(&*log.name).into(), &log.blob)).collect();
                 worker.post_message(&logs).map_err(|error| error_message(&error))?;
             }
             "progress" => {
                 notify(JobEvent::Progress(ReadProgress {
-                    bytes_read: number(1),
-                    total_bytes: number(2),
-                    lines: number(3),
+                    bytes_read: number_at(1),
+                    total_bytes: number_at(2),
+                    lines: number_at(3),
                 }));
             }
             "reading" => {
-                return serde_json::from_str(&text(1))
+                return serde_json::from_str(&text_at(1))
                     .map_err(|error| format!("The worker sent an invalid answer: {error}."));
             }
-            _ => return Err(text(1)),
+            _ => return Err(text_at(1)),
         }
     }
 }
 
-async fn next_message(worker: &Worker, is_ready: bool) -> Result<Array, String> {
-    let next = Promise::new(&mut |resolve, reject| {
+async fn next_message(worker: &Worker, has_worker_started: bool) -> Result<Array, String> {
+    let promise = Promise::new(&mut |resolve, reject| {
         worker.set_onmessage(Some(&resolve));
         worker.set_onerror(Some(&reject));
-        if !is_ready {
+        if !has_worker_started {
             let on_timeout = move || _ = reject.call1(&JsValue::NULL, &"it did not start in time".into());
             set_timeout(on_timeout, WORKER_START_TIMEOUT);
         }
     });
-    match JsFuture::from(next).await {
+    match JsFuture::from(promise).await {
         Ok(event) => Ok(Array::from(&event.unchecked_into::<MessageEvent>().data())),
         Err(reason) => Err(reason.as_string().unwrap_or_else(|| "its script could not be loaded".to_owned())),
     }
@@ -177,7 +177,7 @@ fn error_message(error: &JsValue) -> String {
     message.unwrap_or_else(|| format!("{error:?}"))
 }
 
-/// The worker's side: reads the logs and posts the result.
+/// Runs in the worker: reads the logs and posts the result to the main thread.
 pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, logs: &Array) {
     let logs = logs.iter().filter_map(|pair| {
         let pair = Array::from(&pair);
@@ -189,7 +189,7 @@ pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, lo
             Ok(json) => Array::of2(&"reading".into(), &json.into()),
             Err(reason) => Array::of2(&"failed".into(), &reason.into()),
         };
-        // This only fails if the page is gone.
+        // Posting only fails if the main thread's page has been closed.
         let _ = scope.post_message(&response);
     });
 }

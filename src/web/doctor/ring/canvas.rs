@@ -20,7 +20,8 @@ pub(crate) struct ViewportState {
     source_id: u32,
     pub(crate) camera: Option<Camera>,
     animation: Option<CameraAnimation>,
-    zoomed: RwSignal<bool>,
+    is_zoomed: RwSignal<bool>,
+    /// The pointers that are currently pressed, as `(pointer ID, position)`.
     pub(crate) pointers: Vec<(i32, Point)>,
     /// How far the pointer has moved since it was pressed.
     pub(crate) drag_distance: f64,
@@ -30,7 +31,8 @@ pub(crate) struct ViewportState {
 struct CameraAnimation {
     from: Camera,
     to: Camera,
-    start: f64,
+    /// When the animation began, in milliseconds as returned by `browser::performance_now`.
+    started_at_ms: f64,
 }
 
 impl ViewportState {
@@ -41,22 +43,22 @@ impl ViewportState {
             if std::mem::replace(&mut self.source_id, displayed.source_id) != displayed.source_id {
                 (self.camera, self.animation) = (None, None);
             }
-            let home = displayed.diagram.home_camera(size);
-            let mut camera = self.camera.unwrap_or(home);
+            let home_camera = displayed.diagram.home_camera(size);
+            let mut camera = self.camera.unwrap_or(home_camera);
             if let Some(animation) = self.animation {
                 let progress =
-                    ((browser::performance_now() - animation.start) / ANIMATION_MILLIS).clamp(0.0, 1.0);
+                    ((browser::performance_now() - animation.started_at_ms) / ANIMATION_MILLIS).clamp(0.0, 1.0);
                 let eased = 1.0 - (1.0 - progress) * (1.0 - progress);
                 camera = animation.from.interpolate(&animation.to, eased);
                 if progress >= 1.0 {
                     self.animation = None;
                 }
             }
-            camera.refit(&home);
+            camera.refit(&home_camera);
             self.camera = Some(camera);
             displayed.diagram.paint(&camera, focus, scene);
-            if self.zoomed.get_untracked() == camera.is_home() {
-                self.zoomed.set(!camera.is_home());
+            if self.is_zoomed.get_untracked() == camera.is_home() {
+                self.is_zoomed.set(!camera.is_home());
             }
         });
         self.animation.is_some()
@@ -70,13 +72,13 @@ pub(crate) struct RingCanvas {
 }
 
 impl RingCanvas {
-    pub(crate) fn with<T>(self, access: impl FnOnce(&mut ViewportState) -> T) -> Option<T> {
-        self.handle.with(access)
+    pub(crate) fn with_state<T>(self, access: impl FnOnce(&mut ViewportState) -> T) -> Option<T> {
+        self.handle.with_content(access)
     }
 
     /// Moves the camera without animation.
     pub(crate) fn move_camera(self, adjust: impl FnOnce(&mut Camera)) {
-        self.with(|state| {
+        self.with_state(|state| {
             state.animation = None;
             if let Some(camera) = &mut state.camera {
                 adjust(camera);
@@ -91,11 +93,11 @@ impl RingCanvas {
             self.move_camera(adjust);
             return;
         }
-        self.with(|state| {
+        self.with_state(|state| {
             let Some(from) = state.camera else { return };
             let mut to = state.animation.map_or(from, |animation| animation.to);
             adjust(&mut to);
-            state.animation = Some(CameraAnimation { from, to, start: browser::performance_now() });
+            state.animation = Some(CameraAnimation { from, to, started_at_ms: browser::performance_now() });
         });
         self.handle.repaint();
     }
@@ -118,10 +120,10 @@ impl RingCanvas {
         self.session.with_ring_untracked(|displayed| {
             let token =
                 focus.token.or_else(|| displayed.diagram.nearest_token(focus.instance?, centre_key as u32));
-            let arc = token.and_then(|position| displayed.diagram.arc(position));
-            let selected = arc.map(|arc| f64::from(arc.token) - arc.keys as f64 / 2.0);
-            let stream = displayed.diagram.traced_key().map(f64::from);
-            let points = [selected, stream].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
+            let arc = token.and_then(|position| displayed.diagram.arc_at(position));
+            let selected_key = arc.map(|arc| f64::from(arc.token) - arc.keys as f64 / 2.0);
+            let stream_key = displayed.diagram.traced_key().map(f64::from);
+            let points = [selected_key, stream_key].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
             points.into_iter().find(|&point| camera.size().contains(point, 0.0))
         })?
     }
@@ -130,17 +132,18 @@ impl RingCanvas {
 /// The maximum number of instances that the accessible label describes. The instance table lists all of them.
 const MAX_LABEL_DESCRIPTIONS: usize = 12;
 
-/// The canvas, its buttons and the readout.
+/// The ring diagram's canvas, its zoom buttons, and the readout that describes the hovered or selected
+/// element.
 #[component]
 pub(crate) fn RingFigure() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let zoomed = RwSignal::new(false);
+    let is_zoomed = RwSignal::new(false);
     let state = ViewportState {
         session,
         source_id: u32::MAX,
         camera: None,
         animation: None,
-        zoomed,
+        is_zoomed,
         pointers: Vec::new(),
         drag_distance: 0.0,
     };
@@ -154,11 +157,11 @@ pub(crate) fn RingFigure() -> impl IntoView {
     let notice = Memo::new(move |_| session.staleness_notice());
     let label = Memo::new(move |_| {
         let label = session.with_ring(|displayed| {
-            let (instances, tokens) =
+            let (instance_count, token_count) =
                 (displayed.ring().instances().len(), displayed.ring().topology().tokens().len());
             let descriptions = displayed.diagram.descriptions();
             format!(
-                "The ring: {instances} instances, {tokens} tokens. {}",
+                "The ring: {instance_count} instances, {token_count} tokens. {}",
                 descriptions[..descriptions.len().min(MAX_LABEL_DESCRIPTIONS)].join(" ")
             )
         });
@@ -170,16 +173,16 @@ pub(crate) fn RingFigure() -> impl IntoView {
                 <canvas
                     id="ring-canvas" tabindex="0" role="application" aria-roledescription="picture of the ring"
                     aria-label=label aria-describedby="canvas-help readout"
-                    class:zoomed=move || zoomed.get()
+                    class:zoomed=move || is_zoomed.get()
                     node_ref=canvas.handle.node
-                    on:pointerdown=move |event| canvas.pointer_down(&event)
-                    on:pointermove=move |event| canvas.pointer_move(&event)
-                    on:pointerup=move |event| canvas.pointer_up(&event)
-                    on:pointercancel=move |event| canvas.pointer_cancel(&event)
-                    on:pointerleave=move |_| canvas.pointer_leave()
-                    on:wheel=move |event| canvas.wheel(&event)
+                    on:pointerdown=move |event| canvas.on_pointer_down(&event)
+                    on:pointermove=move |event| canvas.on_pointer_move(&event)
+                    on:pointerup=move |event| canvas.on_pointer_up(&event)
+                    on:pointercancel=move |event| canvas.on_pointer_cancel(&event)
+                    on:pointerleave=move |_| canvas.on_pointer_leave()
+                    on:wheel=move |event| canvas.on_wheel(&event)
                     on:dblclick=move |_| canvas.reset_zoom()
-                    on:keydown=move |event| canvas.key_down(&event)
+                    on:keydown=move |event| canvas.on_key_down(&event)
                 ></canvas>
                 {move || notice.get().map(|notice| view! { <p class="stage-notice" id="stage-notice">{notice}</p> })}
             </div>
@@ -191,7 +194,7 @@ pub(crate) fn RingFigure() -> impl IntoView {
                 </button>
                 <button type="button" id="zoom-out" aria-label="Zoom out" on:click=move |_| canvas.zoom_by(0.5)>"−"</button>
                 <button type="button" id="zoom-reset" title="Show the whole ring"
-                    disabled=move || !zoomed.get() on:click=move |_| canvas.reset_zoom()>"Fit"</button>
+                    disabled=move || !is_zoomed.get() on:click=move |_| canvas.reset_zoom()>"Fit"</button>
             </div>
             <RingReadout />
             <p class="unseen" id="canvas-help">

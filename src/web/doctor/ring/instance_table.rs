@@ -24,13 +24,13 @@ pub(crate) fn InstanceTable() -> impl IntoView {
         });
         Arc::new(indices.unwrap_or_default())
     });
-    let count = move || sorted_indices.with(|indices| indices.len());
-    let total = move || session.with_ring(|displayed| displayed.rows.len()).unwrap_or(0);
+    let match_count = move || sorted_indices.with(|indices| indices.len());
+    let total_count = move || session.with_ring(|displayed| displayed.rows.len()).unwrap_or(0);
     let zone_count = Memo::new(move |_| {
         session.with_ring(|displayed| displayed.ring().topology().zones().len()).unwrap_or(0)
     });
     let headers = InstanceColumn::ALL.map(|column| column_header(column, order, zone_count));
-    let row = move |position, instance: u32| {
+    let render_row = move |position, instance: u32| {
         session.with_ring_untracked(|displayed| {
             let row = displayed.rows.get(instance as usize)?;
             Some(table_row(session, row, position, displayed.diagram.colour(instance)))
@@ -42,7 +42,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
             <div class="row spread">
                 <h2 id="table-title">"Instances"</h2>
                 <span class="note" id="table-count">
-                    {move || format!("{} of {}", text::format_count(count() as u64), text::format_count(total() as u64))}
+                    {move || format!("{} of {}", text::format_count(match_count() as u64), text::format_count(total_count() as u64))}
                 </span>
                 <label class="unseen" for="table-filter">"Filter instances"</label>
                 <input
@@ -52,7 +52,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
                     on:input=move |event| filter.set(event_target_value(&event))
                 />
             </div>
-            <Show when=move || count() == 0 && !filter.with(String::is_empty)>
+            <Show when=move || match_count() == 0 && !filter.with(String::is_empty)>
                 <p class="row" id="no-match">
                     <span>{move || format!("No instance matches “{}”.", text::ellipsize(&filter.get(), 40))}</span>
                     <button type="button" id="filter-clear" on:click=move |_| {
@@ -61,7 +61,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
                     }>"Clear"</button>
                 </p>
             </Show>
-            {virtual_table("ring-table", "Rows", headers, sorted_indices, selected, row)}
+            {virtual_table("ring-table", "Rows", headers, sorted_indices, selected, render_row)}
             <p class="note">
                 "“Owns” is computed as on Loki’s ring page: each zone counts as its own ring, \
                  so the shares of a zone add up to 100\u{202f}%. Replication, state and health are ignored."
@@ -112,8 +112,8 @@ fn table_row(
 ) -> impl IntoView + use<> {
     let index = row.index;
     let colour = colour.map(|role| format!("var({})", role.css_property()));
-    let selected = move || session.focus.with(|focus| focus.instance == Some(index));
-    let toggle = move |_| session.select_instance((!selected()).then_some(index));
+    let is_selected = move || session.focus.with(|focus| focus.instance == Some(index));
+    let toggle_selection = move |_| session.select_instance((!is_selected()).then_some(index));
     let age = match row.heartbeat_age {
         Some(age) => format!("{} ago", format_age(age)),
         None => "in the future".to_owned(),
@@ -122,16 +122,16 @@ fn table_row(
         0 => "unknown".to_owned(),
         seconds => WallTime::from_unix_secs(seconds).to_rfc3339(),
     };
-    let width =
+    let bar_width =
         format!("{:.2}%", (row.percent / (row.expected_percent * 2.0).max(1e-9) * 100.0).clamp(0.0, 100.0));
     let or_dash = |text: &str| if text.is_empty() { "–".to_owned() } else { text.to_owned() };
     view! {
         <tr
             data-testid="ring-row" data-instance=row.id.clone() data-state=row.state.name()
-            aria-rowindex=position + 2 class:selected=selected on:click=toggle
+            aria-rowindex=position + 2 class:selected=is_selected on:click=toggle_selection
         >
             <th scope="row">
-                <button type="button" class="name" title=row.id.clone() aria-pressed=move || selected().to_string()>
+                <button type="button" class="name" title=row.id.clone() aria-pressed=move || is_selected().to_string()>
                     {colour.clone().map(|colour| view! { <i class="hue" style:background=colour aria-hidden="true"></i> })}
                     {elided_name(&row.id)}
                 </button>
@@ -143,10 +143,10 @@ fn table_row(
             <td class="number">{age}</td>
             <td class="number">{text::format_count(row.tokens as u64)}</td>
             <td class="number owns">
-                <span class="bar" aria-hidden="true"><i style:background=colour.unwrap_or_default() style:width=width></i></span>
+                <span class="bar" aria-hidden="true"><i style:background=colour.unwrap_or_default() style:width=bar_width></i></span>
                 {text::format_fixed_percent(row.percent)}
             </td>
-            <td class="number">{text::format_signed_percent(row.deviation())}
+            <td class="number">{text::format_signed_percent(row.deviation_percent())}
                 <span class="soft">{format!(" of {}", text::format_fixed_percent(row.expected_percent))}</span></td>
             <td class="mono">{or_dash(&row.address)}</td>
             <td>{if row.read_only { "yes" } else { "no" }}</td>

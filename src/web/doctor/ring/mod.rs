@@ -31,7 +31,7 @@ use crate::loki::{Labels, with_service_name};
 impl ClusterSession {
     /// Installs the effects that update the displayed ring, for the lifetime of the reactive owner.
     pub(super) fn sync_displayed_ring(self, diagnosis: DiagnosisMemo) {
-        let processes = diagnosis.select(|result| result.processes.clone());
+        let process_states = diagnosis.select(|result| result.process_states.clone());
         let ring_settings = Memo::new(move |_| {
             self.settings.with(|settings| (settings.to_config(), settings.ignore_unhealthy))
         });
@@ -39,11 +39,11 @@ impl ClusterSession {
             // Wait until all files are open, because a subset of them could show a different ring.
             if self.opening_count.get() == 0 {
                 self.tracked_sources.track();
-                self.selected.track();
+                self.selected_source_id.track();
                 self.cursor.track();
                 let ((config, now, _), ignore_unhealthy) = ring_settings.get();
-                let processes = processes.get().unwrap_or_default();
-                untrack(|| self.rebuild_ring(config, now, ignore_unhealthy, &processes));
+                let process_states = process_states.get().unwrap_or_default();
+                untrack(|| self.rebuild_ring(config, now, ignore_unhealthy, &process_states));
             }
         });
         let stream = Memo::new(move |_| {
@@ -78,10 +78,10 @@ impl ClusterSession {
         mut config: RingConfig,
         now_override: Option<WallTime>,
         ignore_unhealthy: Option<bool>,
-        processes: &BTreeMap<Arc<str>, ProcessState>,
+        process_states: &BTreeMap<Arc<str>, ProcessState>,
     ) {
         let previous = self.ring.try_update_value(Option::take).flatten();
-        let (Some(source), Some(frame)) = (self.selected.get(), self.current_frame()) else {
+        let (Some(source_id), Some(frame)) = (self.selected_source_id.get(), self.current_frame()) else {
             if previous.is_some() {
                 self.focus.set(RealRingFocus::default());
                 self.ring_version.update(|version| *version += 1);
@@ -95,16 +95,16 @@ impl ClusterSession {
             (Some(false), _) => ReplicationStrategy::Default,
             (None, Some(kind)) => RingKind::preset(kind, false).strategy,
         };
-        let now = match (now_override, page.now) {
+        let now_and_source = match (now_override, page.now) {
             (Some(time), _) => (time, "as typed"),
             (None, Some(now)) => (now, "from the data"),
             (None, None) => (frame.at, "this browser’s clock, as the data has no time"),
         };
         // Keep the selection if the previous ring came from the same source.
-        let is_same_source = previous.as_ref().is_some_and(|previous| previous.source_id == source);
+        let is_same_source = previous.as_ref().is_some_and(|previous| previous.source_id == source_id);
         let focus = if is_same_source { self.focus.get() } else { RealRingFocus::default() };
-        let (mut ring, focus) = DisplayedRing::new(source, &page, config, now, previous, focus);
-        ring.diagram.set_process_states(processes);
+        let (mut ring, focus) = DisplayedRing::new(source_id, &page, config, now_and_source, previous, focus);
+        ring.diagram.set_process_states(process_states);
         self.ring.set_value(Some(ring));
         if self.focus.get() != focus {
             self.focus.set(focus);
@@ -128,7 +128,7 @@ impl ClusterSession {
             }
             Ok(Arc::new(trace))
         });
-        // Only notify on a real change, because re-rendering would close open panels.
+        // Only set the signal if the trace has changed, because re-rendering would close open panels.
         if self.trace.with(|old| *old != trace) {
             self.trace.set(trace);
         }
@@ -141,7 +141,7 @@ impl ClusterSession {
     /// Selects a token and its owner; `None` clears the selection.
     pub(super) fn select_token(self, position: Option<usize>) {
         let owner = position.and_then(|position| {
-            self.with_ring_untracked(|displayed| displayed.diagram.arc(position)).flatten()
+            self.with_ring_untracked(|displayed| displayed.diagram.arc_at(position)).flatten()
         });
         self.focus.update(|focus| {
             focus.token = position;

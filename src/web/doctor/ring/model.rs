@@ -22,8 +22,8 @@ pub(crate) struct DisplayedRing {
 }
 
 impl DisplayedRing {
-    /// Evaluates a page at `now`, and carries `focus` over to the new ring. `previous` is reused to save work
-    /// if little has changed.
+    /// Evaluates a `/ring` response at `now`. Also returns `focus`, translated to the new ring's indices.
+    /// `previous` is reused to save work if little has changed.
     pub(crate) fn new(
         source_id: u32,
         page: &RingPage,

@@ -15,7 +15,7 @@ use crate::loki::{Labels, with_service_name};
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::folds::CollapsibleSection;
 
-const SIZE: Size = Size { width: 560.0, height: 520.0 };
+const DIAGRAM_SIZE: Size = Size { width: 560.0, height: 520.0 };
 
 /// A section with the partitions as a diagram and as text. Renders nothing without Kafka.
 #[component]
@@ -30,10 +30,10 @@ pub(crate) fn Partitions() -> impl IntoView {
         let mut scene = Scene::default();
         let title = view.with(|view| {
             let view = view.as_ref()?;
-            view.paint(SIZE, &mut scene);
+            view.paint(DIAGRAM_SIZE, &mut scene);
             Some(view.summary())
         });
-        svg::render_svg(&scene, SIZE, &title.unwrap_or_default(), SvgColours::OfPage)
+        svg::render_svg(&scene, DIAGRAM_SIZE, &title.unwrap_or_default(), SvgColours::OfPage)
     };
     let descriptions =
         move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
@@ -56,8 +56,8 @@ pub(crate) fn Partitions() -> impl IntoView {
 /// source.
 fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<PartitionsView> {
     let partitions = sources.iter().find_map(|source| source.partitions.as_deref())?;
-    let frames = sources.iter().filter(|source| !source.has_other_ring());
-    let latest_frame = frames.filter_map(|source| source.history.latest()).max_by_key(|frame| frame.at);
+    let ingester_sources = sources.iter().filter(|source| !source.has_other_ring());
+    let latest_frame = ingester_sources.filter_map(|source| source.history.latest_frame()).max_by_key(|frame| frame.at);
     let heartbeat_timeout = settings.to_config().0.heartbeat_timeout;
     let ring = latest_frame.map(|frame| {
         let config = RingConfig { heartbeat_timeout, ..RingConfig::default() };
@@ -66,8 +66,8 @@ fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<Partitions
     let mut view = PartitionsView::new(partitions, ring.as_ref().map(|(ring, now)| (ring, *now)));
     if let Some(labels) = Labels::parse(&settings.labels).ok().filter(|_| settings.has_custom_stream()) {
         let pushed_labels = if settings.service_name { with_service_name(&labels) } else { labels.clone() };
-        let ring = PartitionRing::new(partitions.iter().cloned());
-        if let Ok(partition) = trace_partition(&ring, None, &settings.tenant, &pushed_labels, 0).partition {
+        let partition_ring = PartitionRing::new(partitions.iter().cloned());
+        if let Ok(partition) = trace_partition(&partition_ring, None, &settings.tenant, &pushed_labels, 0).partition {
             view.set_traced_stream(&labels.to_string(), partition);
         }
     }

@@ -16,7 +16,7 @@ const TOUCH_TOLERANCE: f64 = 14.0;
 
 impl RingCanvas {
     fn hit_test(self, point: Point, tolerance: f64) -> Option<RealRingTarget> {
-        let camera = self.with(|state| state.camera)??;
+        let camera = self.with_state(|state| state.camera)??;
         self.session.with_ring_untracked(|displayed| displayed.diagram.hit_test(&camera, point, tolerance))?
     }
 
@@ -26,21 +26,21 @@ impl RingCanvas {
         }
     }
 
-    pub(crate) fn pointer_down(self, event: &PointerEvent) {
+    pub(crate) fn on_pointer_down(self, event: &PointerEvent) {
         if event.button() != 0 {
             return;
         }
         capture_pointer(event);
-        self.with(|state| {
+        self.with_state(|state| {
             state.pointers.retain(|(id, _)| *id != event.pointer_id());
             state.pointers.push((event.pointer_id(), pointer_position(event)));
             state.drag_distance = if state.pointers.len() > 1 { f64::MAX } else { 0.0 };
         });
     }
 
-    pub(crate) fn pointer_move(self, event: &PointerEvent) {
+    pub(crate) fn on_pointer_move(self, event: &PointerEvent) {
         let point = pointer_position(event);
-        let drag_state = self.with(|state| {
+        let drag_state = self.with_state(|state| {
             let previous = state.pointers.clone();
             if let Some((_, position)) = state.pointers.iter_mut().find(|(id, _)| *id == event.pointer_id()) {
                 state.drag_distance += position.distance(point);
@@ -60,27 +60,28 @@ impl RingCanvas {
                 self.set_hover(None);
                 self.move_camera(|camera| camera.pan(point.x - from.x, point.y - from.y));
             }
+            // Two pointers are a pinch: zoom by the change in their distance, and pan with their midpoint.
             [(first_id, a), (_, b)] => {
                 let (moved, fixed) = if *first_id == event.pointer_id() { (*a, *b) } else { (*b, *a) };
                 let factor = point.distance(fixed) / moved.distance(fixed).max(1.0);
                 let midpoint = |p: Point| Point::new((p.x + fixed.x) / 2.0, (p.y + fixed.y) / 2.0);
-                let (old, new) = (midpoint(moved), midpoint(point));
+                let (old_midpoint, new_midpoint) = (midpoint(moved), midpoint(point));
                 self.move_camera(|camera| {
-                    camera.zoom_at(old, factor.clamp(0.2, 5.0));
-                    camera.pan(new.x - old.x, new.y - old.y);
+                    camera.zoom_at(old_midpoint, factor.clamp(0.2, 5.0));
+                    camera.pan(new_midpoint.x - old_midpoint.x, new_midpoint.y - old_midpoint.y);
                 });
             }
             _ => {}
         }
     }
 
-    pub(crate) fn pointer_up(self, event: &PointerEvent) {
-        let clicked = self.with(|state| {
+    pub(crate) fn on_pointer_up(self, event: &PointerEvent) {
+        let is_click = self.with_state(|state| {
             let was_down = state.pointers.iter().any(|(id, _)| *id == event.pointer_id());
             state.pointers.retain(|(id, _)| *id != event.pointer_id());
             was_down && state.drag_distance < CLICK_TOLERANCE
         });
-        if clicked == Some(true) {
+        if is_click == Some(true) {
             let tolerance = if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 0.0 };
             match self.hit_test(pointer_position(event), tolerance) {
                 Some(RealRingTarget::Instance(instance)) => self.session.select_instance(Some(instance)),
@@ -90,35 +91,35 @@ impl RingCanvas {
         }
     }
 
-    pub(crate) fn pointer_cancel(self, event: &PointerEvent) {
-        self.with(|state| state.pointers.retain(|(id, _)| *id != event.pointer_id()));
+    pub(crate) fn on_pointer_cancel(self, event: &PointerEvent) {
+        self.with_state(|state| state.pointers.retain(|(id, _)| *id != event.pointer_id()));
     }
 
-    pub(crate) fn pointer_leave(self) {
+    pub(crate) fn on_pointer_leave(self) {
         self.set_hover(None);
     }
 
     /// Zooms, but only while the diagram has the focus or Ctrl or ⌘ is held. Otherwise the wheel scrolls the
     /// page.
-    pub(crate) fn wheel(self, event: &WheelEvent) {
+    pub(crate) fn on_wheel(self, event: &WheelEvent) {
         if !(browser::has_focus("ring-canvas") || event.ctrl_key() || event.meta_key()) {
             return;
         }
         event.prevent_default();
-        let unit = match event.delta_mode() {
+        let pixels_per_unit = match event.delta_mode() {
             WheelEvent::DOM_DELTA_LINE => 16.0,
             WheelEvent::DOM_DELTA_PAGE => 400.0,
             _ => 1.0,
         };
-        // A pinch on a touchpad arrives as small wheel steps with the control key.
+        // Browsers report a touchpad pinch as small wheel steps with Ctrl held, so those zoom faster.
         let pixels_per_doubling = if event.ctrl_key() { 60.0 } else { 260.0 };
         let point = pointer_position(event);
-        let factor = (-event.delta_y() * unit / pixels_per_doubling).clamp(-2.0, 2.0).exp2();
+        let factor = (-event.delta_y() * pixels_per_unit / pixels_per_doubling).clamp(-2.0, 2.0).exp2();
         self.move_camera(|camera| camera.zoom_at(point, factor));
         self.set_hover(self.hit_test(point, 0.0));
     }
 
-    pub(crate) fn key_down(self, event: &KeyboardEvent) {
+    pub(crate) fn on_key_down(self, event: &KeyboardEvent) {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
@@ -144,11 +145,11 @@ impl RingCanvas {
             .with_ring_untracked(|displayed| displayed.diagram.step_token(focus.token, focus.instance, step))
             .flatten();
         let Some(position) = next else { return };
-        // Unlike `select_token`, this keeps the selected instance, so that the next step continues through
-        // the same tokens.
+        // Unlike `select_token`, this leaves the instance selection unchanged, so that the next step
+        // continues through the same set of tokens.
         session.focus.update(|focus| focus.token = Some(position));
         let announcement = session.with_ring_untracked(|displayed| {
-            let arc = displayed.diagram.arc(position)?;
+            let arc = displayed.diagram.arc_at(position)?;
             Some(format!("Token {} of {}", arc.token, displayed.diagram.ring().id(arc.owner)))
         });
         session.page.announcement.set(announcement.flatten().unwrap_or_default());
@@ -157,8 +158,8 @@ impl RingCanvas {
 
     fn step_instance(self, step: i64) {
         let session = self.session;
-        let count = session.with_ring_untracked(|displayed| displayed.rows.len()).unwrap_or(0) as i64;
-        if count == 0 {
+        let instance_count = session.with_ring_untracked(|displayed| displayed.rows.len()).unwrap_or(0) as i64;
+        if instance_count == 0 {
             return;
         }
         let from = match session.focus.get_untracked().instance {
@@ -166,7 +167,7 @@ impl RingCanvas {
             None if step > 0 => -1,
             None => 0,
         };
-        let next = (from + step).rem_euclid(count) as u32;
+        let next = (from + step).rem_euclid(instance_count) as u32;
         session.select_instance(Some(next));
         let announcement = session.with_ring_untracked(|displayed| {
             let row = &displayed.rows[next as usize];
@@ -185,18 +186,18 @@ impl RingCanvas {
     fn reveal_token(self, zoom_in: bool) {
         let session = self.session;
         let Some(position) = session.focus.get_untracked().token else { return };
-        let Some(arc) = session.with_ring_untracked(|displayed| displayed.diagram.arc(position)).flatten()
+        let Some(arc) = session.with_ring_untracked(|displayed| displayed.diagram.arc_at(position)).flatten()
         else {
             return;
         };
-        let middle = f64::from(arc.token) - arc.keys as f64 / 2.0;
-        let is_visible = self.with(|state| {
-            state.camera.is_some_and(|camera| camera.size().contains(camera.point_at(middle, 0.0), -20.0))
+        let middle_key = f64::from(arc.token) - arc.keys as f64 / 2.0;
+        let is_visible = self.with_state(|state| {
+            state.camera.is_some_and(|camera| camera.size().contains(camera.point_at(middle_key, 0.0), -20.0))
         });
         if zoom_in {
-            self.animate_camera(|camera| camera.look_at(middle, arc.keys as f64 * 3.0));
+            self.animate_camera(|camera| camera.look_at(middle_key, arc.keys as f64 * 3.0));
         } else if is_visible == Some(false) {
-            self.animate_camera(|camera| camera.pan_to(middle));
+            self.animate_camera(|camera| camera.pan_to(middle_key));
         }
     }
 }

@@ -14,7 +14,7 @@ pub(crate) fn RingReadout() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let parts = Memo::new(move |_| {
         let focus = session.focus.get();
-        session.with_ring(|displayed| describe(displayed, focus)).unwrap_or_default()
+        session.with_ring(|displayed| describe_focus(displayed, focus)).unwrap_or_default()
     });
     view! {
         <p class="readout" id="readout">
@@ -30,12 +30,12 @@ pub(crate) fn RingReadout() -> impl IntoView {
     }
 }
 
-fn describe(displayed: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
+fn describe_focus(displayed: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
     let selected = focus.token.map(RealRingTarget::Token).or(focus.instance.map(RealRingTarget::Instance));
     let diagram = &displayed.diagram;
     match focus.hover.or(selected) {
         Some(RealRingTarget::Token(position)) => {
-            let Some(arc) = diagram.arc(position) else { return Vec::new() };
+            let Some(arc) = diagram.arc_at(position) else { return Vec::new() };
             let owner = diagram.ring().id(arc.owner);
             let Some(state) = displayed.rows.get(arc.owner as usize).map(|row| row.state) else {
                 return Vec::new();

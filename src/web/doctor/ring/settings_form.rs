@@ -1,4 +1,4 @@
-//! The form for the settings that a ring page doesn't contain.
+//! The form for the ring settings that a `/ring` response doesn't contain.
 
 use leptos::prelude::*;
 
@@ -79,10 +79,12 @@ pub(crate) fn SettingTextInput(
     #[prop(optional)] class: &'static str,
     /// Reads the text from the settings.
     read: fn(&RingSettings) -> String,
+    /// Stores the text in the settings.
     write: fn(&mut RingSettings, String),
     /// The ID of the error element; empty if the field can't be invalid.
     #[prop(optional)]
     error_id: &'static str,
+    /// Returns the field's current error message, if any.
     #[prop(default = |_| None)] error: fn(ClusterSession) -> Option<String>,
 ) -> impl IntoView {
     let session = expect_context::<ClusterSession>();

@@ -15,14 +15,14 @@ use crate::web::doctor::widgets::virtual_table::virtual_table;
 #[component]
 pub(crate) fn TokenTable() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
+    let selected_instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
     let tokens = Memo::new(move |_| {
-        let tokens = session.with_ring(|displayed| token_positions(displayed, instance.get()?)).flatten();
+        let tokens = session.with_ring(|displayed| token_positions(displayed, selected_instance.get()?)).flatten();
         Arc::new(tokens.unwrap_or_default())
     });
     let title = move || {
         let name = session.with_ring(|displayed| {
-            let (id, _) = displayed.ring().instances().get(instance.get()? as usize)?;
+            let (id, _) = displayed.ring().instances().get(selected_instance.get()? as usize)?;
             Some(id.to_string())
         });
         match name.flatten() {
@@ -41,15 +41,15 @@ pub(crate) fn TokenTable() -> impl IntoView {
         <th scope="col" class="number">"Keys"</th>
         <th scope="col" class="number">"Share of the ring"</th>
     };
-    let selected = move || session.focus.with(|focus| focus.token);
+    let selected_token = move || session.focus.with(|focus| focus.token);
     let render_row = move |index, token| {
-        let arc = session.with_ring_untracked(|displayed| displayed.diagram.arc(token)).flatten();
+        let arc = session.with_ring_untracked(|displayed| displayed.diagram.arc_at(token)).flatten();
         arc.map(|arc| token_row(session, arc, index))
     };
     view! {
         <details class="panel table" id="tokens-details">
             <summary><h2>{title}</h2></summary>
-            {virtual_table("token-table", "Tokens", headers, tokens, selected, render_row)}
+            {virtual_table("token-table", "Tokens", headers, tokens, selected_token, render_row)}
             <p class="note">
                 "A key belongs to the first token above it, in any zone. The column “Owns” above \
                  counts each zone by itself, so the numbers differ when there are several zones."
@@ -65,15 +65,15 @@ fn token_positions(displayed: &DisplayedRing, instance: u32) -> Option<Vec<usize
 }
 
 fn token_row(session: ClusterSession, arc: TokenArc, index: usize) -> impl IntoView {
-    let selected = move || session.focus.with(|focus| focus.token == Some(arc.position));
-    let hover = move |target| session.focus.update(|focus| focus.hover = target);
+    let is_selected = move || session.focus.with(|focus| focus.token == Some(arc.position));
+    let set_hover = move |target| session.focus.update(|focus| focus.hover = target);
     view! {
-        <tr data-testid="token-row" aria-rowindex=index + 2 class:selected=selected
-            on:pointerenter=move |_| hover(Some(RealRingTarget::Token(arc.position)))
-            on:pointerleave=move |_| hover(None)
+        <tr data-testid="token-row" aria-rowindex=index + 2 class:selected=is_selected
+            on:pointerenter=move |_| set_hover(Some(RealRingTarget::Token(arc.position)))
+            on:pointerleave=move |_| set_hover(None)
             on:click=move |_| session.select_token(Some(arc.position))>
             <th scope="row" class="number">
-                <button type="button" class="name mono" aria-pressed=move || selected().to_string()>{arc.token}</button>
+                <button type="button" class="name mono" aria-pressed=move || is_selected().to_string()>{arc.token}</button>
             </th>
             <td class="mono">{format_key_range(arc)}</td>
             <td class="number">{text::format_count(arc.keys)}</td>

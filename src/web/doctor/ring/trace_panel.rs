@@ -1,4 +1,5 @@
-//! Traces a stream: its key, the walk around the ring, the replicas, and whether a push and a query work.
+//! The panel that traces a stream: its key, the walk around the ring, the replicas, and whether a push and a
+//! query work.
 
 use std::sync::Arc;
 
@@ -12,9 +13,9 @@ use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
 use crate::web::doctor::session::ClusterSession;
 
 /// The number of walk steps that are visible before the list is expanded.
-const INITIAL_STEPS: usize = 20;
+const INITIAL_STEP_ROWS: usize = 20;
 /// The maximum number of walk steps that are rendered.
-const MAX_STEPS: usize = 150;
+const MAX_STEP_ROWS: usize = 150;
 
 #[component]
 pub(crate) fn TracePanel() -> impl IntoView {
@@ -43,14 +44,14 @@ pub(crate) fn TracePanel() -> impl IntoView {
             />
             <div id="trace-result">
                 {move || trace().and_then(|trace| {
-                    session.with_ring_untracked(|displayed| trace_result(session, displayed, &trace))
+                    session.with_ring_untracked(|displayed| trace_result_view(session, displayed, &trace))
                 })}
             </div>
         </section>
     }
 }
 
-fn trace_result(
+fn trace_result_view(
     session: ClusterSession,
     displayed: &DisplayedRing,
     trace: &Arc<StreamTrace>,
@@ -59,7 +60,7 @@ fn trace_result(
     let mut replica_count = 0;
     let mut step_views = steps
         .iter()
-        .take(MAX_STEPS)
+        .take(MAX_STEP_ROWS)
         .map(|step| {
             replica_count += usize::from(step.outcome.is_ok());
             let candidate =
@@ -67,8 +68,8 @@ fn trace_result(
             step_view(session, displayed, step, replica_count, candidate)
         })
         .collect::<Vec<_>>();
-    let collapsed = step_views.split_off(step_views.len().min(INITIAL_STEPS));
-    let omitted = steps.len().saturating_sub(MAX_STEPS);
+    let collapsed = step_views.split_off(step_views.len().min(INITIAL_STEP_ROWS));
+    let omitted_count = steps.len().saturating_sub(MAX_STEP_ROWS);
     view! {
         <dl class="facts">
             <dt>"Hashed as"</dt>
@@ -97,14 +98,14 @@ fn trace_result(
                 </details>
             })}
         </div>
-        {(omitted > 0).then(|| view! {
-            <p class="note">{format!("… and {} more tokens.", text::format_count(omitted as u64))}</p>
+        {(omitted_count > 0).then(|| view! {
+            <p class="note">{format!("… and {} more tokens.", text::format_count(omitted_count as u64))}</p>
         })}
     }
 }
 
 /// Renders an instance that the walk found.
-fn replica_view(displayed: &DisplayedRing, candidate: &Candidate, number: usize) -> impl IntoView + use<> {
+fn replica_view(displayed: &DisplayedRing, candidate: &Candidate, replica_number: usize) -> impl IntoView + use<> {
     let ring = displayed.ring();
     let zone = &ring.instance(candidate.instance).zone;
     let state = displayed.rows[candidate.instance as usize].state;
@@ -112,7 +113,7 @@ fn replica_view(displayed: &DisplayedRing, candidate: &Candidate, number: usize)
     let line = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ");
     view! {
         <li class:unhealthy=candidate.health.is_err()>
-            <span class="badge">{number}</span>" "<span>{line}</span>
+            <span class="badge">{replica_number}</span>" "<span>{line}</span>
         </li>
     }
 }
@@ -132,11 +133,12 @@ fn unhealthy_reason(displayed: &DisplayedRing, reason: UnhealthyReason) -> Strin
 #[component]
 fn ZoneAwarenessHint() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
+    // The number of named zones, or 0 if zone awareness is already on.
     let zone_count = Memo::new(move |_| {
         let count = session.with_ring(|displayed| {
-            let named_zones =
+            let named_zone_count =
                 displayed.ring().topology().zones().iter().filter(|zone| !zone.is_empty()).count();
-            if displayed.ring().config().zone_awareness_enabled { 0 } else { named_zones }
+            if displayed.ring().config().zone_awareness_enabled { 0 } else { named_zone_count }
         });
         count.unwrap_or(0)
     });
@@ -160,20 +162,20 @@ fn step_view(
     session: ClusterSession,
     displayed: &DisplayedRing,
     step: &WalkStep,
-    number: usize,
+    replica_number: usize,
     candidate: Option<&Candidate>,
 ) -> impl IntoView + use<> {
     let position = step.position;
-    let token = displayed.diagram.arc(position).map_or(0, |arc| arc.token);
+    let token = displayed.diagram.arc_at(position).map_or(0, |arc| arc.token);
     let name = displayed.ring().id(step.instance).to_string();
     let zone = &displayed.ring().instance(step.instance).zone;
     let (class, badge, reason) = match (step.outcome, candidate) {
         (Ok(_), Some(Candidate { health: Err(cause), .. })) => {
-            ("step taken unhealthy", number.to_string(), unhealthy_reason(displayed, *cause))
+            ("step taken unhealthy", replica_number.to_string(), unhealthy_reason(displayed, *cause))
         }
         (Ok(selection), _) => {
             let extension_note = if selection.extends { "; its state adds one more replica" } else { "" };
-            ("step taken", number.to_string(), format!("replica {number}{extension_note}"))
+            ("step taken", replica_number.to_string(), format!("replica {replica_number}{extension_note}"))
         }
         (Err(SkipReason::SameInstance), _) => ("step", String::new(), "skipped: same instance".to_owned()),
         (Err(SkipReason::ZoneHasReplica), _) => {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
-use crate::doctor::case::report::{NamedConfigReport, Urgency, describe_origin, format_counts};
+use crate::doctor::case::report::{NamedConfigReport, Urgency, describe_origin, format_finding_counts};
 use crate::doctor::config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
 use crate::doctor::{config, rings};
 use crate::simulator::setup::from_ring::ScenarioAt;
@@ -20,12 +20,12 @@ use crate::web::handover::PendingScenario;
 pub(crate) fn ConfigReports() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     move || {
-        let parts =
+        let sections =
             Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate().map(|(index, part)| {
                 let id = if index == 0 { "part-config".to_owned() } else { format!("part-config-{index}") };
                 view! { <ConfigSection part id /> }
             });
-        parts.collect_view()
+        sections.collect_view()
     }
 }
 
@@ -35,8 +35,8 @@ fn ConfigSection(part: NamedConfigReport, id: String) -> impl IntoView {
     let section_id = id.clone();
     let flavour = report.flavour.title();
     let run = config::build_scenario(&report).map_err(|error| error.to_string());
-    let (intro, counts_text) = (format!("{flavour}."), format_counts(&report.findings));
-    let findings = report.findings.into_iter().map(|finding| config_finding(&name, finding)).collect_view();
+    let (intro, counts_text) = (format!("{flavour}."), format_finding_counts(&report.findings));
+    let findings = report.findings.into_iter().map(|finding| config_finding_view(&name, finding)).collect_view();
     view! {
         <details class="fold" id=section_id data-testid="config-part">
             <summary><span>"What "<bdi>{name}</bdi>" says: "{counts_text}</span></summary>
@@ -50,7 +50,7 @@ fn ConfigSection(part: NamedConfigReport, id: String) -> impl IntoView {
     }
 }
 
-fn config_finding(name: &str, finding: ConfigFinding) -> impl IntoView + use<> {
+fn config_finding_view(file_name: &str, finding: ConfigFinding) -> impl IntoView + use<> {
     let (urgency, scenario) = (Urgency::from(finding.severity), finding.scenario());
     let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix } = finding;
     let description = Arc::<str>::from(summary.as_str());
@@ -59,7 +59,7 @@ fn config_finding(name: &str, finding: ConfigFinding) -> impl IntoView + use<> {
         Some(line) => format!("Line {line}: {summary}"),
         None => summary,
     };
-    let diff = fix.map(|fix| fix.diff(name));
+    let diff = fix.map(|fix| fix.diff(file_name));
     finding_view(
         urgency,
         urgency_label(urgency),
@@ -107,7 +107,7 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
             view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
         }
         Ok(ConfigScenario { scenario, assumed: assumptions, left_out: omissions }) => {
-            let list = |title: &'static str, items: Vec<String>| {
+            let titled_list = |title: &'static str, items: Vec<String>| {
                 (!items.is_empty()).then(|| view! {
                     <p class="label">{title}</p>
                     <ul class="doctor-told">{items.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul>
@@ -116,8 +116,8 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
             view! {
                 <div class="doctor-run">
                     <p>"Run this cluster in the simulator, and try to break it:"</p>
-                    {list("Assumed, as the configuration doesn’t say", assumptions)}
-                    {list("Left out, as the simulator doesn’t model it", omissions)}
+                    {titled_list("Assumed, as the configuration doesn’t say", assumptions)}
+                    {titled_list("Left out, as the simulator doesn’t model it", omissions)}
                     <div><button type="button" data-testid="run-it" on:click=move |_| {
                         pending.open_in_simulator(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
                     }>"Run it in the simulator"</button></div>
@@ -128,12 +128,12 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
     }
 }
 
-/// The values Loki would use.
+/// A table of the values that Loki would use, each with its origin.
 #[component]
 fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
     let show_all = RwSignal::new(false);
-    let total = values.len();
-    let non_default = values.iter().filter(|value| value.origin != ValueOrigin::Default).count();
+    let total_count = values.len();
+    let non_default_count = values.iter().filter(|value| value.origin != ValueOrigin::Default).count();
     let values = StoredValue::new(values);
     let select_id = format!("{id}-values");
     let rows = move || {
@@ -156,7 +156,7 @@ fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
     };
     view! {
         <details class="related">
-            <summary>{format!("Effective values: {non_default} set or derived, {total} in total")}</summary>
+            <summary>{format!("Effective values: {non_default_count} set or derived, {total_count} in total")}</summary>
             <div class="row">
                 <label for=select_id.clone()>"Show"</label>
                 <select id=select_id data-testid="values-filter"

@@ -1,4 +1,4 @@
-//! Findings that only appear when ring pages, logs and configurations are compared.
+//! Findings that only appear when `/ring` responses, logs and configurations are compared.
 
 use leptos::prelude::*;
 

@@ -27,7 +27,7 @@ pub(crate) struct PageDiagnosis {
     /// A sentence that lists the settings behind the verdict; empty if there are no rings.
     pub(crate) settings_note: String,
     /// The state of each instance's process.
-    pub(crate) processes: BTreeMap<Arc<str>, ProcessState>,
+    pub(crate) process_states: BTreeMap<Arc<str>, ProcessState>,
     pub(crate) has_wrong_clock: bool,
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct DiagnosisMemo(Memo<Option<PageDiagnosis>>);
 impl DiagnosisMemo {
     pub(crate) fn new(session: ClusterSession) -> Self {
         Self(Memo::new(move |_| {
-            // A subset of the files could lead to the opposite verdict.
+            // Wait until all files are open, because a subset of them could lead to the opposite verdict.
             if session.opening_count.get() > 0 { None } else { session.diagnose() }
         }))
     }
@@ -51,8 +51,9 @@ impl DiagnosisMemo {
         Memo::new(move |_| self.0.with(Option::is_some))
     }
 
-    /// A memo of one part of the diagnosis, so that the part only re-renders when it changes. A polled
-    /// cluster is diagnosed every second, and users can't select a command that keeps being replaced.
+    /// A memo of one part of the diagnosis, so that a view only re-renders when that part changes. This
+    /// matters because a polled cluster is diagnosed every second, and users can't select the text of a
+    /// command that keeps being re-rendered.
     pub(crate) fn select<T>(self, read: fn(&PageDiagnosis) -> T) -> Memo<Option<T>>
     where
         T: PartialEq + Send + Sync + 'static,
@@ -77,29 +78,29 @@ impl ClusterSession {
         let assumptions = self.with_user_settings(inputs.assumptions());
         let settings_note =
             if inputs.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
-        let processes = rings::process_states(&inputs.witnesses, &assumptions);
+        let states_by_instance = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (diagnosis, contradictions) = (result.situation, result.together);
-        Some(PageDiagnosis { diagnosis, contradictions, settings_note, processes, has_wrong_clock })
+        Some(PageDiagnosis { diagnosis, contradictions, settings_note, process_states: states_by_instance, has_wrong_clock })
     }
 
     /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their
-    /// last page.
+    /// last response.
     fn collect_evidence(self) -> Vec<ProcessEvidence> {
-        let (cursor, selected) = (self.cursor.get(), self.selected.get());
+        let (cursor, selected) = (self.cursor.get(), self.selected_source_id.get());
         self.tracked_sources.with(|sources| {
             let at = if sources.iter().any(|tracked| tracked.source.kind == SourceKind::Polled) {
                 self.tick.track();
                 cursor.unwrap_or_else(browser::wall_clock)
             } else {
-                let last = sources
+                let last_response_at = sources
                     .iter()
-                    .filter_map(|tracked| tracked.source.history.latest())
+                    .filter_map(|tracked| tracked.source.history.latest_frame())
                     .map(|last| last.at)
                     .max();
                 let at = cursor.unwrap_or_else(browser::wall_clock);
-                last.map_or(at, |last| last.min(at))
+                last_response_at.map_or(at, |last| last.min(at))
             };
             let mut evidence = Vec::new();
             let (other_rings, ingester_rings) =
@@ -128,8 +129,8 @@ impl ClusterSession {
         });
     }
 
-    /// The settings that ring pages don't show: the user's values where they changed one, and otherwise the
-    /// detected ones.
+    /// Overrides the detected `assumptions` with each ring setting that the user has changed from its
+    /// default.
     fn with_user_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
         self.settings.with(|settings| {
             let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
@@ -149,44 +150,45 @@ impl ClusterSession {
         })
     }
 
-    /// Among pages that were added together, selects the ring that most agree on, and on a tie the newest. A
-    /// process that is cut off, or has a wrong clock, would wrongly show the others as unhealthy.
+    /// Selects the source whose ring most sources agree on, and on a tie the newest. A process that is cut
+    /// off, or has a wrong clock, would wrongly show the others as unhealthy. Does nothing if any source is
+    /// polled.
     pub(crate) fn select_majority_ring(self) {
-        let majority = self.tracked_sources.with_untracked(|sources| {
+        let majority_id = self.tracked_sources.with_untracked(|sources| {
             if sources.iter().any(|tracked| tracked.poller.is_some()) {
                 return None;
             }
             let rings =
                 sources.iter().filter(|tracked| !tracked.source.has_other_ring()).filter_map(|tracked| {
-                    let frame = tracked.source.history.latest()?;
+                    let frame = tracked.source.history.latest_frame()?;
                     let page = frame.to_page();
-                    let active = page
+                    let active_ids = page
                         .desc
                         .ingesters
                         .keys()
                         .filter(|id| page.shown_state(id) == DisplayedState::ACTIVE);
-                    Some((tracked.id, frame.at, active.cloned().collect::<Vec<_>>()))
+                    Some((tracked.id, frame.at, active_ids.cloned().collect::<Vec<_>>()))
                 });
             let rings: Vec<_> = rings.into_iter().collect();
-            let votes = |active: &Vec<_>| rings.iter().filter(|(.., other)| other == active).count();
-            Some(rings.iter().max_by_key(|(_, at, active)| (votes(active), *at))?.0)
+            let vote_count = |active: &Vec<_>| rings.iter().filter(|(.., other)| other == active).count();
+            Some(rings.iter().max_by_key(|(_, at, active)| (vote_count(active), *at))?.0)
         });
-        if majority.is_some() {
-            self.selected.set(majority);
+        if majority_id.is_some() {
+            self.selected_source_id.set(majority_id);
         }
     }
 }
 
 fn describe_settings(assumptions: &RingAssumptions) -> String {
     let config = &assumptions.ring;
-    let zones = match (config.zone_awareness_enabled, assumptions.is_awareness_known) {
+    let zone_awareness = match (config.zone_awareness_enabled, assumptions.is_awareness_known) {
         (true, _) => "on",
         (false, true) => "off",
         (false, false) => "unknown",
     };
     let timeout = duration::format(config.heartbeat_timeout);
     format!(
-        "Settings used: replication factor {}, heartbeat timeout {timeout}, zone awareness {zones}. You can change them below.",
+        "Settings used: replication factor {}, heartbeat timeout {timeout}, zone awareness {zone_awareness}. You can change them below.",
         config.replication_factor
     )
 }

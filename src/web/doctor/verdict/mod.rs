@@ -21,7 +21,7 @@ use crate::base::time::WallTime;
 use crate::doctor::case::report::{InputsReport, Urgency, render_markdown};
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::web::browser;
-use crate::web::text::prose_nowrap;
+use crate::web::text::render_prose;
 
 const fn verdict_class(verdict: Verdict) -> &'static str {
     match verdict {
@@ -81,37 +81,37 @@ fn headline_parts(result: &PageDiagnosis) -> (String, String) {
 fn VerdictDetails() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let headline = diagnosis.select(headline_parts);
-    let key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
+    let finding_key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
     let quote = diagnosis.select(|result| {
         result.diagnosis.findings.first().map(|finding| finding.quote.clone()).unwrap_or_default()
     });
-    let step = diagnosis.select(|result| {
+    let next_steps = diagnosis.select(|result| {
         let cluster_diagnosis = &result.diagnosis;
         let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
         (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
     view! {
-        <h1 id="verdict-headline" data-key=move || key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {
-            view! { {prose_nowrap(&summary)}<span class="follows">{render_text(&consequence)}</span> }
+        <h1 id="verdict-headline" data-key=move || finding_key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {
+            view! { {render_prose(&summary)}<span class="follows">{render_text(&consequence)}</span> }
         })}</h1>
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
         <SinceLine />
-        {move || step.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> })}
+        {move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> })}
     }
 }
 
-/// Which pods' logs show the problem, and since when.
+/// A line that says which pods' logs show the problem, and since when.
 #[component]
 fn SinceLine() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let since = diagnosis.select(|result| result.diagnosis.since);
-    let is_log = diagnosis
+    let is_log_finding = diagnosis
         .select(|result| result.diagnosis.findings.first().is_some_and(|finding| finding.key == "log"));
     let pods = Memo::new(move |_| {
-        let report = session.log_report.get().filter(|_| is_log.get() == Some(true))?;
-        // A title that is a whole sentence already names its pod.
+        let report = session.log_report.get().filter(|_| is_log_finding.get() == Some(true))?;
+        // Skip an incident whose title is a whole sentence, because that title already names its pod.
         let incident =
             report.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
         Some(format_short_list(&incident.pods, 3)).filter(|pods| !pods.is_empty())
@@ -125,7 +125,7 @@ fn SinceLine() -> impl IntoView {
             (Some(_), Some(_)) => ", since about ",
         };
         Some(
-            view! { <p class="soft" id="verdict-since"><bdi>{pods}</bdi>{connector}{since.map(local_time)}</p> },
+            view! { <p class="soft" id="verdict-since"><bdi>{pods}</bdi>{connector}{since.map(local_time_view)}</p> },
         )
     }
 }
@@ -139,16 +139,16 @@ pub(super) fn Reasons() -> impl IntoView {
         cluster_diagnosis
             .findings
             .first()
-            .map(|finding| cluster_diagnosis.reason(finding))
+            .map(|finding| cluster_diagnosis.explanation_for(finding))
             .unwrap_or_default()
     });
-    // A log finding links to its scenario next to its log lines instead.
+    // Log findings are skipped, because the log section already links to their scenario.
     let scenario = diagnosis.select(|result| {
         result.diagnosis.findings.first().filter(|finding| finding.key != "log")?.scenario.clone()
     });
     let basis = diagnosis.select(|result| (result.diagnosis.rests_on.clone(), result.settings_note.clone()));
     let others = diagnosis.select(other_findings);
-    let title = diagnosis.select(other_findings_title);
+    let others_title = diagnosis.select(other_findings_title);
     let has_diagnosis = diagnosis.is_available();
     view! {
         <Show when=move || has_diagnosis.get()>
@@ -162,7 +162,7 @@ pub(super) fn Reasons() -> impl IntoView {
             </CollapsibleSection>
         </Show>
         <Show when=move || others.with(|others| others.as_ref().is_some_and(|findings| !findings.is_empty()))>
-            <CollapsibleSection id="others" title=Signal::derive(move || title.get().unwrap_or_default())>
+            <CollapsibleSection id="others" title=Signal::derive(move || others_title.get().unwrap_or_default())>
                 <ul class="story" id="story">
                     {move || others.get().map(|others| others.into_iter().map(finding_row).collect_view())}
                 </ul>
@@ -175,7 +175,7 @@ pub(super) fn Reasons() -> impl IntoView {
 fn other_findings(result: &PageDiagnosis) -> Vec<Finding> {
     let cluster_diagnosis = &result.diagnosis;
     let without_repetition = |finding: &Finding| Finding {
-        why: cluster_diagnosis.reason(finding),
+        why: cluster_diagnosis.explanation_for(finding),
         first: if finding.first == cluster_diagnosis.first || finding.verdict >= Verdict::Harmless {
             NextStep::default()
         } else {
@@ -210,7 +210,7 @@ fn finding_row(finding: Finding) -> impl IntoView {
     let Finding { key, what: summary, why: reason, since, first: next_step, scenario, .. } = finding;
     view! {
         <li data-testid="finding-row" data-finding=key>
-            <span class="mono soft">{since.map(local_time)}</span>
+            <span class="mono soft">{since.map(local_time_view)}</span>
             <div>
                 <p>{render_text(&summary)}</p>
                 <p class="note">{render_text(&reason)}</p>
@@ -224,7 +224,7 @@ fn finding_row(finding: Finding) -> impl IntoView {
 }
 
 /// Renders a time of day in the browser's time zone.
-pub(super) fn local_time(at: WallTime) -> impl IntoView {
+pub(super) fn local_time_view(at: WallTime) -> impl IntoView {
     view! { <time datetime=at.to_rfc3339() title=at.to_rfc3339()>{browser::format_time_of_day(at)}</time> }
 }
 
@@ -246,24 +246,27 @@ pub(super) fn ReportButtons() -> impl IntoView {
             &InputsReport { log: log_report, configs, together: contradictions },
         )
     };
-    let copy =
-        move |_| session.page.copy(report_text(), "Save the report instead, or select the text and copy it.");
-    let save = move |_| browser::download("ringside-report.md", &report_text(), "text/markdown");
+    let copy_report =
+        move |_| session.page.copy_to_clipboard(report_text(), "Save the report instead, or select the text and copy it.");
+    let save_report = move |_| browser::download("ringside-report.md", &report_text(), "text/markdown");
     let is_disabled = move || !has_diagnosis.get();
     view! {
         <div class="row wrap">
             <button type="button" class="chip" id="copy-report" title="Markdown, for a ticket" disabled=is_disabled
-                on:click=copy>
+                on:click=copy_report>
                 "Copy report"
             </button>
-            <button type="button" class="chip" id="save-report" disabled=is_disabled on:click=save>"Save as .md"</button>
+            <button type="button" class="chip" id="save-report" disabled=is_disabled on:click=save_report>"Save as .md"</button>
         </div>
     }
 }
 
+/// The recommended next step, its follow-up, and what to avoid meanwhile.
 #[component]
 pub(super) fn NextSteps(
+    /// The step to take first.
     first: NextStep,
+    /// The follow-up step, as `(label, text)`.
     then: Option<(&'static str, String)>,
     avoid: Option<String>,
 ) -> impl IntoView {
@@ -274,7 +277,8 @@ pub(super) fn NextSteps(
                         {if command.is_some() {
         view! { <h2>{render_text(&description)}</h2> }.into_any()
         } else {
-        // Any commands are embedded in the text.
+        // There is no separate command, but the text may contain some, which `labelled_text` renders with
+        // Copy buttons.
         labelled_text("First", &description).into_any()
         }}
                         {command.map(|command| view! { <CommandBlock command /> })}

@@ -14,7 +14,8 @@ const MAX_HEADLINE_NAMES: usize = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum NoVerdictReason {
-    Reading,
+    /// Files are still being opened, or logs are being read.
+    ReadingInputs,
     /// The first request to these processes is in flight.
     Fetching(Vec<String>),
     /// These addresses came from a link, and wait for the user's consent.
@@ -27,13 +28,13 @@ enum NoVerdictReason {
 impl NoVerdictReason {
     fn from_session(session: ClusterSession) -> Self {
         if session.opening_count.get() > 0 || matches!(session.log_state.get(), LogReadState::Running(_)) {
-            return Self::Reading;
+            return Self::ReadingInputs;
         }
-        let name = |tracked: &TrackedSource| tracked.source.name.to_string();
-        let groups = session.tracked_sources.with(|sources| {
+        let name_of = |tracked: &TrackedSource| tracked.source.name.to_string();
+        let sources_by_status = session.tracked_sources.with(|sources| {
             let failing = sources
                 .iter()
-                .filter_map(|tracked| Some((name(tracked), tracked.failure.as_ref()?.1.summary())));
+                .filter_map(|tracked| Some((name_of(tracked), tracked.failure.as_ref()?.1.summary())));
             let unanswered = sources
                 .iter()
                 .filter(|tracked| tracked.failure.is_none() && tracked.source.history.recorded_count() == 0);
@@ -41,12 +42,12 @@ impl NoVerdictReason {
                 unanswered.partition::<Vec<_>, _>(|tracked| tracked.poller_is(Poller::is_paused));
             let fetching = others.into_iter().filter(|tracked| tracked.poller_is(Poller::is_in_flight));
             (
-                fetching.map(name).collect::<Vec<_>>(),
-                paused.into_iter().map(name).collect::<Vec<_>>(),
+                fetching.map(name_of).collect::<Vec<_>>(),
+                paused.into_iter().map(name_of).collect::<Vec<_>>(),
                 failing.into_iter().collect::<Vec<_>>(),
             )
         });
-        let (fetching, paused, mut failing) = groups;
+        let (fetching, paused, mut failing) = sources_by_status;
         let unreadable_reason = |file: &InputFile| match &file.content {
             FileContent::Unreadable(message) => Some((file.name.clone(), message.clone())),
             _ => None,
@@ -67,7 +68,7 @@ impl NoVerdictReason {
 
     fn headline(&self) -> String {
         match self {
-            Self::Reading => "Reading…".to_owned(),
+            Self::ReadingInputs => "Reading…".to_owned(),
             Self::Fetching(names) => {
                 format!("Asking {}…", format_short_list(names, MAX_HEADLINE_NAMES))
             }
@@ -88,7 +89,7 @@ pub(crate) fn NoVerdict() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let reason = Memo::new(move |_| NoVerdictReason::from_session(session));
     let details = move || match reason.get() {
-        NoVerdictReason::Reading | NoVerdictReason::Fetching(_) => ().into_any(),
+        NoVerdictReason::ReadingInputs | NoVerdictReason::Fetching(_) => ().into_any(),
         NoVerdictReason::AwaitingConsent(_) => view! {
             <p class="soft">"This comes from the link that you opened. Nothing has been sent there yet."</p>
             <div><ConsentButton /></div>

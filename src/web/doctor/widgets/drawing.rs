@@ -53,7 +53,7 @@ impl<T: 'static> CanvasHandle<T> {
     }
 
     /// Reads or changes the content; `None` once the component is unmounted.
-    pub(crate) fn with<R>(self, access: impl FnOnce(&mut T) -> R) -> Option<R> {
+    pub(crate) fn with_content<R>(self, access: impl FnOnce(&mut T) -> R) -> Option<R> {
         self.content.try_update_value(access)
     }
 
@@ -72,7 +72,7 @@ impl<T: 'static> CanvasHandle<T> {
             let surface = surface.as_mut()?;
             let size = surface.fit_to_element()?;
             let mut is_animating = false;
-            self.with(|content| surface.paint(|scene| is_animating = (self.paint)(content, size, scene)));
+            self.with_content(|content| surface.paint(|scene| is_animating = (self.paint)(content, size, scene)));
             Some(is_animating)
         });
         if needs_frame.flatten() == Some(true) {

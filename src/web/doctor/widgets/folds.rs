@@ -24,7 +24,8 @@ pub(crate) fn CollapsibleSection(
     }
 }
 
-/// Renders `text`, unless a finding in the summary matches `is_duplicate` and so already shows it.
+/// Renders `text`, unless the diagnosis summary already shows it, that is, unless one of its findings matches
+/// `is_duplicate`.
 pub(crate) fn unless_in_summary<V, F, T>(
     text: &str,
     is_duplicate: T,
@@ -54,14 +55,15 @@ pub(crate) fn finding_view<V: IntoView + 'static>(
     label: &'static str,
     key: String,
     title: String,
-    open: bool,
+    is_initially_open: bool,
     body: impl Fn() -> V + Send + Sync + 'static,
 ) -> impl IntoView {
-    let was_opened = RwSignal::new(open);
+    let was_opened = RwSignal::new(is_initially_open);
     let (class, icon) = match urgency {
         Urgency::Unknown => ("plain", "?"),
         Urgency::NothingFound => ("plain", "–"),
-        // Notes are neutral, not good news.
+        // A harmless finding that doesn't come from a log ("Good to know") gets a neutral icon instead of a
+        // check mark.
         Urgency::Harmless if label != urgency.title() => ("plain", "i"),
         Urgency::Harmless => ("good", "✓"),
         Urgency::Look => ("warn", "!"),
@@ -76,7 +78,7 @@ pub(crate) fn finding_view<V: IntoView + 'static>(
     };
     view! {
         <li data-testid="finding" data-finding=key data-urgency=urgency.key()>
-            <details open=open node_ref=node on:toggle=on_toggle>
+            <details open=is_initially_open node_ref=node on:toggle=on_toggle>
                 <summary>
                     <span class=format!("sign {class}") aria-hidden="true">{icon}</span>
                     <span class="what">

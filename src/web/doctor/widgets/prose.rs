@@ -8,11 +8,11 @@ use crate::web::page::PageContext;
 
 /// Renders a sentence, with text between backticks as code.
 pub(crate) fn render_text(text: &str) -> impl IntoView + use<> {
-    let render_piece = |render_piece: TextSpan<'_>| match render_piece {
+    let render_span = |render_piece: TextSpan<'_>| match render_piece {
         TextSpan::Words(plain) => view! { <span>{plain.to_owned()}</span> }.into_any(),
         TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     };
-    parse_spans(text).into_iter().map(render_piece).collect_view()
+    parse_spans(text).into_iter().map(render_span).collect_view()
 }
 
 /// Renders a text after a short heading, with a Copy button for each command in it. `None` if the text is
@@ -31,12 +31,12 @@ pub(crate) fn labelled_text(heading: &'static str, text: &str) -> Option<impl In
 }
 
 /// Renders a list of references: links, and locations in source code.
-pub(crate) fn source_list(source: &str) -> impl IntoView + use<> {
-    let render_piece = |span: TextSpan<'_>| match span {
+pub(crate) fn source_list(references: &str) -> impl IntoView + use<> {
+    let render_span = |span: TextSpan<'_>| match span {
         TextSpan::Code(link) => view! { <li>{external_link(link)}</li> }.into_any(),
         TextSpan::Words(location) => view! { <li class="soft">{location.to_owned()}</li> }.into_any(),
     };
-    view! { <ul class="doctor-links">{parse_sources(source).into_iter().map(render_piece).collect_view()}</ul> }
+    view! { <ul class="doctor-links">{parse_sources(references).into_iter().map(render_span).collect_view()}</ul> }
 }
 
 /// Renders an `https://` URL as a link, and anything else as text.
@@ -63,7 +63,7 @@ pub(crate) fn CommandBlock(command: String) -> impl IntoView {
 #[component]
 pub(crate) fn CopyButton(text: String) -> impl IntoView {
     let page = expect_context::<PageContext>();
-    let copy = move |_| page.copy(text.clone(), "Select the text and copy it.");
+    let copy = move |_| page.copy_to_clipboard(text.clone(), "Select the text and copy it.");
     view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
 }
 
@@ -79,15 +79,15 @@ where
     V: IntoView + 'static,
 {
     let visible_count = RwSignal::new(initial_count);
-    let count = items.len();
+    let item_count = items.len();
     let rows = StoredValue::new(items);
     let render_row = StoredValue::new(render_row);
     view! {
-        <For each=move || 0..visible_count.get().min(count) key=|index| *index children=move |index| {
+        <For each=move || 0..visible_count.get().min(item_count) key=|index| *index children=move |index| {
             rows.with_value(|rows| render_row.with_value(|render_row| render_row(&rows[index])))
         } />
-        {move || (visible_count.get() < count).then(|| {
-            let remaining = count - visible_count.get();
+        {move || (visible_count.get() < item_count).then(|| {
+            let remaining = item_count - visible_count.get();
             view! {
                 <li class="more"><button type="button" class="chip" data-testid="more"
                     on:click=move |_| visible_count.update(|visible| *visible += initial_count * 10)>

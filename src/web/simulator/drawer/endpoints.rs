@@ -1,4 +1,4 @@
-//! Shows a node's HTTP endpoints at the current instant, in their real formats.
+//! The endpoints tab: shows what a node's HTTP endpoints return at the current time, in Loki's own formats.
 
 use leptos::prelude::*;
 
@@ -7,11 +7,11 @@ use crate::simulator::view::inspect::endpoints;
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 
-/// The real time between updates during playback.
+/// The wall-clock time between updates during playback.
 const REFRESH_MILLIS: f64 = 500.0;
 const MAX_SHOWN_BYTES: usize = 100_000;
 
-/// The selected endpoint, which survives closing the panel.
+/// The selected pod and endpoint path. They are kept when the panel is closed.
 #[derive(Clone, Copy)]
 pub(crate) struct EndpointsPanelState {
     /// The chosen pod. `None` falls back to the observer, the selected node, or the first pod.
@@ -43,36 +43,36 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
         let fallback = session.observer.get().or(session.selection.get().pod_index());
         pod.get().or(fallback).unwrap_or(0)
     });
-    let paths = Memo::new(move |_| {
+    let served_paths = Memo::new(move |_| {
         let pod_index = target_pod.get();
         session
-            .read(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index))
+            .with_tracked(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index))
             .unwrap_or_default()
     });
-    // A path that this process does not serve can still be requested; it returns 404.
+    // Keep the selected path in the list even if this pod doesn't serve it. The request then returns 404.
     let path_options = Memo::new(move |_| {
-        let mut options = paths.get();
+        let mut options = served_paths.get();
         let path = path.get();
         if !options.contains(&path) {
             options.push(path);
         }
         options
     });
-    let result = throttled_response(session, target_pod, path);
-    let field = move |read: fn(&ResponseView) -> String| {
+    let request_and_response = throttled_response(session, target_pod, path);
+    let text_memo = move |selector: fn(&ResponseView) -> String| {
         Memo::new(move |_| {
-            result.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, read))
+            request_and_response.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, selector))
         })
     };
-    let status = field(|response_view| response_view.status.clone());
-    let text = field(|response_view| response_view.text.clone());
-    let ok = Memo::new(move |_| {
-        result.with(|(_, response_view)| {
+    let status = text_memo(|response_view| response_view.status.clone());
+    let text = text_memo(|response_view| response_view.text.clone());
+    let is_ok = Memo::new(move |_| {
+        request_and_response.with(|(_, response_view)| {
             response_view.as_ref().is_some_and(|response_view| response_view.is_ok)
         })
     });
     let full_len = Memo::new(move |_| {
-        result.with(|(_, response_view)| {
+        request_and_response.with(|(_, response_view)| {
             response_view.as_ref().and_then(|response_view| response_view.full_len)
         })
     });
@@ -81,7 +81,7 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     };
     let copy = move |_| {
         if let Some(text) = full_text() {
-            session.copy(text, "Select the text and copy it.");
+            session.copy_to_clipboard(text, "Select the text and copy it.");
         }
     };
     view! {
@@ -98,16 +98,16 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
                     </select>
                 </label>
                 <button type="button" data-testid="pages-copy" on:click=copy>"Copy"</button>
-                <p class="lab-page-status" class:good=move || ok.get() class:bad=move || !ok.get() data-testid="pages-status">
+                <p class="lab-page-status" class:good=move || is_ok.get() class:bad=move || !is_ok.get() data-testid="pages-status">
                     {move || status.get()}
                 </p>
             </div>
             <pre class="lab-page" tabindex="0" role="region" aria-label="Response" data-testid="pages-body">
                 {move || text.get()}
             </pre>
-            {move || full_len.get().map(|total| view! {
+            {move || full_len.get().map(|byte_count| view! {
                 <p class="note">
-                    {format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, total / 1000)}
+                    {format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, byte_count / 1000)}
                 </p>
             })}
             <p class="note">"Reading pages here does not affect the run. A real request to /ready would: it starts \
@@ -137,7 +137,8 @@ fn PodSelect(pod: RwSignal<Option<u32>>) -> impl IntoView {
     }
 }
 
-/// The request and its response. During playback, it is only repeated every `REFRESH_MILLIS`.
+/// A memo of the request (pod index and path) and its response. During playback, an unchanged request is
+/// repeated only every `REFRESH_MILLIS`.
 fn throttled_response(
     session: SimulatorSession,
     target_pod: Memo<u32>,
@@ -146,19 +147,19 @@ fn throttled_response(
     let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
     Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
         let request = (target_pod.get(), path.get());
-        let edits = session.edit_count.get();
+        let edit_count = session.edit_count.get();
         session.tick.track();
         let now = browser::performance_now();
-        let (last_at, last_edits) = last_refresh.get_value();
+        let (last_at, last_edit_count) = last_refresh.get_value();
         if let Some(previous) = previous
-            && session.playing.get_untracked()
+            && session.is_playing.get_untracked()
             && previous.0 == request
-            && last_edits == edits
+            && last_edit_count == edit_count
             && now - last_at < REFRESH_MILLIS
         {
             return previous.clone();
         }
-        last_refresh.set_value((now, edits));
+        last_refresh.set_value((now, edit_count));
         let response_view = fetch_endpoint(session, request.0, &request.1)
             .map(|(response, text)| to_response_view(&response, text));
         (request, response_view)
@@ -184,13 +185,13 @@ fn to_response_view(response: &Response, mut text: String) -> ResponseView {
         0 => "no answer".to_owned(),
         status => format!("{status} {} · {}", response.reason(), response.content_type),
     };
-    let total = text.len();
+    let full_len = text.len();
     let end = text.floor_char_boundary(MAX_SHOWN_BYTES);
     text.truncate(end);
     ResponseView {
         status,
         is_ok: response.status == 200,
         text,
-        full_len: (total > MAX_SHOWN_BYTES).then_some(total),
+        full_len: (full_len > MAX_SHOWN_BYTES).then_some(full_len),
     }
 }

@@ -18,7 +18,7 @@ use super::stage::follow::FollowButton;
 use super::stage::text_alternative::NodeTable;
 use crate::web::surface::capture_pointer;
 
-/// The drawer's height limits and the step of an arrow key, in pixels.
+// The drawer's height limits, and how much an arrow key resizes it, in pixels.
 const MIN_HEIGHT: f64 = 120.0;
 const MAX_HEIGHT: f64 = 900.0;
 const RESIZE_STEP: f64 = 24.0;
@@ -36,8 +36,8 @@ pub(super) fn DrawerButtons() -> impl IntoView {
             {DrawerTab::PRIMARY.map(|tab| view! {
                 <button type="button" data-testid=format!("open-{}", tab.key()) aria-controls="lab-drawer"
                     aria-expanded=move || (session.drawer_tab.get() == Some(tab)).to_string()
-                    on:click=move |_| session.drawer_tab.update(|open| *open = (*open != Some(tab)).then_some(tab))>
-                    {tab.name()}
+                    on:click=move |_| session.drawer_tab.update(|open_tab| *open_tab = (*open_tab != Some(tab)).then_some(tab))>
+                    {tab.label()}
                 </button>
             })}
         </div>
@@ -52,7 +52,7 @@ pub(super) fn DrawerPanel() -> impl IntoView {
     let drawer_ref = NodeRef::<Section>::new();
     let height = session.drawer_height;
     let resize = move |new_height: f64| height.set(new_height.clamp(MIN_HEIGHT, MAX_HEIGHT).round());
-    let drag = move |event: PointerEvent| {
+    let on_pointer_move = move |event: PointerEvent| {
         if event.buttons() & 1 == 1
             && let Some(element) = drawer_ref.get_untracked()
         {
@@ -73,12 +73,12 @@ pub(super) fn DrawerPanel() -> impl IntoView {
             class:gone=move || session.drawer_tab.get().is_none() style:height=move || format!("{}px", height.get())>
             <div class="lab-grip" role="separator" aria-orientation="horizontal" aria-label="Height" tabindex="0"
                 aria-valuemin=MIN_HEIGHT aria-valuemax=MAX_HEIGHT aria-valuenow=move || height.get()
-                on:pointerdown=move |event| capture_pointer(&event) on:pointermove=drag on:keydown=on_key_down></div>
+                on:pointerdown=move |event| capture_pointer(&event) on:pointermove=on_pointer_move on:keydown=on_key_down></div>
             <div class="lab-tabs" role="group" aria-label="What is shown here">
                 {DrawerTab::ALL.map(|tab| view! {
                     <button type="button" class="quiet" data-testid=format!("show-{}", tab.key())
                         aria-pressed=move || (session.drawer_tab.get() == Some(tab)).to_string()
-                        on:click=move |_| session.drawer_tab.set(Some(tab))>{tab.name()}</button>
+                        on:click=move |_| session.drawer_tab.set(Some(tab))>{tab.label()}</button>
                 })}
             </div>
             <button type="button" class="quiet icon lab-shut" aria-label="Close" data-testid="drawer-close"

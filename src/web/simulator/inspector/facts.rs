@@ -1,4 +1,4 @@
-//! The rows of the inspector: a label and a value, coloured by tone.
+//! The rows of the inspector. Each has a label and a value, and is coloured by its `RowTone`.
 
 use leptos::prelude::*;
 
@@ -14,10 +14,10 @@ pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> 
             section.map_or_else(Vec::new, |section| section.rows.clone())
         })
     });
-    let count = Memo::new(move |_| rows.with(Vec::len));
+    let row_count = Memo::new(move |_| rows.with(Vec::len));
     view! {
         <ul class="lab-facts">
-            <For each=move || 0..count.get() key=|index| *index children=move |index| {
+            <For each=move || 0..row_count.get() key=|index| *index children=move |index| {
                 let fact = Memo::new(move |_| rows.with(|rows| rows.get(index).cloned()));
                 view! { <FactRow fact /> }
             } />
@@ -27,11 +27,11 @@ pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> 
 
 #[component]
 pub(crate) fn FactRow(fact: Memo<Option<InspectorRow>>) -> impl IntoView {
-    let field = move |read: fn(&InspectorRow) -> String| {
-        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, read))
+    let field_text = move |selector: fn(&InspectorRow) -> String| {
+        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, selector))
     };
     let help = Memo::new(move |_| fact.with(|fact| fact.as_ref().and_then(|fact| fact.help)));
-    let class = field(|fact| {
+    let class = field_text(|fact| {
         match fact.tone {
             RowTone::Plain => "lab-fact",
             RowTone::Good => "lab-fact is-good",
@@ -42,8 +42,8 @@ pub(crate) fn FactRow(fact: Memo<Option<InspectorRow>>) -> impl IntoView {
     });
     view! {
         <li class=class title=move || help.get()>
-            <span class="lab-label" aria-description=move || help.get()>{field(|fact| fact.label.to_string())}</span>
-            <span class="lab-value">{field(|fact| fact.value.clone())}</span>
+            <span class="lab-label" aria-description=move || help.get()>{field_text(|fact| fact.label.to_string())}</span>
+            <span class="lab-value">{field_text(|fact| fact.value.clone())}</span>
         </li>
     }
 }

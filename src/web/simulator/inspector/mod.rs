@@ -1,4 +1,5 @@
-//! Details and actions for the selection, or an overview of the cluster.
+//! The inspector panel: details and actions for the selected node, link, message or zone, or an overview of
+//! the cluster if nothing is selected.
 
 mod facts;
 pub(super) mod summary;
@@ -24,21 +25,23 @@ use crate::simulator::view::inspect;
 use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
 use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use crate::web::browser;
-use crate::web::text::prose_nowrap;
+use crate::web::text::render_prose;
 
-/// The real time between updates during playback. Large clusters are updated less often.
+/// The wall-clock time between updates during playback.
 const REFRESH_MILLIS: f64 = 200.0;
-const LARGE_REFRESH_MILLIS: f64 = 600.0;
+/// The time between updates for a cluster with more than `LARGE_CLUSTER_NODES` nodes.
+const SLOW_REFRESH_MILLIS: f64 = 600.0;
 const LARGE_CLUSTER_NODES: usize = 150;
+/// The maximum number of lines in the section about nodes with a wrong view of the cluster.
 const MAX_WRONG_BELIEFS: usize = 8;
 
 /// A short title for the selected target.
 pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String {
     let snapshot = &state.snapshot;
     match target {
-        MenuTarget::Node(node) => snapshot.name(node).to_owned(),
+        MenuTarget::Node(node) => snapshot.node_name(node).to_owned(),
         MenuTarget::Message(message) => format!("Message {message}"),
-        MenuTarget::Link { from, to } => format!("{} ↔ {}", snapshot.name(from), snapshot.name(to)),
+        MenuTarget::Link { from, to } => format!("{} ↔ {}", snapshot.node_name(from), snapshot.node_name(to)),
         MenuTarget::Zone(zone) => capitalize(&snapshot.format_zone(zone)),
         _ => "What happens".into(),
     }
@@ -47,30 +50,30 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
 #[component]
 pub(super) fn Inspector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let opened = RwSignal::new(BTreeSet::new());
+    let expanded_titles = RwSignal::new(BTreeSet::new());
     let belief_snapshots = StoredValue::new_local((SnapshotBuilder::default(), Snapshot::default()));
     let last_refresh = StoredValue::new_local((f64::MIN, 0_u64, MenuTarget::default()));
     let sections = Memo::new(move |previous: Option<&Vec<InspectorSection>>| {
-        let (target, edits) = (session.selection.get(), session.edit_count.get());
+        let (target, edit_count) = (session.selection.get(), session.edit_count.get());
         session.tick.track();
         let now = browser::performance_now();
         let is_large = session.with(|state| state.snapshot.nodes.len() > LARGE_CLUSTER_NODES) == Some(true);
-        let interval = if is_large { LARGE_REFRESH_MILLIS } else { REFRESH_MILLIS };
-        let (last_at, last_edits, last_target) = last_refresh.get_value();
+        let interval = if is_large { SLOW_REFRESH_MILLIS } else { REFRESH_MILLIS };
+        let (last_at, last_edit_count, last_target) = last_refresh.get_value();
         if let Some(previous) = previous
-            && session.playing.get_untracked()
+            && session.is_playing.get_untracked()
             && now - last_at < interval
-            && (last_edits, last_target) == (edits, target)
+            && (last_edit_count, last_target) == (edit_count, target)
         {
             return previous.clone();
         }
-        last_refresh.set_value((now, edits, target));
+        last_refresh.set_value((now, edit_count, target));
         let refreshed = session.with(|state| {
-            let mut sections = sections_of(state, target);
+            let mut sections = build_sections(state, target);
             if target == MenuTarget::default() {
-                let wrong_section = belief_snapshots
+                let beliefs_section = belief_snapshots
                     .try_update_value(|(builder, snapshot)| wrong_beliefs_section(state, builder, snapshot));
-                sections.extend(wrong_section);
+                sections.extend(beliefs_section);
             }
             sections
         });
@@ -81,9 +84,9 @@ pub(super) fn Inspector() -> impl IntoView {
     });
     let title = Memo::new(move |_| {
         let target = session.selection.get();
-        session.read(|state| target_title(state, target)).unwrap_or_default()
+        session.with_tracked(|state| target_title(state, target)).unwrap_or_default()
     });
-    let is_unselected = Memo::new(move |_| session.selection.get() == MenuTarget::default());
+    let is_selection_empty = Memo::new(move |_| session.selection.get() == MenuTarget::default());
     let node = Memo::new(move |_| session.selection.get().pod_index());
     let description = Memo::new(move |_| {
         session.edit_count.track();
@@ -93,33 +96,33 @@ pub(super) fn Inspector() -> impl IntoView {
         <section class="panel lab-inspect" data-testid="inspector">
             <div class="row spread">
                 <h2 data-testid="inspector-title">{move || title.get()}</h2>
-                <Show when=move || !is_unselected.get()>
+                <Show when=move || !is_selection_empty.get()>
                     <button type="button" class="quiet icon" aria-label="Clear the selection" title="Clear the selection (Esc)"
                         data-testid="inspector-close"
                         on:click=move |_| session.select(MenuTarget::default())>"×"</button>
                 </Show>
             </div>
-            {move || match (node.get(), is_unselected.get()) {
+            {move || match (node.get(), is_selection_empty.get()) {
                 (Some(node), _) => view! { <NodeSummary node /> }.into_any(),
-                (None, true) => view! { <p class="lab-about">{move || prose_nowrap(&description.get())}</p> }.into_any(),
-                (None, false) => view! { <MenuItems target=session.selection.get() done=Callback::new(|()| ()) /> }.into_any(),
+                (None, true) => view! { <p class="lab-about">{move || render_prose(&description.get())}</p> }.into_any(),
+                (None, false) => view! { <MenuItems target=session.selection.get() on_done=Callback::new(|()| ()) /> }.into_any(),
             }}
             <EventList />
             <For each=move || titles.get() key=Clone::clone children=move |title| {
-                let name = title.clone();
-                view! { <DetailsSection opened title><FactList sections title=name.clone() /></DetailsSection> }
+                let section_title = title.clone();
+                view! { <DetailsSection expanded_titles title><FactList sections title=section_title.clone() /></DetailsSection> }
             } />
         </section>
     }
 }
 
-fn sections_of(state: &mut SimulatorState, target: MenuTarget) -> Vec<InspectorSection> {
+fn build_sections(state: &mut SimulatorState, target: MenuTarget) -> Vec<InspectorSection> {
     let simulation = state.simulator.simulation();
     match target {
         MenuTarget::Node(node) => inspect::inspect_node(simulation, node, state.ring.as_ref()),
         MenuTarget::Message(message) => inspect::inspect_message(simulation, message),
         MenuTarget::Link { from, to } => inspect::inspect_link(simulation, from, to),
-        MenuTarget::Zone(zone) => inspect::zone(simulation, zone),
+        MenuTarget::Zone(zone) => inspect::inspect_zone(simulation, zone),
         _ => inspect::inspect_cluster(simulation, state.simulator.current().record().series.samples()),
     }
 }
@@ -131,7 +134,7 @@ fn wrong_beliefs_section(
     snapshot: &mut Snapshot,
 ) -> InspectorSection {
     let has_beliefs_pane = state.panes.iter().any(|pane| pane.kind == PaneKind::Beliefs);
-    let beliefs = if has_beliefs_pane {
+    let beliefs_snapshot = if has_beliefs_pane {
         Some(&state.snapshot)
     } else if state.snapshot.nodes.len() <= LARGE_CLUSTER_NODES {
         let request = SnapshotRequest { observer: None, messages: std::time::Duration::ZERO, beliefs: true };
@@ -141,7 +144,7 @@ fn wrong_beliefs_section(
         None
     };
     let text_row = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
-    let rows = match beliefs {
+    let rows = match beliefs_snapshot {
         None => {
             vec![text_row("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)]
         }

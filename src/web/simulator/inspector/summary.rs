@@ -1,4 +1,5 @@
-//! The top of a node's inspector: its state and since when, how other nodes see it, and the common actions.
+//! The top of a node's inspector: the node's current phase and when it began, how other nodes see the node,
+//! and the common actions.
 
 use leptos::prelude::*;
 
@@ -18,7 +19,7 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     let status = Memo::new(move |_| {
         session.edit_count.track();
         session
-            .read(|state| {
+            .with_tracked(|state| {
                 let (now, history) = (state.now(), &state.simulator.current().record().history);
                 let lane = history.lanes.get(node as usize)?;
                 let since = lane.phases().iter().rev().find(|(since, _)| *since <= now);
@@ -29,13 +30,13 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     });
     let rows = Memo::new(move |_| {
         session.edit_count.track();
-        let rows = session.read(|state| {
+        let rows = session.with_tracked(|state| {
             let observed_ring = state.ring.as_ref().map(|ring| (ring, state.observer_clock));
             inspect::summary_section(state.simulator.simulation(), node, observed_ring).rows
         });
         rows.unwrap_or_default()
     });
-    let tone = move || match status.get().0 {
+    let colour_class = move || match status.get().0 {
         Phase::Active => "good",
         Phase::Waiting | Phase::Up => "",
         Phase::Pending | Phase::Joining | Phase::Leaving => "warn",
@@ -46,28 +47,28 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
         since.map_or_else(|| phase.name().to_owned(), |since| format!("{} since {since}", phase.name()))
     };
     view! {
-        <p class=move || format!("verdict-chip {}", tone()) data-testid="standing">{status_text}</p>
+        <p class=move || format!("verdict-chip {}", colour_class()) data-testid="standing">{status_text}</p>
         <ul class="lab-facts" data-testid="brief">
             <For each=move || 0..rows.with(Vec::len) key=|index| *index children=move |index| {
                 let fact = Memo::new(move |_| rows.with(|rows: &Vec<InspectorRow>| rows.get(index).cloned()));
                 view! { <FactRow fact /> }
             } />
         </ul>
-        <QuickActions node done=Callback::new(|()| ()) />
+        <QuickActions node on_done=Callback::new(|()| ()) />
     }
 }
 
-/// Buttons for the node's two most common actions, its log, and a menu of all other actions. `done` is called
-/// after each action.
+/// Buttons for the node's two most common actions, its log, and a menu of all other actions. `on_done` is
+/// called after each action.
 #[component]
-pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
+pub(crate) fn QuickActions(node: u32, on_done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let log_state = expect_context::<LogPanelState>();
-    let is_open = RwSignal::new(false);
+    let is_menu_open = RwSignal::new(false);
     let common_items = Memo::new(move |_| {
         let observer = session.observer.get();
         session.edit_count.track();
-        let items = session.read(|state| {
+        let items = session.with_tracked(|state| {
             let mut items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
             let indices = primary_actions(&items);
             items = indices.into_iter().map(|index| items[index].clone()).collect();
@@ -76,9 +77,9 @@ pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
         items.unwrap_or_default()
     });
     let show_log = move |_| {
-        log_state.show_selected();
+        log_state.show_selected_node();
         session.drawer_tab.set(Some(DrawerTab::Log));
-        done.run(());
+        on_done.run(());
     };
     let is_observer = move || session.observer.get() == Some(node);
     let toggle_observer = move |_| session.set_observer((!is_observer()).then_some(node));
@@ -88,17 +89,17 @@ pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
                 let MenuAction::Do(commands) = item.act else { return ().into_any() };
                 view! {
                     <button type="button" title=item.about data-testid=format!("usual-{}", item.key)
-                        on:click=move |_| { session.send_commands(commands.clone()); done.run(()); }>{item.label}</button>
+                        on:click=move |_| { session.send_commands(commands.clone()); on_done.run(()); }>{item.label}</button>
                 }.into_any()
             } />
             <button type="button" data-testid="its-log" on:click=show_log>"Its log"</button>
-            <button type="button" data-testid="more-actions" aria-expanded=move || is_open.get().to_string()
-                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"More…"</button>
+            <button type="button" data-testid="more-actions" aria-expanded=move || is_menu_open.get().to_string()
+                on:click=move |_| is_menu_open.update(|is_menu_open| *is_menu_open = !*is_menu_open)>"More…"</button>
         </div>
-        <Show when=move || is_open.get()>
+        <Show when=move || is_menu_open.get()>
             <button type="button" class="chip" data-testid="inspector-observe"
                 aria-pressed=move || is_observer().to_string() on:click=toggle_observer>"See the cluster as it does"</button>
-            <MenuItems target=MenuTarget::Node(node) done=Callback::new(move |()| { is_open.set(false); done.run(()) }) />
+            <MenuItems target=MenuTarget::Node(node) on_done=Callback::new(move |()| { is_menu_open.set(false); on_done.run(()) }) />
         </Show>
     }
 }

@@ -14,20 +14,20 @@ use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::widgets::panel::DetailsSection;
 
-/// The actions for a target. `done` is called after each action.
+/// The menu of actions for a target. `on_done` is called after each action.
 #[component]
-pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView {
+pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let list = NodeRef::<Div>::new();
+    let list_ref = NodeRef::<Div>::new();
     let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
     let items = Memo::new(move |_| {
         let observer = session.observer.get();
-        session.read(|state| menu_for(target, observer, state.simulator.simulation())).unwrap_or_default()
+        session.with_tracked(|state| menu_for(target, observer, state.simulator.simulation())).unwrap_or_default()
     });
     let groups = Memo::new(move |_| items.with(|items| group_items(items)));
-    let hovered = RwSignal::new(None::<usize>);
+    let hovered_index = RwSignal::new(None::<usize>);
     let run_item = move |index: usize| {
-        // While the clock runs, the list may be slightly out of date.
+        // Rebuild the items, because the rendered list may be slightly out of date during playback.
         let observer = session.observer.get_untracked();
         let current_items = session.with(|state| menu_for(target, observer, state.simulator.simulation()));
         let Some(item) =
@@ -42,51 +42,52 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
                 if !session.unfollow() || name.is_some() {
                     session.follow(name.as_deref());
                 }
-                done.run(());
+                on_done.run(());
             }
             (None, MenuAction::Do(commands)) => {
                 open_prompt.set(None);
                 session.send_commands(commands);
-                done.run(());
+                on_done.run(());
             }
         }
     };
-    let on_key_down = move |event: KeyboardEvent| handle_key(&event, list, items, run_item);
-    let on_close = Callback::new(move |is_done: bool| {
-        if let (Some(list), Some((index, _))) = (list.get_untracked(), open_prompt.get_untracked()) {
-            focus_first(&list, &format!("[data-place='{index}']"));
+    let on_key_down = move |event: KeyboardEvent| handle_key(&event, list_ref, items, run_item);
+    let on_close = Callback::new(move |was_submitted: bool| {
+        if let (Some(list_element), Some((index, _))) = (list_ref.get_untracked(), open_prompt.get_untracked()) {
+            focus_first(&list_element, &format!("[data-place='{index}']"));
         }
         open_prompt.set(None);
-        if is_done {
-            done.run(());
+        if was_submitted {
+            on_done.run(());
         }
     });
     view! {
-        <div class="lab-menu-items" node_ref=list on:keydown=on_key_down data-testid="menu-items">
+        <div class="lab-menu-items" node_ref=list_ref on:keydown=on_key_down data-testid="menu-items">
             <For each=move || groups.get() key=Clone::clone children=move |(group, indices)| view! {
                 <section class="lab-menu-group">
                     <h4>{group.heading()}</h4>
                     <ul>
                         {indices.into_iter().map(|index| view! {
                             <li>
-                                <MenuButton items index hovered on_act=Callback::new(run_item) />
-                                {move || open_prompt.get().filter(|(asked, _)| *asked == index).map(|(_, question)| view! {
-                                    <QuestionForm question on_close />
+                                <MenuButton items index hovered_index on_activate=Callback::new(run_item) />
+                                {move || open_prompt.get().filter(|(prompt_index, _)| *prompt_index == index).map(|(_, prompt)| view! {
+                                    <PromptForm question=prompt on_close />
                                 })}
                             </li>
                         }).collect_view()}
                     </ul>
                 </section>
             } />
-            <p class="lab-menu-about" data-testid="menu-about">{move || items.with(|items| hint_text(items, hovered.get()))}</p>
+            <p class="lab-menu-about" data-testid="menu-about">{move || items.with(|items| hint_text(items, hovered_index.get()))}</p>
         </div>
     }
 }
 
-/// Arrow keys move the focus, and an item’s letter runs it.
+/// Handles a key press in the menu: the arrow keys move the focus, and an item’s shortcut letter runs the
+/// item.
 fn handle_key(
     event: &KeyboardEvent,
-    list: NodeRef<Div>,
+    list_ref: NodeRef<Div>,
     items: Memo<Vec<MenuItem>>,
     run_item: impl Fn(usize),
 ) {
@@ -97,8 +98,8 @@ fn handle_key(
     }
     let key = event.key();
     match key.as_str() {
-        "ArrowDown" => move_focus(list, 1),
-        "ArrowUp" => move_focus(list, -1),
+        "ArrowDown" => move_focus(list_ref, 1),
+        "ArrowUp" => move_focus(list_ref, -1),
         _ => {
             let mut letters = key.chars();
             let (Some(letter), None) = (letters.next(), letters.next()) else { return };
@@ -118,11 +119,11 @@ fn group_items(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
     groups.map(|indices| (items[indices[0]].group, indices.to_vec())).collect()
 }
 
-/// The hint below the menu: what the hovered item does, or why it is disabled. Without a hovered item, the
-/// most common reason among the disabled items.
-fn hint_text(items: &[MenuItem], hovered: Option<usize>) -> String {
+/// The hint below the menu: what the hovered item does, or why it is disabled. If no item is hovered, the
+/// hint gives the most common reason why items are disabled.
+fn hint_text(items: &[MenuItem], hovered_index: Option<usize>) -> String {
     let disabled_hint = |reason: &str| format!("Not now: {reason}.");
-    match hovered.and_then(|index| items.get(index)) {
+    match hovered_index.and_then(|index| items.get(index)) {
         Some(MenuItem { disabled_reason: Some(reason), .. }) => disabled_hint(reason),
         Some(item) => item.about.clone(),
         None => common_disabled_reason(items).map(disabled_hint).unwrap_or_default(),
@@ -134,11 +135,11 @@ fn hint_text(items: &[MenuItem], hovered: Option<usize>) -> String {
 fn MenuButton(
     items: Memo<Vec<MenuItem>>,
     index: usize,
-    hovered: RwSignal<Option<usize>>,
-    on_act: Callback<usize>,
+    hovered_index: RwSignal<Option<usize>>,
+    on_activate: Callback<usize>,
 ) -> impl IntoView {
-    let text_memo = move |read: fn(&MenuItem) -> String| {
-        Memo::new(move |_| items.with(|items| items.get(index).map(read).unwrap_or_default()))
+    let text_memo = move |selector: fn(&MenuItem) -> String| {
+        Memo::new(move |_| items.with(|items| items.get(index).map(selector).unwrap_or_default()))
     };
     let label = text_memo(|item| item.label.clone());
     let key = text_memo(|item| item.key.to_string());
@@ -154,9 +155,9 @@ fn MenuButton(
             aria-keyshortcuts=move || key.get() aria-description=move || hint.get()
             title=move || format!("{} ({})", hint.get(), key.get())
             data-testid=move || format!("menu-item-{}", key.get())
-            on:pointerenter=move |_| hovered.set(Some(index)) on:focus=move |_| hovered.set(Some(index))
-            on:pointerleave=move |_| hovered.set(None)
-            on:click=move |_| { hovered.set(Some(index)); on_act.run(index) }>
+            on:pointerenter=move |_| hovered_index.set(Some(index)) on:focus=move |_| hovered_index.set(Some(index))
+            on:pointerleave=move |_| hovered_index.set(None)
+            on:click=move |_| { hovered_index.set(Some(index)); on_activate.run(index) }>
             {move || label.get()}
         </button>
     }
@@ -165,12 +166,12 @@ fn MenuButton(
 /// Asks for the value that an action needs. `on_close` gets `true` if the action ran, and `false` if it was
 /// cancelled.
 #[component]
-fn QuestionForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView {
+fn PromptForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let input = NodeRef::<Input>::new();
+    let input_ref = NodeRef::<Input>::new();
     let text = RwSignal::new(question.default_answer().to_owned());
     let error_message = RwSignal::new(None::<String>);
-    input.on_load(|input| {
+    input_ref.on_load(|input| {
         request_animation_frame(move || {
             let _ = input.focus();
             input.select();
@@ -188,7 +189,7 @@ fn QuestionForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView
             Err(message) => error_message.set(Some(message)),
         }
     };
-    let escape = move |event: KeyboardEvent| {
+    let close_on_escape = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             event.prevent_default();
             event.stop_propagation();
@@ -196,9 +197,9 @@ fn QuestionForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView
         }
     };
     view! {
-        <form class="lab-answer" data-testid="menu-item-question" on:submit=submit on:keydown=escape>
+        <form class="lab-answer" data-testid="menu-item-question" on:submit=submit on:keydown=close_on_escape>
             <label>{prompt}
-                <input type="text" class="mono" node_ref=input data-testid="menu-item-answer" autocomplete="off"
+                <input type="text" class="mono" node_ref=input_ref data-testid="menu-item-answer" autocomplete="off"
                     aria-invalid=move || error_message.with(Option::is_some).to_string()
                     prop:value=move || text.get()
                     on:input=move |event| { text.set(event_target_value(&event)); error_message.set(None); } />
@@ -216,9 +217,9 @@ fn QuestionForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView
 #[component]
 pub(crate) fn FaultPanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let done = Callback::new(|()| ());
+    let on_done = Callback::new(|()| ());
     let zones = Memo::new(move |_| {
-        let zones = session.read(|state| {
+        let zones = session.with_tracked(|state| {
             let numbered = state.snapshot.zones.iter().zip(0_u16..);
             numbered
                 .filter(|(zone, _)| !zone.is_empty())
@@ -227,19 +228,19 @@ pub(crate) fn FaultPanel() -> impl IntoView {
         });
         zones.unwrap_or_default()
     });
-    let opened = RwSignal::new(BTreeSet::new());
-    let group = move |title: String, target: MenuTarget| {
-        view! { <DetailsSection opened title><MenuItems target done /></DetailsSection> }
+    let expanded_titles = RwSignal::new(BTreeSet::new());
+    let render_section = move |title: String, target: MenuTarget| {
+        view! { <DetailsSection expanded_titles title><MenuItems target on_done /></DetailsSection> }
     };
     view! {
         <details class="panel lab-panel" data-testid="faults">
             <summary><h2>"Faults"</h2></summary>
             <p class="note">"For a node, link or message, click it in a picture or select it below."</p>
-            {group("Network".into(), MenuTarget::Network)}
-            {group("DNS server".into(), MenuTarget::Dns)}
-            {group("Ring store".into(), MenuTarget::Store)}
+            {render_section("Network".into(), MenuTarget::Network)}
+            {render_section("DNS server".into(), MenuTarget::Dns)}
+            {render_section("Ring store".into(), MenuTarget::Store)}
             <For each=move || zones.get() key=Clone::clone children=move |(index, name)| {
-                group(format!("Zone {name}"), MenuTarget::Zone(index))
+                render_section(format!("Zone {name}"), MenuTarget::Zone(index))
             } />
         </details>
     }
@@ -255,12 +256,12 @@ pub(crate) fn focus_first(container: &web_sys::Element, selector: &str) {
 }
 
 /// Moves the focus by `offset` buttons, wrapping around.
-fn move_focus(list: NodeRef<Div>, offset: i32) {
-    let Some(list) = list.get_untracked() else { return };
-    let active = browser::window().and_then(|window| window.document()?.active_element());
-    let buttons = list.get_elements_by_tag_name("button");
+fn move_focus(list_ref: NodeRef<Div>, offset: i32) {
+    let Some(list_element) = list_ref.get_untracked() else { return };
+    let focused_element = browser::window().and_then(|window| window.document()?.active_element());
+    let buttons = list_element.get_elements_by_tag_name("button");
     let count = buttons.length() as i32;
-    let current = (0..count).find(|index| buttons.item(*index as u32) == active);
+    let current = (0..count).find(|index| buttons.item(*index as u32) == focused_element);
     let next = current.map_or(0, |current| (current + offset).rem_euclid(count.max(1)));
     if let Some(next) =
         buttons.item(next as u32).and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok())

@@ -21,7 +21,7 @@ pub(super) struct OpenMenu {
 
 /// The context menu of a pane.
 #[component]
-pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
+pub(super) fn ContextMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let menu_ref = NodeRef::<Div>::new();
     // The menu takes the keyboard focus when it opens.
@@ -51,10 +51,10 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
     };
     let title = move || {
         let target = menu.get()?.target;
-        session.read(|state| super::inspector::target_title(state, target))
+        session.with_tracked(|state| super::inspector::target_title(state, target))
     };
     let origin =
-        move || menu.get().map(|OpenMenu { position: at, .. }| (at.x + 8.0, at.y + 8.0)).unwrap_or_default();
+        move || menu.get().map(|OpenMenu { position: position, .. }| (position.x + 8.0, position.y + 8.0)).unwrap_or_default();
     let left = move || format!("min({:.0}px, calc(100% - 26rem))", origin().0);
     let top = move || format!("min({:.0}px, 12%)", origin().1);
     view! {
@@ -70,11 +70,11 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
                         on:click=move |_| close()>"×"</button>
                 </div>
                 {move || menu.get().map(|OpenMenu { target, .. }| {
-                    let done = Callback::new(move |()| close());
+                    let on_done = Callback::new(move |()| close());
                     // On a small or touch screen, the full menu would cover the diagram.
                     match target.pod_index().filter(|_| browser::matches_media("(max-width: 760px), (pointer: coarse)")) {
-                        Some(node) => view! { <QuickActions node done /> }.into_any(),
-                        None => view! { <MenuItems target done /> }.into_any(),
+                        Some(node) => view! { <QuickActions node on_done /> }.into_any(),
+                        None => view! { <MenuItems target on_done /> }.into_any(),
                     }
                 })}
             </div>

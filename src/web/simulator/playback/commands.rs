@@ -35,14 +35,14 @@ pub(crate) fn CommandList() -> impl IntoView {
         session.edit_count.track();
         session.with(|state| command_rows(state.simulator.current().steps())).unwrap_or_default()
     });
-    let done = Memo::new(move |_| {
+    let executed_count = Memo::new(move |_| {
         session.edit_count.track();
         session
-            .read(|state| script::executed_count(state.simulator.current().steps(), state.now()))
+            .with_tracked(|state| script::executed_count(state.simulator.current().steps(), state.now()))
             .unwrap_or(0)
     });
     let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
-    let summary = move || match (rows.with(Vec::len), done.get()) {
+    let summary = move || match (rows.with(Vec::len), executed_count.get()) {
         (0, _) => "No commands yet. Everything you do to this cluster is listed here.".to_owned(),
         (total, executed) if total == executed => format!("{total} done"),
         (total, executed) => format!("{executed} done, {} to come", total - executed),
@@ -59,7 +59,7 @@ pub(crate) fn CommandList() -> impl IntoView {
     let copy = move |_| {
         let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().steps()));
         if let Some(Ok(text)) = text {
-            session.copy(text, "Save the file instead.");
+            session.copy_to_clipboard(text, "Save the file instead.");
         }
     };
     view! {
@@ -68,7 +68,7 @@ pub(crate) fn CommandList() -> impl IntoView {
             <p class="note" data-testid="commands-summary">{summary}</p>
             <ol>
                 <For each=numbered_rows key=|row| row.clone() let:row>
-                    <CommandRowView number=row.0 row=row.1 done editing />
+                    <CommandRowView position=row.0 row=row.1 executed_count editing />
                 </For>
             </ol>
             <Show when=move || editing.get() == EditTarget::New fallback=move || view! {
@@ -96,33 +96,33 @@ pub(crate) fn safe_file_name(name: &str) -> String {
 }
 
 fn command_rows(steps: &[TimedCommand]) -> Vec<CommandRow> {
-    let row = |step_index: usize| {
+    let to_row = |step_index: usize| {
         let TimedCommand { at, command, note } = &steps[step_index];
         let (description, json) = (command.describe(), script::to_json(command));
         CommandRow { step_index, at: Instant::START + at.0, description, note: note.clone(), json }
     };
-    script::execution_order(steps).into_iter().map(row).collect()
+    script::execution_order(steps).into_iter().map(to_row).collect()
 }
 
 #[component]
 fn CommandRowView(
     /// The row's index in execution order.
-    number: usize,
+    position: usize,
     row: CommandRow,
     /// The number of commands that have run.
-    done: Memo<usize>,
+    executed_count: Memo<usize>,
     editing: RwSignal<EditTarget>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let is_past = Memo::new(move |_| number < done.get());
+    let has_executed = Memo::new(move |_| position < executed_count.get());
     let CommandRow { step_index, at, description, note, .. } = row.clone();
-    let go_to_command = move |_| session.go_to(at);
-    let is_edited = move || editing.get() == EditTarget::Row(step_index);
+    let go_to_command = move |_| session.seek_and_pause(at);
+    let is_editing = move || editing.get() == EditTarget::Row(step_index);
     let time_text = at.format_stopwatch(3);
     let go_label = format!("Go to {time_text}: {description}");
     let edit_label = format!("Edit: {description}");
     view! {
-        <li class:past=move || is_past.get() data-testid="command">
+        <li class:past=move || has_executed.get() data-testid="command">
             <div class="lab-command">
                 <button type="button" class="lab-when" aria-label=go_label title="Go there" data-testid="command-go"
                     on:click=go_to_command>
@@ -130,12 +130,12 @@ fn CommandRowView(
                 </button>
                 <span class="lab-words">
                     {description}
-                    <span class="unseen">{move || if is_past.get() { ", done" } else { ", to come" }}</span>
+                    <span class="unseen">{move || if has_executed.get() { ", done" } else { ", to come" }}</span>
                     {(!note.is_empty()).then(|| view! { <span class="soft">" – "{note}</span> })}
                 </span>
-                <button type="button" class="quiet" aria-label=edit_label aria-expanded=move || is_edited().to_string()
+                <button type="button" class="quiet" aria-label=edit_label aria-expanded=move || is_editing().to_string()
                     data-testid="command-edit"
-                    on:click=move |_| editing.set(if untrack(is_edited) {
+                    on:click=move |_| editing.set(if untrack(is_editing) {
                         EditTarget::Nothing
                     } else { EditTarget::Row(step_index) })>
                     "Edit"
@@ -144,7 +144,7 @@ fn CommandRowView(
             {
                 let row = StoredValue::new(row);
                 view! {
-                    <Show when=is_edited>
+                    <Show when=is_editing>
                         <CommandEditor row=Some(row.get_value()) editing />
                     </Show>
                 }
@@ -162,9 +162,9 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let first_template =
         || templates.first().map(|(_, command)| script::to_json(command)).unwrap_or_default();
     let now = session.with(|state| state.now()).unwrap_or_default();
-    // A new command defaults to a little later, so that it doesn't change recorded history.
+    // Schedule a new command 5 seconds ahead by default, so that it doesn't change the recorded history.
     let at = row.as_ref().map_or(now + std::time::Duration::from_secs(5), |row| row.at);
-    let at = RwSignal::new(format_time(at));
+    let time_text = RwSignal::new(format_editable_time(at));
     let note = RwSignal::new(row.as_ref().map(|row| row.note.clone()).unwrap_or_default());
     let json = RwSignal::new(row.map_or_else(first_template, |row| row.json));
     let error_message = RwSignal::new(None::<String>);
@@ -179,14 +179,14 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
             session.mark_changed();
         }
     };
-    let steps = move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
+    let current_steps = move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let parsed = script::parse(at.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
+        let parsed = script::parse(time_text.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
         match parsed {
             Err(error) => error_message.set(Some(error.to_string())),
             Ok(new_step) => {
-                let mut steps = steps();
+                let mut steps = current_steps();
                 match step_index.and_then(|step_index| steps.get_mut(step_index)) {
                     Some(step) => *step = new_step,
                     None => steps.push(new_step),
@@ -196,7 +196,7 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
         }
     };
     let delete = move |_| {
-        let mut steps = steps();
+        let mut steps = current_steps();
         if let Some(step_index) = step_index.filter(|step_index| *step_index < steps.len()) {
             steps.remove(step_index);
             apply_steps(steps);
@@ -207,12 +207,12 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
             on:keydown=move |event| if event.key() == "Escape" { editing.set(EditTarget::Nothing); event.stop_propagation(); }>
             {step_index.is_none().then(|| view! { <TemplateSelect templates json /> })}
             <label>"When, from the start"
-                <input type="text" class="mono" autocomplete="off" data-testid="command-at" prop:value=move || at.get()
-                    on:input=move |event| at.set(event_target_value(&event)) />
+                <input type="text" class="mono" autocomplete="off" data-testid="command-at" prop:value=move || time_text.get()
+                    on:input=move |event| time_text.set(event_target_value(&event)) />
             </label>
             <For each=move || field_names.get() key=|name| name.clone()
                 children=move |name| view! { <CommandField name json /> } />
-            <NoteAndJson note json />
+            <NoteAndJsonFields note json />
             <p class="error" role="alert" data-testid="command-error">{move || error_message.get()}</p>
             <div class="row">
                 <button type="submit" class="primary" data-testid="command-save">
@@ -227,8 +227,9 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     }
 }
 
-/// Uses the clock's short format unless it loses precision.
-fn format_time(at: Instant) -> String {
+/// Formats a time for the editor: in the clock's compact format if that is exact, and otherwise as a Go
+/// duration.
+fn format_editable_time(at: Instant) -> String {
     match at.format_compact() {
         short if Instant::parse(&short) == Some(at) => short,
         _ => duration::format(at.since(Instant::START)),
@@ -291,7 +292,7 @@ fn CommandField(name: String, json: RwSignal<String>) -> impl IntoView {
 }
 
 #[component]
-fn NoteAndJson(note: RwSignal<String>, json: RwSignal<String>) -> impl IntoView {
+fn NoteAndJsonFields(note: RwSignal<String>, json: RwSignal<String>) -> impl IntoView {
     view! {
         <label>"Note"
             <input type="text" data-testid="command-note" prop:value=move || note.get()

@@ -6,7 +6,7 @@ use crate::base::text::ellipsize;
 use crate::draw::snapshot::MilestoneCause;
 use crate::simulator::narration::event_list::{TimelineEvent, TimelineEventKind, timeline_events};
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::text::prose_nowrap;
+use crate::web::text::render_prose;
 
 /// The maximum length of an event's text, in characters.
 const MAX_TEXT_CHARS: usize = 110;
@@ -19,22 +19,22 @@ pub(crate) fn EventList() -> impl IntoView {
         let selection = session.selection.get();
         session.edit_count.track();
         session
-            .read(|state| timeline_events(state.simulator.current(), selection.pod_index()))
+            .with_tracked(|state| timeline_events(state.simulator.current(), selection.pod_index()))
             .unwrap_or_default()
     });
     view! {
         <ol class="lab-story" data-testid="story">
             <For each=move || events.get() key=Clone::clone children=move |TimelineEvent { at, words, why: cause, kind }| view! {
                 <li class:soft=kind == TimelineEventKind::Coming class:turn=kind == TimelineEventKind::Turn>
-                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>
+                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.seek_and_pause(at)>
                         {at.format_stopwatch(0)}
                     </button>
                     <span>
                         {(kind == TimelineEventKind::Coming).then_some("next: ")}
-                        {prose_nowrap(&ellipsize(&words, MAX_TEXT_CHARS))}
+                        {render_prose(&ellipsize(&words, MAX_TEXT_CHARS))}
                         {cause.map(|cause| match cause {
                             MilestoneCause::Reason(text) => view! {
-                                <small>{prose_nowrap(&ellipsize(&text, MAX_TEXT_CHARS))}</small>
+                                <small>{render_prose(&ellipsize(&text, MAX_TEXT_CHARS))}</small>
                             }.into_any(),
                             MilestoneCause::Loki(text) => view! { <code>{ellipsize(&text, MAX_TEXT_CHARS)}</code> }.into_any(),
                         })}

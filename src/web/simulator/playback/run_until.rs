@@ -11,45 +11,45 @@ use crate::web::simulator::widgets::panel::is_focus_leaving;
 
 /// The "run until" button and its popover.
 #[component]
-pub(crate) fn UntilMenu() -> impl IntoView {
+pub(crate) fn RunUntilMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let is_open = RwSignal::new(false);
-    let text = RwSignal::new(String::new());
-    let time = RwSignal::new(String::new());
+    let log_text = RwSignal::new(String::new());
+    let time_text = RwSignal::new(String::new());
     let error_message = RwSignal::new(None::<String>);
     let run_until = move |condition: StopCondition| {
         is_open.set(false);
-        session.change(|simulator| simulator.run_until(condition));
+        session.apply_change(|simulator| simulator.run_until(condition));
     };
     let submit_log_text = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let text = text.get_untracked();
+        let text = log_text.get_untracked();
         if !text.trim().is_empty() {
             run_until(StopCondition::LogLine { text });
         }
     };
     let submit_time = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        match duration::parse(time.get_untracked().trim()) {
+        match duration::parse(time_text.get_untracked().trim()) {
             Ok(offset) => {
                 error_message.set(None);
                 is_open.set(false);
-                session.go_to(Instant::START + offset);
+                session.seek_and_pause(Instant::START + offset);
             }
             Err(error) => error_message.set(Some(error.to_string())),
         }
     };
-    let container = NodeRef::<Div>::new();
-    let is_running = move || session.read(|state| state.simulator.is_busy()).unwrap_or(false);
+    let container_ref = NodeRef::<Div>::new();
+    let is_busy = move || session.with_tracked(|state| state.simulator.is_busy()).unwrap_or(false);
     view! {
-        <div class="lab-until" node_ref=container
-            on:focusout=move |event| if is_focus_leaving(container, &event) { is_open.set(false) }
+        <div class="lab-until" node_ref=container_ref
+            on:focusout=move |event| if is_focus_leaving(container_ref, &event) { is_open.set(false) }
             on:keydown=move |event| if event.key() == "Escape" && is_open.get_untracked() {
                 is_open.set(false); event.stop_propagation();
             }>
-            <Show when=move || !is_running() fallback=move || view! {
+            <Show when=move || !is_busy() fallback=move || view! {
                 <button type="button" data-testid="until-stop"
-                    on:click=move |_| session.change(|simulator| simulator.stop())>
+                    on:click=move |_| session.apply_change(|simulator| simulator.stop())>
                     "stop"
                 </button>
             }>
@@ -62,15 +62,15 @@ pub(crate) fn UntilMenu() -> impl IntoView {
                     <ConditionList run_until />
                     <form on:submit=submit_log_text class="field">
                         <label>"a log line contains "
-                            <input type="text" data-testid="until-text" prop:value=move || text.get()
-                                on:input=move |event| text.set(event_target_value(&event)) />
+                            <input type="text" data-testid="until-text" prop:value=move || log_text.get()
+                                on:input=move |event| log_text.set(event_target_value(&event)) />
                         </label>
                         <button type="submit">"Run"</button>
                     </form>
                     <form on:submit=submit_time class="field">
                         <label>"a time, such as 2m30s "
-                            <input type="text" data-testid="until-time" prop:value=move || time.get()
-                                on:input=move |event| time.set(event_target_value(&event)) />
+                            <input type="text" data-testid="until-time" prop:value=move || time_text.get()
+                                on:input=move |event| time_text.set(event_target_value(&event)) />
                         </label>
                         <button type="submit">"Go there"</button>
                     </form>
@@ -81,15 +81,15 @@ pub(crate) fn UntilMenu() -> impl IntoView {
     }
 }
 
-/// The conditions that need no typing.
+/// Buttons for the stop conditions that don't need any text input.
 #[component]
 fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'static) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let condition_button = move |condition: StopCondition, id: &'static str| {
+    let condition_button = move |condition: StopCondition, test_id: &'static str| {
         let label = condition.to_string();
         view! {
             <li>
-                <button type="button" class="quiet" data-testid=id on:click=move |_| run_until(condition.clone())>
+                <button type="button" class="quiet" data-testid=test_id on:click=move |_| run_until(condition.clone())>
                     {label}
                 </button>
             </li>
@@ -97,7 +97,7 @@ fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'stati
     };
     let selected_name = move || {
         let node = session.selection.get().pod_index()?;
-        session.read(|state| state.pod_name(node))?
+        session.with_tracked(|state| state.pod_name(node))?
     };
     view! {
         <ul>

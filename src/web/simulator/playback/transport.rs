@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::run_until::UntilMenu;
+use super::run_until::RunUntilMenu;
 use crate::base::time::Instant;
 use crate::simulator::{Simulator, Speed};
 use crate::web::simulator::session::SimulatorSession;
@@ -14,29 +14,31 @@ use crate::web::simulator::widgets::icon::Icon;
 struct PlaybackState {
     now_nanos: u64,
     end_nanos: u64,
+    /// Describes the actual speed if playback can't keep up with the chosen one.
     lag_text: Option<String>,
+    /// Describes the seek or search that is in progress.
     progress_text: Option<String>,
     speed_index: i8,
     skips_idle: bool,
 }
 
 #[component]
-pub(crate) fn Transport() -> impl IntoView {
+pub(crate) fn PlaybackBar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let playback =
-        Memo::new(move |_| session.read(|state| playback_state(&state.simulator)).unwrap_or_default());
-    let button = move |action: UiAction, icon: Icon, name: &'static str, key: &'static str| {
+        Memo::new(move |_| session.with_tracked(|state| playback_state(&state.simulator)).unwrap_or_default());
+    let icon_button = move |action: UiAction, icon: Icon, label: &'static str, shortcut: &'static str| {
         view! {
-            <button type="button" class="icon" aria-label=name title=format!("{name} ({key})")
-                data-testid=format!("do-{key}") on:click=move |_| session.run_action(action)>{icon.draw()}</button>
+            <button type="button" class="icon" aria-label=label title=format!("{label} ({shortcut})")
+                data-testid=format!("do-{shortcut}") on:click=move |_| session.run_action(action)>{icon.render()}</button>
         }
     };
     let scrub = move |event: leptos::ev::Event| {
         if let Ok(millis) = event_target_value(&event).parse::<f64>() {
-            session.go_to(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
+            session.seek_and_pause(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
         }
     };
-    let progress = move || {
+    let status_text = move || {
         playback.with(|playback| playback.progress_text.clone().or_else(|| playback.lag_text.clone()))
     };
     let now_text =
@@ -48,18 +50,18 @@ pub(crate) fn Transport() -> impl IntoView {
                     {now_text}
                 </output>
                 <div class="lab-buttons">
-                    {button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
-                    {button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
+                    {icon_button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
+                    {icon_button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
                     <button type="button" class="icon play primary" data-testid="play" aria-keyshortcuts="Space"
-                        aria-label=move || if session.playing.get() { "Pause" } else { "Play" }
+                        aria-label=move || if session.is_playing.get() { "Pause" } else { "Play" }
                         title="Play or pause (Space)"
                         on:click=move |_| session.run_action(UiAction::TogglePlay)>
-                        {move || if session.playing.get() { Icon::Pause.draw() } else { Icon::Play.draw() }}
+                        {move || if session.is_playing.get() { Icon::Pause.render() } else { Icon::Play.render() }}
                     </button>
-                    {button(UiAction::Step, Icon::StepForward, "One event forward", ".")}
-                    {button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
+                    {icon_button(UiAction::Step, Icon::StepForward, "One event forward", ".")}
+                    {icon_button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
                 </div>
-                <PaceControls playback />
+                <SpeedControls playback />
             </div>
             // The timeline needs a pointer; this slider does the same for keyboards and screen readers.
             <input type="range" class="unseen" min="0" step="1" aria-label="Instant" data-testid="scrubber"
@@ -71,14 +73,14 @@ pub(crate) fn Transport() -> impl IntoView {
                 } />
             <TimelineStrip />
             <p class="lab-lag note" data-testid="lag" aria-live="off">
-                {move || progress().unwrap_or_else(|| session.announcement.get())}
+                {move || status_text().unwrap_or_else(|| session.announcement.get())}
             </p>
         </section>
     }
 }
 
 #[component]
-fn PaceControls(playback: Memo<PlaybackState>) -> impl IntoView {
+fn SpeedControls(playback: Memo<PlaybackState>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let on_speed_input = move |event: leptos::ev::Event| {
         if let Ok(index) = event_target_value(&event).parse::<i8>() {
@@ -97,20 +99,20 @@ fn PaceControls(playback: Memo<PlaybackState>) -> impl IntoView {
             </label>
             <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
                 <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
-                    on:change=move |_| session.run_action(UiAction::SkipIdle) />
+                    on:change=move |_| session.run_action(UiAction::ToggleSkipIdle) />
                 "skip idle"
             </label>
-            <UntilMenu />
+            <RunUntilMenu />
         </div>
     }
 }
 
 fn playback_state(simulator: &Simulator) -> PlaybackState {
-    let explored = simulator.current().record().history.explored;
+    let simulated_until = simulator.current().record().history.explored;
     let scenario_end = Instant::START + simulator.current().duration().0;
     PlaybackState {
         now_nanos: simulator.now().nanos(),
-        end_nanos: scenario_end.max(explored).nanos(),
+        end_nanos: scenario_end.max(simulated_until).nanos(),
         lag_text: simulator.clock.lagging_speed().map(|factor| {
             format!("running at {}× instead of {}", format_speed_factor(factor), simulator.clock.speed)
         }),
@@ -123,7 +125,7 @@ fn playback_state(simulator: &Simulator) -> PlaybackState {
     }
 }
 
-/// For example, `running to 1:02.180, 40 % done…`.
+/// Formats the progress of a seek, such as `running to 1:02.180, 40 % done…`.
 pub(crate) fn format_seek_progress((target, percent): (Instant, u64)) -> String {
     format!("running to {}, {percent}\u{202f}% done…", target.format_stopwatch(3))
 }

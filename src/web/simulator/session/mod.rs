@@ -40,26 +40,29 @@ pub(super) struct SimulatorState {
     diverges_at: Option<Instant>,
     /// The simulator's version when the snapshot was taken; `None` forces a new snapshot.
     snapshot_version: Option<u64>,
-    /// The ring as the observer sees it, and the observer's clock.
+    /// The ring as the observer sees it.
     pub(super) ring: Option<Ring>,
+    /// The observer's wall-clock time when `ring` was built.
     pub(super) observer_clock: WallTime,
     pub(super) compared_ring: Option<Ring>,
     /// The ring and the cached push outcome of each partition of a split cluster.
     pub(super) partition_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
+    /// When `ring` was last built, in `performance.now()` milliseconds.
     ring_built_at: f64,
     last_frame_at: Option<f64>,
     /// When the panes were last painted, or when the frame loop last started, in `performance.now()`
     /// milliseconds.
     last_painted_at: f64,
-    /// Whether a run was just opened. It isn't painted until it reaches its opening time.
+    /// Whether a run was just opened, and is still seeking to the time at which playback starts. The run
+    /// isn't painted until then.
     is_opening: bool,
     last_tick_at: f64,
-    /// A moving average of the milliseconds that a snapshot and painting take.
+    /// A moving average of how long it takes to take the snapshots and paint the panes.
     paint_millis: f64,
     is_frame_scheduled: bool,
     /// Whether the panels need an update at the next tick.
     needs_tick: bool,
-    /// The duration of each frame, if it is being measured.
+    /// The duration of each frame in milliseconds; `None` unless frame times are being recorded.
     frame_times: Option<js_sys::Array>,
     recovery_point: Option<RecoveryPoint>,
 }
@@ -70,10 +73,10 @@ pub(crate) struct SimulatorSession {
     state: StoredValue<Option<SimulatorState>, LocalStorage>,
     /// Incremented when panels should update.
     pub(super) tick: RwSignal<u64>,
-    /// Incremented with every user action.
+    /// Incremented with every user action that changes the run or the selection.
     pub(super) edit_count: RwSignal<u64>,
-    pub(super) playing: RwSignal<bool>,
-    /// The index of the pod whose view is shown; `None` for the true state.
+    pub(super) is_playing: RwSignal<bool>,
+    /// The index of the pod whose view of the cluster is shown; `None` shows the simulation's actual state.
     pub(super) observer: RwSignal<Option<u32>>,
     pub(super) selection: RwSignal<MenuTarget>,
     /// Whether the beliefs diagram is shown beside the cluster.
@@ -82,11 +85,14 @@ pub(crate) struct SimulatorSession {
     pub(super) side_tab: RwSignal<Option<SideTab>>,
     pub(super) drawer_tab: RwSignal<Option<DrawerTab>>,
     pub(super) drawer_height: RwSignal<f64>,
-    pub(super) tenant: RwSignal<String>,
-    pub(super) labels: RwSignal<String>,
+    /// The tenant of the log stream that the diagram traces.
+    pub(super) traced_tenant: RwSignal<String>,
+    /// The labels of the log stream that the diagram traces, as entered by the user.
+    pub(super) traced_labels: RwSignal<String>,
     pub(super) error_message: RwSignal<Option<String>>,
     /// A remedy that is offered together with `error_message`.
     pub(super) offered_remedy: RwSignal<Option<Remedy>>,
+    /// The latest status message, which is shown in the playback bar and announced by screen readers.
     pub(super) announcement: RwSignal<String>,
     /// Incremented when the hovered element changes.
     pub(super) hover_version: RwSignal<u32>,
@@ -100,26 +106,29 @@ pub(crate) struct SimulatorSession {
     pub(super) initial_playback: StoredValue<(Speed, bool)>,
 }
 
-/// The time budget of a frame. During playback, the simulation gets the time that is left after snapshots and
-/// painting, but at least `MIN_SIMULATION_MILLIS`. While the user waits for a seek or search, it gets
-/// [`BUSY_MILLIS`].
-const FRAME_MILLIS: f64 = 11.0;
+/// The time budget of an animation frame during playback. The simulation gets the time that is left after
+/// snapshots and painting, but at least `MIN_SIMULATION_MILLIS`. During a seek or a search,
+/// `BUSY_FRAME_MILLIS` applies instead.
+const FRAME_BUDGET_MILLIS: f64 = 11.0;
 const MIN_SIMULATION_MILLIS: f64 = 2.0;
-/// If painting takes longer than this, as with a thousand ingesters, the simulation gets half as long as the
-/// painting. Otherwise it would hardly progress.
+/// If painting takes longer than this, as with a thousand ingesters, the simulation's budget is half the
+/// painting time. Otherwise the simulation would hardly progress.
 const SLOW_PAINT_MILLIS: f64 = 16.0;
 /// The time budget of a frame during a seek or search. Input is delayed by at most this plus one slice of
 /// work.
-const BUSY_MILLIS: f64 = 42.0;
-/// During a seek or search, at most a tenth of the time goes to painting intermediate states.
-const BUSY_PAINT_DIVISOR: f64 = 10.0;
-/// Above this many pods, playback refreshes everything but the messages only every `LARGE_REFRESH_MILLIS`.
+const BUSY_FRAME_MILLIS: f64 = 42.0;
+/// During a seek or search, the interval between paints is at least this many times the duration of one
+/// paint, so that at most a tenth of the time goes to painting.
+const BUSY_PAINT_INTERVAL_RATIO: f64 = 10.0;
+/// Above this many pods, playback updates only the messages in each frame, and everything else every
+/// `LARGE_REFRESH_MILLIS`.
 const LARGE_CLUSTER_PODS: usize = 300;
 const LARGE_REFRESH_MILLIS: f64 = 600.0;
+/// The minimum interval between two increments of `tick` during playback.
 const TICK_MILLIS: f64 = 100.0;
-/// A newly opened run is simulated synchronously for this long, which is usually enough. After that, the
-/// previous diagram stays for up to `MAX_OPENING_WAIT_MILLIS`.
-const OPENING_MILLIS: f64 = 300.0;
+/// How long a newly opened run may block the main thread to reach its starting time, which is usually enough.
+/// If it isn't, the previous diagram stays on screen for up to `MAX_OPENING_WAIT_MILLIS`.
+const OPENING_BUDGET_MILLIS: f64 = 300.0;
 const MAX_OPENING_WAIT_MILLIS: f64 = 1_500.0;
 
 impl SimulatorSession {
@@ -128,15 +137,15 @@ impl SimulatorSession {
             state: StoredValue::new_local(None),
             tick: RwSignal::new(0),
             edit_count: RwSignal::new(0),
-            playing: RwSignal::new(false),
+            is_playing: RwSignal::new(false),
             observer: RwSignal::new(None),
             selection: RwSignal::default(),
             show_beliefs: RwSignal::new(false),
             side_tab: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
             drawer_height: RwSignal::new(DEFAULT_DRAWER_HEIGHT),
-            tenant: RwSignal::new("fake".into()),
-            labels: RwSignal::new(DEFAULT_STREAM.into()),
+            traced_tenant: RwSignal::new("fake".into()),
+            traced_labels: RwSignal::new(DEFAULT_STREAM.into()),
             error_message: RwSignal::default(),
             offered_remedy: RwSignal::default(),
             announcement: RwSignal::default(),
@@ -152,13 +161,13 @@ impl SimulatorSession {
 
     /// Opens another scenario, and returns whether that worked. On failure, the current one stays.
     pub(super) fn open(self, scenario: Scenario) -> bool {
-        // Switch to the new scenario's stream, unless the user has chosen one.
+        // Trace the new scenario's default log stream, unless the user has chosen a stream.
         let previous_stream = self
             .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
             .unwrap_or(DEFAULT_STREAM);
         let stream = stream_to_trace(&scenario.name);
-        if self.labels.with_untracked(|labels| labels == previous_stream) {
-            self.labels.set(stream.into());
+        if self.traced_labels.with_untracked(|labels| labels == previous_stream) {
+            self.traced_labels.set(stream.into());
         }
         let result = if self.state.with_value(Option::is_some) {
             self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
@@ -187,24 +196,24 @@ impl SimulatorSession {
         let at = opening_time(&scenario);
         let is_open = self.open(scenario);
         if is_open {
-            self.begin_at(at, true);
+            self.start_playback_at(at, true);
         }
         is_open
     }
 
     /// Seeks a newly opened run to `at`, and plays from there if `autoplay` is set and the user doesn't
     /// prefer reduced motion.
-    pub(super) fn begin_at(self, at: Instant, autoplay: bool) {
-        let start = browser::performance_now();
+    pub(super) fn start_playback_at(self, at: Instant, autoplay: bool) {
+        let started_at = browser::performance_now();
         self.with(|state| {
             state.simulator.seek(at);
             state
                 .simulator
-                .advance_frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
+                .advance_frame(Duration::ZERO, || browser::performance_now() - started_at < OPENING_BUDGET_MILLIS);
             state.simulator.clock.playing = autoplay && !browser::prefers_reduced_motion();
             state.is_opening = true;
             // Take a snapshot right away, so that panels created next don't report a missing ring.
-            state.take_snapshots(None, start, true);
+            state.take_snapshots(None, started_at, true);
         });
         self.mark_changed();
     }
@@ -215,13 +224,13 @@ impl SimulatorSession {
     }
 
     /// Like `with`, but tracks `tick`, so that the calling panel updates.
-    pub(super) fn read<T>(self, access: impl FnOnce(&mut SimulatorState) -> T) -> Option<T> {
+    pub(super) fn with_tracked<T>(self, access: impl FnOnce(&mut SimulatorState) -> T) -> Option<T> {
         self.tick.track();
         self.with(access)
     }
 
     /// Runs an action and shows its effect or its error. Returns whether it succeeded.
-    pub(super) fn try_change(
+    pub(super) fn try_apply_change(
         self,
         action: impl FnOnce(&mut Simulator) -> Result<(), SimulatorError>,
     ) -> bool {
@@ -232,17 +241,17 @@ impl SimulatorSession {
         result.is_ok()
     }
 
-    /// Like `try_change`, for an action that can't fail.
-    pub(super) fn change(self, change: impl FnOnce(&mut Simulator)) {
-        self.try_change(|simulator| {
+    /// Runs an action that can't fail, and shows its effect.
+    pub(super) fn apply_change(self, change: impl FnOnce(&mut Simulator)) {
+        self.try_apply_change(|simulator| {
             change(simulator);
             Ok(())
         });
     }
 
     /// Seeks to an instant and pauses there.
-    pub(super) fn go_to(self, at: Instant) {
-        self.change(|simulator| {
+    pub(super) fn seek_and_pause(self, at: Instant) {
+        self.apply_change(|simulator| {
             simulator.clock.playing = false;
             simulator.seek(at);
         });
@@ -257,7 +266,7 @@ impl SimulatorSession {
     pub(super) fn node_names(self) -> Memo<Vec<String>> {
         Memo::new(move |_| {
             self.edit_count.track();
-            let names = self.read(|state| {
+            let names = self.with_tracked(|state| {
                 state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>()
             });
             names.unwrap_or_default()
@@ -265,7 +274,7 @@ impl SimulatorSession {
     }
 
     /// Copies text to the clipboard. If the browser blocks that, announces `fallback_hint`.
-    pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
+    pub(super) fn copy_to_clipboard(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
             if browser::copy_to_clipboard(text).await {
                 self.announce("Copied.")
@@ -278,17 +287,17 @@ impl SimulatorSession {
     /// Sends commands to the cluster, and returns whether they were accepted.
     pub(super) fn send_commands(self, commands: Vec<Command>) -> bool {
         let description = commands.iter().map(Command::describe).collect::<Vec<_>>().join(", ");
-        let succeeded = self.try_change(|simulator| simulator.apply_commands(commands));
+        let succeeded = self.try_apply_change(|simulator| simulator.apply_commands(commands));
         if succeeded {
             self.announce(description);
         }
         succeeded
     }
 
-    /// Applies a remedy, and plays on to show its effect.
+    /// Applies a remedy, and resumes playback to show its effect.
     pub(super) fn apply_remedy(self, remedy: Remedy) {
         if self.send_commands(remedy.commands) {
-            self.change(|simulator| simulator.clock.playing = !browser::prefers_reduced_motion());
+            self.apply_change(|simulator| simulator.clock.playing = !browser::prefers_reduced_motion());
         }
     }
 
@@ -299,20 +308,20 @@ impl SimulatorSession {
 
     /// Call this after an action, so that the next frame shows it and the panels update.
     pub(super) fn mark_changed(self) {
-        let playing = self.with(|state| {
+        let is_playing = self.with(|state| {
             state.snapshot_version = None;
             state.diverges_at = state.simulator.diverges_at();
             state.needs_tick = true;
             state.last_tick_at = 0.0;
             state.simulator.clock.playing
         });
-        self.playing.set(playing.unwrap_or(false));
-        self.edit_count.update(|edits| *edits += 1);
+        self.is_playing.set(is_playing.unwrap_or(false));
+        self.edit_count.update(|count| *count += 1);
         self.request_frame();
     }
 
-    /// Clears a selection or an observer that doesn't exist: at another time or in another run, there may be
-    /// fewer nodes.
+    /// Clears the selection and the observer if they refer to a node that doesn't exist. This can happen
+    /// after a seek or a switch to another run.
     fn clear_missing_nodes(self, node_count: u32) {
         let max_selected = match self.selection.get_untracked() {
             MenuTarget::Node(node) => Some(node),
@@ -340,72 +349,72 @@ impl SimulatorSession {
         // The page may have been unmounted since the frame was requested.
         let Some(observer) = self.observer.try_get_untracked() else { return };
         let selection = self.selection.get_untracked();
-        let labels = Labels::parse(&self.labels.get_untracked()).ok();
-        let tenant = self.tenant.get_untracked();
+        let labels = Labels::parse(&self.traced_labels.get_untracked()).ok();
+        let tenant = self.traced_tenant.get_untracked();
         let edit_count = self.edit_count.get_untracked();
-        let start = browser::performance_now();
+        let started_at = browser::performance_now();
         let outcome = self.with(|state| {
             state.is_frame_scheduled = false;
-            let elapsed_millis = state.last_frame_at.map_or(16.0, |last| start - last).clamp(0.0, 1_000.0);
+            let elapsed_millis = state.last_frame_at.map_or(16.0, |last| started_at - last).clamp(0.0, 1_000.0);
             if state.last_frame_at.is_none() {
-                state.last_painted_at = start;
+                state.last_painted_at = started_at;
             }
-            let is_overdue = state.is_paint_overdue(start);
-            let budget = state.simulation_budget(is_overdue);
-            let has_time_left = || browser::performance_now() - start < budget;
+            let is_paint_overdue = state.is_paint_overdue(started_at);
+            let budget_millis = state.simulation_budget(is_paint_overdue);
+            let has_time_left = || browser::performance_now() - started_at < budget_millis;
             let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
             let frame = state
                 .simulator
                 .advance_frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
             let search_failed = matches!(frame.found, Some(Err(_)));
-            let run = state.simulator.current();
+            let branch = state.simulator.current();
             let remedy = (awaits_recovery && search_failed)
-                .then(|| Remedy::first_actionable(run.simulation(), run.steps()))
+                .then(|| Remedy::first_actionable(branch.simulation(), branch.steps()))
                 .flatten();
             let simulated_at = browser::performance_now();
             let is_active = state.simulator.clock.playing || state.simulator.is_busy();
-            state.last_frame_at = is_active.then_some(start);
-            let is_playing = state.simulator.clock.playing && !state.simulator.is_busy();
-            let is_paint_due = !state.simulator.is_busy() || is_overdue;
+            state.last_frame_at = is_active.then_some(started_at);
+            let is_normal_playback = state.simulator.clock.playing && !state.simulator.is_busy();
+            let is_paint_due = !state.simulator.is_busy() || is_paint_overdue;
             state.is_opening &= !is_paint_due;
             if is_paint_due {
                 if state.snapshot_version != Some(state.simulator.version())
-                    && !(is_playing && state.try_update_messages(start))
+                    && !(is_normal_playback && state.try_update_messages(started_at))
                 {
-                    state.take_snapshots(observer, start, !is_active);
+                    state.take_snapshots(observer, started_at, !is_active);
                     state.for_each_pane(|pane, content| pane.update(content, &tenant, labels.as_ref()));
                     state.needs_tick = true;
                 }
-                let was_advising = state.panes.iter().any(Pane::is_advising);
+                let was_seeking_remedy = state.panes.iter().any(Pane::is_seeking_remedy);
                 state.for_each_pane(|pane, content| pane.paint(content, selection));
-                state.needs_tick |= was_advising && !state.panes.iter().any(Pane::is_advising);
+                state.needs_tick |= was_seeking_remedy && !state.panes.iter().any(Pane::is_seeking_remedy);
                 if let Some(recovery_point) = &state.recovery_point {
                     recovery_point.update(edit_count, state.simulator.current());
                 }
-                state.last_painted_at = start;
+                state.last_painted_at = started_at;
                 state.paint_millis += (browser::performance_now() - simulated_at - state.paint_millis) / 4.0;
             }
             let should_tick = state.needs_tick
                 && !state.is_opening
-                && (start - state.last_tick_at >= TICK_MILLIS || !is_active);
+                && (started_at - state.last_tick_at >= TICK_MILLIS || !is_active);
             if should_tick {
-                state.last_tick_at = start;
+                state.last_tick_at = started_at;
                 state.needs_tick = false;
             }
             if let Some(frame_times) = &state.frame_times {
-                frame_times.push(&(browser::performance_now() - start).into());
+                frame_times.push(&(browser::performance_now() - started_at).into());
             }
-            let needs_frame = is_active || state.panes.iter().any(Pane::is_advising);
+            let needs_frame = is_active || state.panes.iter().any(Pane::is_seeking_remedy);
             let pod_count =
                 (!state.simulator.is_busy()).then(|| state.simulator.simulation().pods.len() as u32);
             (frame, remedy, needs_frame, should_tick, state.simulator.clock.playing, pod_count)
         });
-        let Some((frame, remedy, needs_frame, should_tick, playing, pod_count)) = outcome else { return };
+        let Some((frame, remedy, needs_frame, should_tick, is_playing, pod_count)) = outcome else { return };
         if let Some(count) = pod_count {
             self.clear_missing_nodes(count);
         }
-        if self.playing.get_untracked() != playing {
-            self.playing.set(playing);
+        if self.is_playing.get_untracked() != is_playing {
+            self.is_playing.set(is_playing);
         }
         self.report_outcome(frame, remedy);
         if should_tick {
@@ -417,14 +426,14 @@ impl SimulatorSession {
     }
 
     /// Tells the user if a search has ended, or if the run has reached its memory limit.
-    fn report_outcome(self, frame: FrameResult, offer: Option<Remedy>) {
+    fn report_outcome(self, frame: FrameResult, remedy: Option<Remedy>) {
         if let Some(search_result) = frame.found {
             match search_result {
-                Ok(hit) => self.announce(format!("Found: {}", hit.why)),
-                Err(text) => {
-                    self.error_message.set(Some(text.clone()));
-                    self.offered_remedy.set(offer);
-                    self.announce(text);
+                Ok(search_hit) => self.announce(format!("Found: {}", search_hit.why)),
+                Err(message) => {
+                    self.error_message.set(Some(message.clone()));
+                    self.offered_remedy.set(remedy);
+                    self.announce(message);
                 }
             }
         }
@@ -469,15 +478,15 @@ impl SimulatorState {
     /// snapshot is needed.
     fn try_update_messages(&mut self, now: f64) -> bool {
         let is_recent = self.snapshot_version.is_some() && now - self.ring_built_at < LARGE_REFRESH_MILLIS;
-        let mut is_sufficient = is_recent
+        let mut can_skip_snapshot = is_recent
             && self.snapshot.nodes.len() > LARGE_CLUSTER_PODS
             && self.simulator.compared().is_none();
-        self.for_each_pane(|pane, content| is_sufficient = is_sufficient && pane.update_traffic(content));
-        if is_sufficient {
+        self.for_each_pane(|pane, content| can_skip_snapshot = can_skip_snapshot && pane.update_traffic(content));
+        if can_skip_snapshot {
             self.snapshot.now = self.simulator.now();
             collect_messages(self.simulator.simulation(), self.message_window(), &mut self.snapshot.messages);
         }
-        is_sufficient
+        can_skip_snapshot
     }
 
     /// Takes the snapshots for the panes. `is_idle` means that no further frame is scheduled.
@@ -485,14 +494,14 @@ impl SimulatorState {
         let force_rebuild = is_idle || self.snapshot_version.is_none();
         self.snapshot_version = Some(self.simulator.version());
         let shows = |kind: PaneKind| self.panes.iter().any(|pane| pane.kind == kind);
-        let has_messages = shows(PaneKind::Cluster) || shows(PaneKind::Timeline);
+        let shows_messages = shows(PaneKind::Cluster) || shows(PaneKind::Timeline);
         let request = SnapshotRequest {
             observer,
-            messages: if has_messages { self.message_window() } else { Duration::ZERO },
+            messages: if shows_messages { self.message_window() } else { Duration::ZERO },
             beliefs: shows(PaneKind::Beliefs),
         };
         self.snapshot_builder.update(self.simulator.simulation(), request, &mut self.snapshot);
-        // Building a ring costs more than reading it.
+        // Building a ring is expensive, so rebuild it less often than the snapshot.
         let is_large = self.snapshot.nodes.len() > 100;
         let is_ring_due = force_rebuild || now - self.ring_built_at >= if is_large { 400.0 } else { 90.0 };
         if is_ring_due {
@@ -512,12 +521,13 @@ impl SimulatorState {
 
     fn for_each_pane(&mut self, mut visit: impl FnMut(&mut Pane, PaneContent<'_>)) {
         let mut panes = std::mem::take(&mut self.panes);
-        panes.iter_mut().for_each(|pane| visit(pane, self.content(pane.is_compared)));
+        panes.iter_mut().for_each(|pane| visit(pane, self.pane_content(pane.is_compared)));
         self.panes = panes;
     }
 
-    /// The data of the current branch, or of the compared one.
-    pub(super) fn content(&self, is_compared: bool) -> PaneContent<'_> {
+    /// The data that a pane draws: the compared branch's if `is_compared` is set, and otherwise the current
+    /// branch's.
+    pub(super) fn pane_content(&self, is_compared: bool) -> PaneContent<'_> {
         let (snapshot, ring, branch, builder) = match self.simulator.compared() {
             Some(branch) if is_compared => {
                 (&self.compared_snapshot, self.compared_ring.as_ref(), branch, &self.compared_builder)
@@ -553,12 +563,13 @@ impl SimulatorState {
         self.simulator.now()
     }
 
-    /// Whether the user has waited for a seek or search long enough to see an intermediate state.
+    /// Whether a seek or search has run for so long since the last paint that an intermediate state should be
+    /// painted.
     fn is_paint_overdue(&self, now: f64) -> bool {
         let max_delay = if self.is_opening {
             MAX_OPENING_WAIT_MILLIS
         } else {
-            TICK_MILLIS.max(BUSY_PAINT_DIVISOR * self.paint_millis)
+            TICK_MILLIS.max(BUSY_PAINT_INTERVAL_RATIO * self.paint_millis)
         };
         now - self.last_painted_at >= max_delay
     }
@@ -567,11 +578,11 @@ impl SimulatorState {
     fn simulation_budget(&self, is_paint_overdue: bool) -> f64 {
         match self.paint_millis {
             paint_millis if self.simulator.is_busy() && is_paint_overdue => {
-                (BUSY_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS)
+                (BUSY_FRAME_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS)
             }
-            _ if self.simulator.is_busy() => BUSY_MILLIS,
+            _ if self.simulator.is_busy() => BUSY_FRAME_MILLIS,
             SLOW_PAINT_MILLIS.. => self.paint_millis / 2.0,
-            paint_millis => (FRAME_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS),
+            paint_millis => (FRAME_BUDGET_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS),
         }
     }
 }

@@ -23,7 +23,7 @@ impl DrawerTab {
     /// The tabs with a button on the diagram. The others are reached from the open drawer.
     pub(crate) const PRIMARY: [Self; 2] = [Self::Log, Self::Charts];
 
-    pub(crate) const fn name(self) -> &'static str {
+    pub(crate) const fn label(self) -> &'static str {
         match self {
             Self::Nodes => "Nodes",
             Self::Log => "Logs",

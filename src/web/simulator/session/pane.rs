@@ -59,14 +59,14 @@ pub(crate) struct Pane {
     belief_matrix: BeliefMatrix,
     timeline: TimelineDiagram,
     /// The time range of the timeline, if the user has zoomed or panned.
-    pub(crate) window: Option<TimeWindow>,
+    pub(crate) time_window: Option<TimeWindow>,
     /// What is under the pointer.
     pub(crate) hover: Option<Hover>,
-    /// A line being dragged from a node.
+    /// The line that the user is dragging from a node: the node's index, and the pointer's position.
     pub(crate) drag: Option<(u32, Point)>,
     /// A line being dragged across the diagram to cut the network.
     pub(crate) cut_line: Option<(Point, Point)>,
-    /// The suggested remedy, and a free position for its button.
+    /// The suggested remedy, and a position for its button that doesn't cover the diagram.
     pub(crate) remedy: Option<(Remedy, Point)>,
     adviser: Adviser,
     reduced_motion: bool,
@@ -77,7 +77,7 @@ pub(crate) fn cluster_pane(panes: &[Pane], is_compared: bool) -> Option<&Pane> {
     panes.iter().find(|pane| pane.kind == PaneKind::Cluster && pane.is_compared == is_compared)
 }
 
-/// What a pane shows: a branch at its instant, as the observer sees it.
+/// The data that a pane draws: a branch at its current time, as the observer sees it.
 #[derive(Clone, Copy)]
 pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
@@ -86,7 +86,7 @@ pub(crate) struct PaneContent<'a> {
     /// The minimum virtual time for which a message is drawn.
     pub(crate) message_window: Duration,
     pub(crate) simulation: &'a Simulation,
-    /// The newest entry of every instance in any process.
+    /// The ring merged from all processes' copies, with the newest entry of every instance.
     pub(crate) merged_ring: &'a Desc,
     /// The run's commands, both executed and scheduled.
     pub(crate) steps: &'a [TimedCommand],
@@ -107,7 +107,7 @@ impl Pane {
             }),
             belief_matrix: BeliefMatrix::new(),
             timeline: TimelineDiagram::new(),
-            window: None,
+            time_window: None,
             hover: None,
             drag: None,
             cut_line: None,
@@ -137,7 +137,7 @@ impl Pane {
         }
         tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
         let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
-        self.cluster_diagram.update_from(merged_ring, simulation, snapshot.observer, message_window);
+        self.cluster_diagram.update_from_merged_ring(merged_ring, simulation, snapshot.observer, message_window);
     }
 
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
@@ -151,7 +151,7 @@ impl Pane {
         }
     }
 
-    /// Paints the state from the last update.
+    /// Paints the diagram as of the last call to `update`.
     pub(crate) fn paint(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
         let Some(size) = self.surface.fit_to_element() else { return };
         let PaneContent { snapshot, history, simulation, steps, diverges_at, .. } = content;
@@ -188,7 +188,7 @@ impl Pane {
                 self.surface.paint(|scene| matrix.paint(snapshot, &interaction, size, scene));
             }
             PaneKind::Timeline => {
-                let window = self.window.unwrap_or_else(|| default_window(content));
+                let window = self.time_window.unwrap_or_else(|| default_window(content));
                 let timeline = &mut self.timeline;
                 timeline.parts_at = diverges_at;
                 timeline.owners = colour_indices(simulation);
@@ -201,7 +201,7 @@ impl Pane {
         }
     }
 
-    /// What is under a point, within `tolerance` pixels.
+    /// The element of the diagram that is within `tolerance` pixels of `point`.
     pub(crate) fn hit_test(&self, point: Point, tolerance: f64) -> Option<Hover> {
         match self.kind {
             PaneKind::Cluster => self.cluster_diagram.hit_test(point, tolerance),
@@ -210,8 +210,7 @@ impl Pane {
         }
     }
 
-    /// Whether the adviser is still searching for a remedy.
-    pub(crate) fn is_advising(&self) -> bool {
+    pub(crate) fn is_seeking_remedy(&self) -> bool {
         self.kind == PaneKind::Cluster && !self.is_compared && self.adviser.is_searching()
     }
 
@@ -220,14 +219,14 @@ impl Pane {
         self.kind == PaneKind::Cluster && self.cluster_diagram.ring_count() > 1
     }
 
-    /// The availability and a short label for pushes and for queries. A split cluster reports its worst
-    /// partition.
-    pub(crate) fn request_labels(&self) -> Option<[(Availability, String); 2]> {
+    /// The availability and a short label for pushes and for queries, in that order. For a split cluster,
+    /// they describe the partition that is worst off.
+    pub(crate) fn request_statuses(&self) -> Option<[(Availability, String); 2]> {
         let (push, query) = self.cluster_diagram.worst_outcomes()?;
         Some([(push.service, push_label(push)), (query.service, query_label(query).to_owned())])
     }
 
-    /// The pods that the line being dragged would separate from the others.
+    /// The partition that would result if the user finished dragging the cut line at its current position.
     pub(crate) fn pending_partition(&self) -> Option<PartitionGesture> {
         let (from, to) = self.cut_line?;
         self.cluster_diagram.partition_gesture(from, to)
@@ -242,42 +241,42 @@ impl Pane {
     pub(crate) fn zoom(&mut self, content: PaneContent<'_>, point: Point, factor: f64) {
         if self.kind == PaneKind::Timeline {
             let instant = self.timeline.instant_at(point.x);
-            let mut window = self.window.unwrap_or_else(|| default_window(content));
+            let mut window = self.time_window.unwrap_or_else(|| default_window(content));
             window.zoom_at(instant, factor);
-            self.window = Some(window);
+            self.time_window = Some(window);
         }
     }
 
     /// Pans the timeline. Other diagrams don't pan.
     pub(crate) fn pan(&mut self, content: PaneContent<'_>, delta: Point) {
         if self.kind == PaneKind::Timeline {
-            let mut window = self.window.unwrap_or_else(|| default_window(content));
+            let mut window = self.time_window.unwrap_or_else(|| default_window(content));
             window.pan(-delta.x / self.timeline.width().max(1.0));
-            self.window = Some(window);
+            self.time_window = Some(window);
         }
     }
 
     pub(crate) fn reset_zoom(&mut self) {
-        self.window = None;
+        self.time_window = None;
     }
 }
 
 /// The timeline's default range. It covers the recorded history and the scheduled commands, rounded up to
 /// whole minutes so that the scale rarely changes.
 fn default_window(PaneContent { history, snapshot, steps, .. }: PaneContent<'_>) -> TimeWindow {
-    const MINUTES: [u64; 12] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 240, 600];
+    const ROUND_MINUTES: [u64; 12] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 240, 600];
     /// Commands further ahead than this are left out, so that they don't compress the recorded history.
     const MAX_LOOKAHEAD: Duration = Duration::from_secs(600);
 
-    let explored = history.explored.max(snapshot.now);
+    let simulated_until = history.explored.max(snapshot.now);
     let last_command_at = steps
         .iter()
         .map(|step| Instant::START + step.at.0)
-        .filter(|at| *at <= explored + MAX_LOOKAHEAD)
+        .filter(|at| *at <= simulated_until + MAX_LOOKAHEAD)
         .max();
-    let end = last_command_at.map_or(explored, |last_command_at| last_command_at.max(explored));
+    let end = last_command_at.map_or(simulated_until, |last_command_at| last_command_at.max(simulated_until));
     let end = end + end.since(Instant::START) / 20;
-    let round_ends = MINUTES.map(|minutes| Instant::START + Duration::from_secs(minutes * 60));
+    let round_ends = ROUND_MINUTES.map(|minutes| Instant::START + Duration::from_secs(minutes * 60));
     TimeWindow {
         from: Instant::START,
         to: round_ends.into_iter().find(|round_end| *round_end >= end).unwrap_or(end),

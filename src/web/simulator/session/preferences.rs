@@ -14,6 +14,7 @@ const AUTO_SPEED: &str = "auto";
 /// The maximum length of the encoded preferences. Longer ones are neither stored nor restored.
 const MAX_STORED_BYTES: usize = 2_000;
 
+/// Applies the stored preferences to the session.
 pub(crate) fn restore(session: SimulatorSession) {
     let stored = browser::local_storage_get(STORAGE_KEY).filter(|stored| stored.len() <= MAX_STORED_BYTES);
     for (name, value) in query::decode(&stored.unwrap_or_default()) {
@@ -25,7 +26,7 @@ pub(crate) fn restore(session: SimulatorSession) {
 
 /// Installs an effect that stores the preferences whenever they change.
 pub(crate) fn persist_changes(session: SimulatorSession) {
-    let text = Memo::new(move |_| {
+    let encoded = Memo::new(move |_| {
         session.edit_count.track();
         let (speed_index, skips_idle) = session
             .with(|state| (state.simulator.clock.speed.index(), state.simulator.clock.skips_idle))
@@ -33,8 +34,8 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
         let speed = if skips_idle { AUTO_SPEED.to_owned() } else { speed_index.to_string() };
         let (beliefs, height) =
             (session.show_beliefs.get().to_string(), session.drawer_height.get().to_string());
-        session.tenant.with(|tenant| {
-            session.labels.with(|labels| {
+        session.traced_tenant.with(|tenant| {
+            session.traced_labels.with(|labels| {
                 query::encode([
                     ("beliefs", &*beliefs),
                     ("drawer", session.drawer_tab.get().map_or("", DrawerTab::key)),
@@ -47,8 +48,9 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
         })
     });
     Effect::new(move |previous: Option<String>| {
-        let current = text.get();
-        // Skip the first run: values that a link has set aren't the user's preferences.
+        let current = encoded.get();
+        // Skip the effect's first run, because the initial values may come from a link rather than from the
+        // user.
         if previous.is_some_and(|previous| previous != current) && current.len() <= MAX_STORED_BYTES {
             browser::local_storage_set(STORAGE_KEY, &current);
         }
@@ -70,13 +72,13 @@ fn apply_preference(session: SimulatorSession, name: &str, value: &str) {
                 session.initial_playback.set_value((Speed::from_index(speed_index), false));
             }
         }
-        // A legacy key that was stored with every speed. In that format, 1× was the default, not the user's
-        // choice.
+        // `skip` comes from an older format, which always stored a speed. In that format, 1× was the default
+        // rather than the user's choice, so it also turns on skipping idle time.
         "skip" => session
             .initial_playback
             .update_value(|(speed, skips_idle)| *skips_idle = value == "true" || *speed == Speed::REAL_TIME),
-        "tenant" => session.tenant.set(value.to_owned()),
-        "labels" => session.labels.set(value.to_owned()),
+        "tenant" => session.traced_tenant.set(value.to_owned()),
+        "labels" => session.traced_labels.set(value.to_owned()),
         _ => {}
     }
 }

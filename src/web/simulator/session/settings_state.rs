@@ -1,5 +1,5 @@
-//! State shared by the cluster panel's components: the running cluster, the edited one, and the search
-//! filter.
+//! State shared by the settings panel's components: the running cluster's settings, the user's draft of
+//! changes, and the search filter.
 
 use std::sync::Arc;
 
@@ -43,8 +43,8 @@ impl ClusterSettings {
 pub(crate) struct SettingsPanelContext {
     pub(crate) session: SimulatorSession,
     pub(crate) draft: RwSignal<SettingsDraft>,
-    state: Memo<Option<Arc<ClusterSettings>>>,
-    pub(crate) query: RwSignal<String>,
+    cluster_settings: Memo<Option<Arc<ClusterSettings>>>,
+    pub(crate) search_query: RwSignal<String>,
     pub(crate) only_changed: RwSignal<bool>,
 }
 
@@ -53,14 +53,14 @@ impl SettingsPanelContext {
         let draft = RwSignal::new(SettingsDraft::default());
         // Commands change settings as time passes, so track how many have run.
         let command_progress = Memo::new(move |_| {
-            let edits = session.edit_count.get();
-            let executed = session.read(|state| {
+            let edit_count = session.edit_count.get();
+            let executed_count = session.with_tracked(|state| {
                 script::executed_count(state.simulator.current().steps(), just_after(state.now()))
             });
-            (edits, executed)
+            (edit_count, executed_count)
         });
         let running = Memo::new(move |_| {
-            // Leptos only re-evaluates a memo that is read.
+            // Read the memo instead of calling `track`, because Leptos only re-evaluates a memo that is read.
             command_progress.with(|_| ());
             session
                 .with(|state| {
@@ -71,7 +71,7 @@ impl SettingsPanelContext {
                 })
                 .map(Arc::new)
         });
-        let state = Memo::new(move |_| {
+        let cluster_settings = Memo::new(move |_| {
             let running = Scenario::clone(running.get()?.as_ref());
             let (edited, draft_error) = match draft.with(|draft| draft.apply(&running)) {
                 Ok(edited) => (edited, None),
@@ -95,26 +95,26 @@ impl SettingsPanelContext {
                 draft.set(SettingsDraft::default());
             }
         });
-        Self { session, draft, state, query: RwSignal::default(), only_changed: RwSignal::new(false) }
+        Self { session, draft, cluster_settings, search_query: RwSignal::default(), only_changed: RwSignal::new(false) }
     }
 
     pub(crate) fn with<T: Default>(self, read: impl FnOnce(&ClusterSettings) -> T) -> T {
-        self.state.with(|state| state.as_deref().map(read)).unwrap_or_default()
+        self.cluster_settings.with(|current| current.as_deref().map(read)).unwrap_or_default()
     }
 
     pub(crate) fn with_untracked<T: Default>(self, read: impl FnOnce(&ClusterSettings) -> T) -> T {
-        self.state.with_untracked(|state| state.as_deref().map(read)).unwrap_or_default()
+        self.cluster_settings.with_untracked(|current| current.as_deref().map(read)).unwrap_or_default()
     }
 
-    /// Changes a setting, immediately if the running cluster supports that.
+    /// Sets a setting in the draft, and applies it immediately if the running cluster supports that.
     pub(crate) fn set(self, path: &str, text: &str) -> Result<(), String> {
         self.apply_edit(SettingEdit::Set { path: path.to_owned(), text: text.to_owned() })
     }
 
     pub(crate) fn apply_edit(self, edit: SettingEdit) -> Result<(), String> {
         let mut draft = self.draft.get_untracked();
-        let effect = self.state.with_untracked(|state| match state {
-            Some(state) => draft.add(&state.running, edit).map_err(|error| error.to_string()),
+        let effect = self.cluster_settings.with_untracked(|current| match current {
+            Some(current) => draft.add(&current.running, edit).map_err(|error| error.to_string()),
             None => Ok(ChangeEffect::Nothing),
         })?;
         if self.draft.with_untracked(|old| *old != draft) {
@@ -130,17 +130,17 @@ impl SettingsPanelContext {
 
     /// Whether a setting matches the search and the "only changed" filter.
     pub(crate) fn is_visible(self, path: &str, setting: &Setting) -> bool {
-        self.query.with(|query| setting.matches_query(query))
-            && (!self.only_changed.get() || self.with(|state| state.is_changed(path, setting)))
+        self.search_query.with(|query| setting.matches_query(query))
+            && (!self.only_changed.get() || self.with(|current| current.is_changed(path, setting)))
     }
 
-    pub(crate) fn current_query(self) -> String {
-        self.query.get()
+    pub(crate) fn search_text(self) -> String {
+        self.search_query.get()
     }
 
     /// Whether a search or the "only changed" filter is active.
-    pub(crate) fn is_searching(self) -> bool {
-        self.only_changed.get() || self.query.with(|query| !query.trim().is_empty())
+    pub(crate) fn is_filtering(self) -> bool {
+        self.only_changed.get() || self.search_query.with(|query| !query.trim().is_empty())
     }
 }
 

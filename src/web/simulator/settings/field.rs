@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
-use crate::simulator::setup::settings::{Setting, SettingKind, is_live};
+use crate::simulator::setup::settings::{Setting, SettingKind, can_change_live};
 use crate::web::simulator::session::settings_state::{ClusterSettings, SettingsPanelContext};
 
 /// Gives each field a unique element ID, because a setting may appear more than once.
@@ -24,10 +24,10 @@ pub(crate) fn SettingField(
     let label = label.unwrap_or(setting.label);
     let id = format!("lab-field-{}", NEXT_FIELD_ID.fetch_add(1, Ordering::Relaxed));
     let path = StoredValue::new(path);
-    let current_text = move |state: &ClusterSettings| path.with_value(|path| state.edited_values.text(path));
-    let value = Memo::new(move |_| panel.with(current_text));
+    let edited_text = move |cluster: &ClusterSettings| path.with_value(|path| cluster.edited_values.text(path));
+    let value = Memo::new(move |_| panel.with(edited_text));
     let running_value =
-        Memo::new(move |_| panel.with(|state| path.with_value(|path| state.running_values.text(path))));
+        Memo::new(move |_| panel.with(|cluster| path.with_value(|path| cluster.running_values.text(path))));
     let error = RwSignal::new(None::<String>);
     let is_help_open = RwSignal::new(false);
     let submit = move |text: &str| {
@@ -37,10 +37,10 @@ pub(crate) fn SettingField(
         is_valid
     };
     let is_changed = Memo::new(move |_| value.with(|value| value != setting.default));
-    let is_pending = Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
+    let awaits_restart = Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
     let is_visible = Memo::new(move |_| path.with_value(|path| panel.is_visible(path, setting)));
-    let default = if setting.default.is_empty() { "nothing" } else { setting.default };
-    let applies_live = path.with_value(|path| is_live(path));
+    let default_text = if setting.default.is_empty() { "nothing" } else { setting.default };
+    let applies_live = path.with_value(|path| can_change_live(path));
     let (name_id, note_id) = (format!("{id}-name"), format!("{id}-note"));
     let is_wide = matches!(
         setting.kind,
@@ -65,13 +65,13 @@ pub(crate) fn SettingField(
                 <p class="error" role="alert">{move || error.get()}</p>
                 <Show when=move || is_changed.get()>
                     <p class="lab-back">
-                        <span>"default "<code>{default}</code></span>
+                        <span>"default "<code>{default_text}</code></span>
                         <button type="button" class="quiet" data-testid="to-default"
-                            aria-label=format!("{label}: reset to {default}")
+                            aria-label=format!("{label}: reset to {default_text}")
                             on:click=move |_| { submit(setting.default); }>"Reset"</button>
                     </p>
                 </Show>
-                <Show when=move || is_pending.get()>
+                <Show when=move || awaits_restart.get()>
                     <p class="warn">{move || match running_value.get() {
                         running if running.is_empty() => "Waits for a restart.".to_owned(),
                         running => format!("Waits for a restart; now {running}."),
@@ -101,7 +101,7 @@ fn SettingInput(
         SettingKind::Bool => {
             let on_change = move |event: leptos::ev::Event| {
                 if !submit.run(event_target_checked(&event).to_string())
-                    && let Some(input) = input_of(&event)
+                    && let Some(input) = target_input(&event)
                 {
                     input.set_checked(value.with_untracked(|value| value == "true"));
                 }
@@ -147,8 +147,8 @@ fn SubsetInput(
     note_id: String,
 ) -> impl IntoView {
     let is_selected = move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
-    let set_selected = move |choice: &'static str, on: bool| {
-        let is_included = |item: &&&str| if **item == choice { on } else { untrack(|| is_selected(item)) };
+    let set_selected = move |choice: &'static str, is_checked: bool| {
+        let is_included = |item: &&&str| if **item == choice { is_checked } else { untrack(|| is_selected(item)) };
         let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
         submit.run(items.join(", "));
     };
@@ -174,15 +174,15 @@ fn TextInput(
     note_id: String,
     is_invalid: Signal<bool>,
 ) -> impl IntoView {
-    let invalid = move || is_invalid.get().to_string();
+    let aria_invalid = move || is_invalid.get().to_string();
     let commit = move |input: &HtmlInputElement| {
         // Show the normalised text: 60s becomes 1m0s.
         if submit.run(input.value()) {
             input.set_value(&value.get_untracked());
         }
     };
-    let change = move |event: leptos::ev::Event| {
-        if let Some(input) = input_of(&event) {
+    let on_change = move |event: leptos::ev::Event| {
+        if let Some(input) = target_input(&event) {
             commit(&input);
         }
     };
@@ -194,7 +194,7 @@ fn TextInput(
     // Emulate a number field's arrow keys. A real number field would hide invalid input.
     let on_key_down = move |event: leptos::ev::KeyboardEvent| {
         let SettingKind::Count { min, max } = kind else { return };
-        let Some(input) = input_of(&event) else { return };
+        let Some(input) = target_input(&event) else { return };
         let Ok(count) = input.value().trim().parse::<u64>() else { return };
         let count = match event.key().as_str() {
             "ArrowUp" => count.saturating_add(1),
@@ -207,13 +207,13 @@ fn TextInput(
     };
     view! {
         <input type="text" inputmode=input_mode class="mono" autocomplete="off" spellcheck="false"
-            aria-labelledby=name_id aria-describedby=note_id aria-invalid=invalid
-            prop:value=move || value.get() on:change=change on:keydown=on_key_down
-            on:focus=move |event| if let Some(input) = input_of(&event) { input.select() } />
+            aria-labelledby=name_id aria-describedby=note_id aria-invalid=aria_invalid
+            prop:value=move || value.get() on:change=on_change on:keydown=on_key_down
+            on:focus=move |event| if let Some(input) = target_input(&event) { input.select() } />
     }
 }
 
-fn input_of(event: &web_sys::Event) -> Option<HtmlInputElement> {
+fn target_input(event: &web_sys::Event) -> Option<HtmlInputElement> {
     event.target().and_then(|target| target.dyn_into().ok())
 }
 

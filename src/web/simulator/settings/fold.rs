@@ -10,16 +10,16 @@ pub(crate) fn Collapsible(
     #[prop(into)] title: Signal<String>,
     /// The number of changed settings in the section.
     #[prop(into)]
-    changed: Signal<usize>,
-    /// Part of the `data-testid`.
+    changed_count: Signal<usize>,
+    /// The suffix of the toggle button's `data-testid`.
     key: &'static str,
     children: ChildrenFn,
 ) -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
-    let opened = RwSignal::new(false);
-    let is_open = move || opened.get() || panel.is_searching();
+    let is_expanded = RwSignal::new(false);
+    let is_open = move || is_expanded.get() || panel.is_filtering();
     let children = StoredValue::new(children);
-    let changed_label = move || match changed.get() {
+    let changed_label = move || match changed_count.get() {
         0 => String::new(),
         1 => "1 changed".to_owned(),
         count => format!("{count} changed"),
@@ -28,7 +28,7 @@ pub(crate) fn Collapsible(
         <div class="lab-fold">
             <h3>
                 <button type="button" class="quiet" aria-expanded=move || is_open().to_string() data-testid=format!("fold-{key}")
-                    on:click=move |_| opened.update(|open| *open = !*open)>
+                    on:click=move |_| is_expanded.update(|open| *open = !*open)>
                     <span class="lab-turn" aria-hidden="true">"›"</span>
                     <span>{title}</span>
                     <span class="lab-count">{changed_label}</span>

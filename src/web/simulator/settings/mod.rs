@@ -1,5 +1,5 @@
-//! The panel with all settings. It marks those that differ from the defaults, and lists those that wait for a
-//! restart.
+//! The settings panel. It marks the settings that differ from their defaults, and lists the changes that only
+//! take effect after a restart.
 
 mod field;
 mod fold;
@@ -10,27 +10,27 @@ use field::SettingField;
 use fold::Collapsible;
 use groups::{GroupList, IngesterFields};
 use leptos::prelude::*;
-use yaml::LokiYaml;
+use yaml::LokiYamlSection;
 
 use super::session::settings_state::SettingsPanelContext;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::{SettingSection, SettingsDraft};
 
-/// Settings shown at the top, after the numbers of ingesters and zones.
+/// The settings shown at the top of the panel, below the ingester count and the zone count.
 const TOP_SETTINGS: [&str; 4] =
     ["replication_factor", "zone_awareness_enabled", "lifecycler.num_tokens", "store"];
 
 #[component]
-pub(super) fn ClusterPanel() -> impl IntoView {
+pub(super) fn SettingsPanel() -> impl IntoView {
     let panel = SettingsPanelContext::new(expect_context());
     provide_context(panel);
     let changed_count = Memo::new(move |_| {
-        panel.with(|state| {
-            state
+        panel.with(|cluster| {
+            cluster
                 .edited_values
-                .changed()
+                .non_default()
                 .iter()
-                .filter(|change| state.is_changed(&change.path, change.setting))
+                .filter(|change| cluster.is_changed(&change.path, change.setting))
                 .count()
         })
     });
@@ -43,8 +43,8 @@ pub(super) fn ClusterPanel() -> impl IntoView {
                 <label for="lab-cluster-search">"Find a setting"</label>
                 <input id="lab-cluster-search" type="search" autocomplete="off" spellcheck="false" data-testid="settings-search"
                     placeholder="gossip_interval, timeout, zone"
-                    prop:value=move || panel.query.get()
-                    on:input=move |event| panel.query.set(event_target_value(&event)) />
+                    prop:value=move || panel.search_query.get()
+                    on:input=move |event| panel.search_query.set(event_target_value(&event)) />
             </div>
             <label class="check">
                 <input type="checkbox" data-testid="settings-changed" prop:checked=move || panel.only_changed.get()
@@ -62,7 +62,7 @@ pub(super) fn ClusterPanel() -> impl IntoView {
             </div>
             <GroupList />
             {sections.map(|section| view! { <SectionView section /> }).collect_view()}
-            <LokiYaml />
+            <LokiYamlSection />
         </section>
     }
 }
@@ -77,9 +77,9 @@ fn SectionView(section: SettingSection) -> impl IntoView {
     };
     let has_match =
         Memo::new(move |_| section_settings().any(|setting| panel.is_visible(setting.path, setting)));
-    let changed = Memo::new(move |_| {
-        panel.with(|state| {
-            section_settings().filter(|setting| state.is_changed(setting.path, setting)).count()
+    let changed_count = Memo::new(move |_| {
+        panel.with(|cluster| {
+            section_settings().filter(|setting| cluster.is_changed(setting.path, setting)).count()
         })
     });
     let fields = move || {
@@ -88,31 +88,31 @@ fn SectionView(section: SettingSection) -> impl IntoView {
             .collect_view()
     };
     view! {
-        <div class:gone=move || panel.is_searching() && !has_match.get()>
-            <Collapsible title=Signal::stored(section.name().to_owned()) changed key=section.name()>{fields()}</Collapsible>
+        <div class:gone=move || panel.is_filtering() && !has_match.get()>
+            <Collapsible title=Signal::stored(section.name().to_owned()) changed_count key=section.name()>{fields()}</Collapsible>
         </div>
     }
 }
 
-/// The changes that wait for a restart.
+/// Lists the draft's changes that need a new run, with buttons to compare, restart or discard them.
 #[component]
 fn PendingChanges() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let descriptions =
-        Memo::new(move |_| panel.with(|state| panel.draft.with(|draft| draft.describe(&state.running))));
-    let draft_error = move || panel.with(|state| state.draft_error.clone());
-    let restart = move |compare: bool| {
+        Memo::new(move |_| panel.with(|cluster| panel.draft.with(|draft| draft.describe(&cluster.running))));
+    let draft_error = move || panel.with(|cluster| cluster.draft_error.clone());
+    let start_new_run = move |should_compare: bool| {
         let draft = panel.draft.get_untracked();
-        let succeeded = panel.session.try_change(|simulator| {
-            let base = simulator.current().scenario();
-            if compare {
-                simulator.compare_with(draft.apply(&base)?)
+        let succeeded = panel.session.try_apply_change(|simulator| {
+            let current_scenario = simulator.current().scenario();
+            if should_compare {
+                simulator.compare_with(draft.apply(&current_scenario)?)
             } else {
-                simulator.restart(draft.scenario_for_new_run(&base)?)
+                simulator.restart(draft.scenario_for_new_run(&current_scenario)?)
             }
         });
         if succeeded {
-            panel.session.announce(if compare {
+            panel.session.announce(if should_compare {
                 "The cluster runs with and without the change."
             } else {
                 "Restarted with the change. The previous run is kept."
@@ -128,8 +128,8 @@ fn PendingChanges() -> impl IntoView {
                 <div class="row">
                     <button type="button" class="primary" data-testid="compare-change"
                         title="Two rings side by side, on one clock"
-                        on:click=move |_| restart(true)>"Compare with and without"</button>
-                    <button type="button" data-testid="restart" on:click=move |_| restart(false)>"Restart with it"</button>
+                        on:click=move |_| start_new_run(true)>"Compare with and without"</button>
+                    <button type="button" data-testid="restart" on:click=move |_| start_new_run(false)>"Restart with it"</button>
                     <button type="button" class="quiet" data-testid="drop-changes"
                         on:click=move |_| panel.draft.set(SettingsDraft::default())>"Discard"</button>
                 </div>

@@ -8,14 +8,14 @@ use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
-/// A collapsible section with the configuration, to copy or save.
+/// A collapsible section with the settings as Loki YAML, which the user can copy or save.
 #[component]
-pub(crate) fn LokiYaml() -> impl IntoView {
+pub(crate) fn LokiYamlSection() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let include_defaults = RwSignal::new(false);
     view! {
-        <div class:gone=move || panel.is_searching()>
-            <Collapsible title=Signal::stored("As Loki reads it (YAML)".to_owned()) changed=Signal::stored(0) key="Yaml">
+        <div class:gone=move || panel.is_filtering()>
+            <Collapsible title=Signal::stored("As Loki reads it (YAML)".to_owned()) changed_count=Signal::stored(0) key="Yaml">
                 <YamlText include_defaults />
             </Collapsible>
         </div>
@@ -27,8 +27,8 @@ fn YamlText(include_defaults: RwSignal<bool>) -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let session = expect_context::<SimulatorSession>();
     let text =
-        Memo::new(move |_| panel.with(|state| to_loki_yaml(&state.edited.options, include_defaults.get())));
-    let copy = move |_| session.copy(text.get_untracked(), "Select the text and copy it.");
+        Memo::new(move |_| panel.with(|cluster| to_loki_yaml(&cluster.edited.options, include_defaults.get())));
+    let copy = move |_| session.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
     let save =
         move |_| text.with_untracked(|text| browser::download("loki-rings.yaml", text, "application/yaml"));
     view! {

@@ -13,30 +13,30 @@ pub(super) fn CopyField(
     rows: u32,
     /// Whether the Copy button gets the initial focus.
     #[prop(optional)]
-    is_first: bool,
+    has_initial_focus: bool,
 ) -> impl IntoView {
-    let copy_result = RwSignal::new(None::<bool>);
-    let field = NodeRef::<leptos::html::Textarea>::new();
-    let select = move || {
-        if let Some(field) = field.get_untracked() {
-            field.select();
+    let copy_succeeded = RwSignal::new(None::<bool>);
+    let textarea_ref = NodeRef::<leptos::html::Textarea>::new();
+    let select_text = move || {
+        if let Some(textarea) = textarea_ref.get_untracked() {
+            textarea.select();
         }
     };
     Effect::new(move || {
         text.track();
-        copy_result.set(None);
+        copy_succeeded.set(None);
     });
     let copy = move |_| {
         let text = text.get_untracked();
         leptos::task::spawn_local(async move {
             let copied = browser::copy_to_clipboard(text).await;
-            copy_result.set(Some(copied));
+            copy_succeeded.set(Some(copied));
             if !copied {
-                select();
+                select_text();
             }
         });
     };
-    let status_text = move || match copy_result.get() {
+    let status_text = move || match copy_succeeded.get() {
         None => "",
         Some(true) => "Copied.",
         Some(false) => "The browser blocked copying. The text is selected: press Ctrl or ⌘ + C.",
@@ -44,9 +44,9 @@ pub(super) fn CopyField(
     view! {
         <div class="share-copied">
             <label for=id>{label}</label>
-            <textarea id=id readonly spellcheck="false" rows=rows node_ref=field data-testid=id
-                prop:value=move || text.get() on:focus=move |_| select()></textarea>
-            <button type="button" autofocus=is_first data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
+            <textarea id=id readonly spellcheck="false" rows=rows node_ref=textarea_ref data-testid=id
+                prop:value=move || text.get() on:focus=move |_| select_text()></textarea>
+            <button type="button" autofocus=has_initial_focus data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
             <p class="note" role="status">{status_text}</p>
         </div>
     }

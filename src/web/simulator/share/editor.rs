@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use super::copy_field::CopyField;
 use super::standalone_html;
 use crate::base::go::duration;
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::base::time::Instant;
 use crate::loki::Labels;
 use crate::loki::service::Availability;
@@ -80,71 +80,72 @@ const fn themes(format: EmbedFormat) -> [(EmbedTheme, &'static str); 3] {
 #[component]
 pub(super) fn EmbedEditor(
     draft: EmbedDraft,
-    shared: Memo<Option<Permalink>>,
-    has_picture: Signal<bool>,
+    permalink_memo: Memo<Option<Permalink>>,
+    can_export_image: Signal<bool>,
 ) -> impl IntoView {
     let EmbedDraft { format: chosen_format, options, max_steps } = draft;
-    let form = Memo::new(move |_| match chosen_format.get() {
-        EmbedFormat::Picture if !has_picture.get() => EmbedFormat::Frame,
+    let embed_format = Memo::new(move |_| match chosen_format.get() {
+        EmbedFormat::Picture if !can_export_image.get() => EmbedFormat::Frame,
         format => format,
     });
-    let is_image = Memo::new(move |_| form.get() == EmbedFormat::Picture);
+    let is_image = Memo::new(move |_| embed_format.get() == EmbedFormat::Picture);
     let goals = offered_goals(expect_context::<SimulatorSession>());
-    // Drop a goal that isn't offered at this instant.
+    // Ignore a chosen goal that isn't available at the current time, and append the step limit to a valid
+    // one.
     let effective_options = Memo::new(move |_| {
         let mut options = options.get();
         if !goals.with(|goals| goals.iter().any(|(goal, _)| *goal == options.goal)) {
             options.goal.clear();
         } else if let Some(max_steps) = max_steps.get() {
-            options.goal += &format!(" in {}", plain_plural(max_steps as usize, "step"));
+            options.goal += &format!(" in {}", plural_without_separators(max_steps as usize, "step"));
         }
         options
     });
-    let figure = Memo::new(move |_| {
-        shared.with(|permalink| {
-            effective_options.with(|options| figure_attributes(permalink.as_ref()?, options, form.get()).ok())
+    let attributes_memo = Memo::new(move |_| {
+        permalink_memo.with(|permalink| {
+            effective_options.with(|options| figure_attributes(permalink.as_ref()?, options, embed_format.get()).ok())
         })
     });
-    let name = Memo::new(move |_| {
-        shared.with(|permalink| {
+    let file_stem = Memo::new(move |_| {
+        permalink_memo.with(|permalink| {
             permalink.as_ref().map_or_else(String::new, |permalink| safe_file_name(&permalink.scenario.name))
         })
     });
     let snippet = Signal::derive(move || {
         let snippet_for = |permalink: &Permalink| {
-            name.with(|name| {
+            file_stem.with(|file_stem| {
                 effective_options
-                    .with(|options| form.get().snippet(&browser::site_url(), permalink, options, name))
+                    .with(|options| embed_format.get().snippet(&browser::site_url(), permalink, options, file_stem))
             })
         };
-        shared.with(|permalink| permalink.as_ref().map(snippet_for)).unwrap_or(Ok(String::new()))
+        permalink_memo.with(|permalink| permalink.as_ref().map(snippet_for)).unwrap_or(Ok(String::new()))
     });
     let text = Signal::derive(move || snippet.get().unwrap_or_else(|LinkTooLong { .. }| String::new()));
-    let is_embeddable = move || figure.with(Option::is_some);
-    let rows = move || if form.get() == EmbedFormat::Frame { 4 } else { 6 };
-    let preview = NodeRef::<leptos::html::Div>::new();
-    keep_caption_in_view(preview, effective_options);
+    let is_embeddable = move || attributes_memo.with(Option::is_some);
+    let rows = move || if embed_format.get() == EmbedFormat::Frame { 4 } else { 6 };
+    let preview_ref = NodeRef::<leptos::html::Div>::new();
+    keep_caption_in_view(preview_ref, effective_options);
     view! {
         <section class="share-page" aria-labelledby="share-page-title">
             <h3 id="share-page-title">"Put it into a page"</h3>
-            <FormatButtons form chosen_form=chosen_format has_picture />
-            <p class="note">{move || usage_note(form.get())}</p>
+            <FormatButtons embed_format chosen_format=chosen_format can_export_image />
+            <p class="note">{move || usage_note(embed_format.get())}</p>
             <Show when=is_embeddable fallback=|| view! {
                 <p class="warn">"This run is too long for that. Choose File, or save it for the simulator."</p>
             }>
                 <div class="share-editor">
-                    <div class="share-preview" node_ref=preview data-testid="share-preview">
-                        <Show when=move || is_image.get() fallback=move || view! { <Preview figure /> }>
+                    <div class="share-preview" node_ref=preview_ref data-testid="share-preview">
+                        <Show when=move || is_image.get() fallback=move || view! { <FigurePreview attributes_memo /> }>
                             <ImagePreview effective_options />
                         </Show>
                     </div>
                     <div class="share-fields">
-                        <EmbedFields form options max_steps goals />
-                        {move || match form.get() {
-                            EmbedFormat::File => view! { <SaveFile figure name effective_options /> }.into_any(),
-                            form => view! {
+                        <EmbedFields embed_format options max_steps goals />
+                        {move || match embed_format.get() {
+                            EmbedFormat::File => view! { <SaveHtmlButton attributes_memo file_stem effective_options /> }.into_any(),
+                            embed_format => view! {
                                 <CopyField label="Copy into your page" id="share-snippet" text rows=rows() />
-                                <SnippetNotes form name effective_options />
+                                <SnippetNotes embed_format file_stem effective_options />
                             }.into_any(),
                         }}
                     </div>
@@ -156,18 +157,18 @@ pub(super) fn EmbedEditor(
 
 #[component]
 fn FormatButtons(
-    form: Memo<EmbedFormat>,
-    chosen_form: RwSignal<EmbedFormat>,
-    has_picture: Signal<bool>,
+    embed_format: Memo<EmbedFormat>,
+    chosen_format: RwSignal<EmbedFormat>,
+    can_export_image: Signal<bool>,
 ) -> impl IntoView {
     view! {
         <div class="segments" role="group" aria-label="How">
-            {FORMATS.into_iter().map(|(choice, name, key)| view! {
-                <Show when=move || choice != EmbedFormat::Picture || has_picture.get()>
-                    <button type="button" class="segment" data-testid=format!("share-{key}")
-                        aria-pressed=move || (form.get() == choice).to_string()
-                        on:click=move |_| chosen_form.set(choice)>
-                        {name}
+            {FORMATS.into_iter().map(|(choice, label, test_id)| view! {
+                <Show when=move || choice != EmbedFormat::Picture || can_export_image.get()>
+                    <button type="button" class="segment" data-testid=format!("share-{test_id}")
+                        aria-pressed=move || (embed_format.get() == choice).to_string()
+                        on:click=move |_| chosen_format.set(choice)>
+                        {label}
                     </button>
                 </Show>
             }).collect_view()}
@@ -176,11 +177,11 @@ fn FormatButtons(
 }
 
 /// Scrolls down while the author types the caption, which is the last line of the preview.
-fn keep_caption_in_view(preview: NodeRef<leptos::html::Div>, effective_options: Memo<EmbedOptions>) {
+fn keep_caption_in_view(preview_ref: NodeRef<leptos::html::Div>, effective_options: Memo<EmbedOptions>) {
     Effect::new(move |previous: Option<String>| {
         let caption = effective_options.with(|options| options.caption.clone());
         if previous.is_some_and(|previous| previous != caption)
-            && let Some(preview) = preview.get_untracked()
+            && let Some(preview) = preview_ref.get_untracked()
         {
             request_animation_frame(move || browser::scroll_down_to_end(&preview));
         }
@@ -188,12 +189,13 @@ fn keep_caption_in_view(preview: NodeRef<leptos::html::Div>, effective_options: 
     });
 }
 
-/// The goals that aren't met yet and can be reached, each as its attribute value and its label.
+/// The goals that an author can choose: the opposite of the current state of queries, and of pushes. Each is
+/// an attribute value and a label.
 fn offered_goals(session: SimulatorSession) -> Memo<Vec<(&'static str, &'static str)>> {
     Memo::new(move |_| {
         session.edit_count.track();
-        let labels = session.read(|state| cluster_pane(&state.panes, false)?.request_labels());
-        let Some([(push, _), (query, _)]) = labels.flatten() else { return Vec::new() };
+        let statuses = session.with_tracked(|state| cluster_pane(&state.panes, false)?.request_statuses());
+        let Some([(push, _), (query, _)]) = statuses.flatten() else { return Vec::new() };
         vec![
             match query {
                 Availability::Fails => ("queries work", "Queries work again"),
@@ -209,10 +211,10 @@ fn offered_goals(session: SimulatorSession) -> Memo<Vec<(&'static str, &'static 
 
 /// A preview of the live figure, as it will appear in the host page.
 #[component]
-fn Preview(figure: Memo<Option<Vec<(String, String)>>>) -> impl IntoView {
-    let container = NodeRef::<leptos::html::Div>::new();
+fn FigurePreview(attributes_memo: Memo<Option<Vec<(String, String)>>>) -> impl IntoView {
+    let container_ref = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |existing: Option<Option<web_sys::Element>>| {
-        let container = container.get()?;
+        let container = container_ref.get()?;
         let element = match existing.flatten() {
             Some(element) => element,
             None => {
@@ -221,47 +223,48 @@ fn Preview(figure: Memo<Option<Vec<(String, String)>>>) -> impl IntoView {
                 element
             }
         };
-        figure.with(|figure| sync_attributes(&element, figure.as_deref().unwrap_or_default()));
+        attributes.with(|attributes| sync_attributes(&element, attributes.as_deref().unwrap_or_default()));
         // The figure starts when it is attached, so attach it only after its attributes are set.
         if !element.is_connected() {
             let _ = container.append_child(&element);
         }
         Some(element)
     });
-    view! { <div node_ref=container></div> }
+    view! { <div node_ref=container_ref></div> }
 }
 
-/// Sets exactly these attributes on the element; only `class` and `style` are left alone.
+/// Makes the element's attributes equal to `attributes`, removing all others except `class` and `style`.
 fn sync_attributes(element: &web_sys::Element, attributes: &[(String, String)]) {
     let names = element.get_attribute_names();
-    for name in
-        names.iter().filter_map(|name| name.as_string()).filter(|name| !["class", "style"].contains(&&**name))
+    for attribute_name in
+        names.iter().filter_map(|attribute_name| attribute_name.as_string()).filter(|attribute_name| !["class", "style"].contains(&&**attribute_name))
     {
-        if !attributes.iter().any(|(wanted, _)| *wanted == name) {
-            let _ = element.remove_attribute(&name);
+        if !attributes.iter().any(|(wanted_name, _)| *wanted_name == attribute_name) {
+            let _ = element.remove_attribute(&attribute_name);
         }
     }
-    for (name, value) in attributes {
-        let value = match (&**name, &**value) {
-            // In a real embed, the iframe's own page resolves `system`.
+    for (attribute_name, value) in attributes {
+        let value = match (&**attribute_name, &**value) {
+            // In a real embed, the page inside the iframe resolves the `system` theme. The preview has to do
+            // that itself.
             ("theme", "system") if browser::matches_media("(prefers-color-scheme: dark)") => "dark",
             ("theme", "system") => "light",
             (_, value) => value,
         };
-        if element.get_attribute(name).as_deref() != Some(value) {
-            let _ = element.set_attribute(name, value);
+        if element.get_attribute(attribute_name).as_deref() != Some(value) {
+            let _ = element.set_attribute(attribute_name, value);
         }
     }
 }
 
-/// The image as it will be saved.
+/// A preview of the SVG image, as it will be saved.
 #[component]
 fn ImagePreview(effective_options: Memo<EmbedOptions>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let svg = move || {
         session.edit_count.track();
         session.tick.track();
-        image_export::render_svg(session, is_dark(&effective_options.get())).unwrap_or_default()
+        image_export::render_svg(session, uses_dark_image(&effective_options.get())).unwrap_or_default()
     };
     view! {
         <figure>
@@ -272,7 +275,7 @@ fn ImagePreview(effective_options: Memo<EmbedOptions>) -> impl IntoView {
 }
 
 /// Whether to use the dark image. If both are embedded, the system's colour scheme decides.
-fn is_dark(options: &EmbedOptions) -> bool {
+fn uses_dark_image(options: &EmbedOptions) -> bool {
     match options.theme(EmbedFormat::Picture) {
         EmbedTheme::Light => false,
         EmbedTheme::Dark => true,
@@ -282,12 +285,12 @@ fn is_dark(options: &EmbedOptions) -> bool {
 
 #[component]
 fn EmbedFields(
-    form: Memo<EmbedFormat>,
+    embed_format: Memo<EmbedFormat>,
     options: RwSignal<EmbedOptions>,
     max_steps: RwSignal<Option<u32>>,
     goals: Memo<Vec<(&'static str, &'static str)>>,
 ) -> impl IntoView {
-    let is_figure = move || form.get() != EmbedFormat::Picture;
+    let is_figure = move || embed_format.get() != EmbedFormat::Picture;
     let on_text_input = move |change: fn(&mut EmbedOptions, String)| {
         move |event: ev::Event| options.update(|options| change(options, event_target_value(&event)))
     };
@@ -295,9 +298,9 @@ fn EmbedFields(
     let has_goal = move || {
         goals.with(|goals| goals.iter().any(|(goal, _)| options.with(|options| options.goal == *goal)))
     };
-    // The choices are written back to the `<select>`s, so that they stay correct when their entries change.
+    // Set `selected` on each option from these memos, so that the selection survives a change of the options.
     let goal = Memo::new(move |_| options.with(|options| options.goal.clone()));
-    let theme = Memo::new(move |_| options.with(|options| options.theme(form.get())));
+    let theme = Memo::new(move |_| options.with(|options| options.theme(embed_format.get())));
     view! {
         <label>"Caption"
             <input type="text" data-testid="share-caption" placeholder="What the figure is about"
@@ -331,9 +334,9 @@ fn EmbedFields(
         <label>"Colours"
             <select data-testid="share-theme" on:change=move |event| {
                 let index = event_target_value(&event).parse::<usize>().unwrap_or_default();
-                options.update(|options| options.theme = themes(form.get_untracked()).get(index).map(|(theme, _)| *theme));
+                options.update(|options| options.theme = themes(embed_format.get_untracked()).get(index).map(|(theme, _)| *theme));
             }>
-                {move || themes(form.get()).into_iter().zip(0..).map(|((choice, label), index)| view! {
+                {move || themes(embed_format.get()).into_iter().zip(0..).map(|((choice, label), index)| view! {
                     <option value=index.to_string() prop:selected=theme.get() == choice>{label}</option>
                 }).collect_view()}
             </select>
@@ -372,7 +375,7 @@ fn StreamField() -> impl IntoView {
         match Labels::parse(&text) {
             Ok(_) => {
                 error_message.set(None);
-                session.labels.set(text);
+                session.traced_labels.set(text);
                 session.mark_changed();
             }
             Err(error) => error_message.set(Some(error.to_string())),
@@ -382,7 +385,7 @@ fn StreamField() -> impl IntoView {
         <label>"Log stream"
             <input type="text" class="mono" spellcheck="false" data-testid="share-stream"
                 aria-invalid=move || error_message.with(Option::is_some).to_string()
-                prop:value=move || session.labels.get() on:change=on_change />
+                prop:value=move || session.traced_labels.get() on:change=on_change />
         </label>
         <p class="error" role="alert">{error_message}</p>
     }
@@ -399,7 +402,7 @@ fn TimeField() -> impl IntoView {
     let is_invalid = RwSignal::new(false);
     let now = Memo::new(move |_| {
         session.edit_count.track();
-        let now = session.read(|state| state.now().since(Instant::START)).unwrap_or_default();
+        let now = session.with_tracked(|state| state.now().since(Instant::START)).unwrap_or_default();
         // Only the displayed text is rounded to milliseconds.
         duration::format(Duration::from_millis(now.as_millis() as u64))
     });
@@ -408,7 +411,7 @@ fn TimeField() -> impl IntoView {
             .filter(|at| at.since(Instant::START) <= MAX_START_TIME);
         is_invalid.set(at.is_none());
         if let Some(at) = at {
-            session.go_to(at);
+            session.seek_and_pause(at);
         }
     };
     view! {
@@ -422,7 +425,7 @@ fn TimeField() -> impl IntoView {
     }
 }
 
-/// Edits the figure's height. Without one, the height follows from the width.
+/// Edits the figure's height. If the field is empty, the figure derives its height from its width.
 #[component]
 fn HeightField(options: RwSignal<EmbedOptions>) -> impl IntoView {
     let is_invalid = RwSignal::new(false);
@@ -448,8 +451,8 @@ fn HeightField(options: RwSignal<EmbedOptions>) -> impl IntoView {
 /// Notes on what else the copied snippet needs in order to work, such as an image file or a script.
 #[component]
 fn SnippetNotes(
-    form: EmbedFormat,
-    name: Memo<String>,
+    embed_format: EmbedFormat,
+    file_stem: Memo<String>,
     effective_options: Memo<EmbedOptions>,
 ) -> impl IntoView {
     const CORS_NOTE: &str = "If you see only a link or nothing there, this site doesn’t let other sites read its files \
@@ -457,30 +460,30 @@ fn SnippetNotes(
 
     let session = expect_context::<SimulatorSession>();
     let save_button = move |is_dark: bool| {
-        let file = move || format!("{}{}.svg", name.get(), if is_dark { "-dark" } else { "" });
+        let file_name = move || format!("{}{}.svg", file_stem.get(), if is_dark { "-dark" } else { "" });
         let on_click = move |_| {
             if let Some(svg) = image_export::render_svg(session, is_dark) {
-                browser::download(&file(), &svg, "image/svg+xml");
+                browser::download(&file_name(), &svg, "image/svg+xml");
             }
         };
         view! {
             <button type="button" data-testid=if is_dark { "share-svg-dark" } else { "share-svg" } on:click=on_click>
-                "Save "{file}
+                "Save "{file_name}
             </button>
         }
     };
-    match form {
+    match embed_format {
         EmbedFormat::Picture => view! {
             <p class="note">"Save the picture beside your text:"</p>
             <div class="row">
-                {move || match effective_options.with(|options| options.theme(form)) {
+                {move || match effective_options.with(|options| options.theme(embed_format)) {
                     EmbedTheme::Light => save_button(false).into_any(),
                     EmbedTheme::Dark => save_button(true).into_any(),
                     EmbedTheme::Around => view! { {save_button(false)} {save_button(true)} }.into_any(),
                 }}
                 <button type="button" data-testid="share-png"
                     on:click=move |_| {
-                        image_export::save_png(session, &name.get_untracked(), is_dark(&effective_options.get_untracked()))
+                        image_export::save_png(session, &file_stem.get_untracked(), uses_dark_image(&effective_options.get_untracked()))
                     }>
                     "Save as PNG"
                 </button>
@@ -500,27 +503,27 @@ fn SnippetNotes(
 }
 
 #[component]
-fn SaveFile(
-    figure: Memo<Option<Vec<(String, String)>>>,
-    name: Memo<String>,
+fn SaveHtmlButton(
+    attributes_memo: Memo<Option<Vec<(String, String)>>>,
+    file_stem: Memo<String>,
     effective_options: Memo<EmbedOptions>,
 ) -> impl IntoView {
-    const BUSY: &str = "Putting it together…";
+    const BUSY_MESSAGE: &str = "Putting it together…";
 
     let status = RwSignal::new(None::<Result<&'static str, String>>);
-    let is_busy = move || status.with(|status| matches!(status, Some(Ok(BUSY))));
+    let is_busy = move || status.with(|status| matches!(status, Some(Ok(BUSY_MESSAGE))));
     let save = move |_| {
-        let attributes = figure.get_untracked().unwrap_or_default();
-        let (name, title) =
-            (name.get_untracked(), effective_options.with_untracked(|options| options.caption.clone()));
+        let attributes = attributes_memo.get_untracked().unwrap_or_default();
+        let (file_stem, title) =
+            (file_stem.get_untracked(), effective_options.with_untracked(|options| options.caption.clone()));
         let title =
             if title.trim().is_empty() { "A Loki cluster, simulated by Ringside".to_owned() } else { title };
-        status.set(Some(Ok(BUSY)));
+        status.set(Some(Ok(BUSY_MESSAGE)));
         wasm_bindgen_futures::spawn_local(async move {
             let html = standalone_html::build_html(&title, &attributes).await;
             status.set(Some(match html {
                 Ok(html) => {
-                    browser::download(&format!("{name}.html"), &html, "text/html");
+                    browser::download(&format!("{file_stem}.html"), &html, "text/html");
                     Ok("Saved.")
                 }
                 Err(error) => Err(format!("There is no file: {error}. Try again.")),
@@ -529,7 +532,7 @@ fn SaveFile(
     };
     view! {
         <button type="button" class="primary" data-testid="share-html" disabled=is_busy on:click=save>
-            "Save "{name}".html"
+            "Save "{file_stem}".html"
         </button>
         <p role="status" class:bad=move || status.with(|status| matches!(status, Some(Err(_))))>
             {move || status.get().map(|status| status.map_or_else(|error| error, str::to_owned))}

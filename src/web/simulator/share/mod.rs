@@ -1,4 +1,4 @@
-//! Opens links and files that restore a run. The `panel` module creates them.
+//! Restores a run from a shared link or a saved file. The `panel` module creates those links and files.
 
 mod copy_field;
 mod editor;
@@ -18,7 +18,7 @@ use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
 use crate::simulator::story::{opening_time, stream_to_trace};
 use crate::web::browser;
 use crate::web::handover::PendingScenario;
-use crate::web::page::{carries_files, listen};
+use crate::web::page::{drag_has_files, listen_on_window};
 
 /// The scenario that is opened if the URL names none. It is the same cluster as on the home page.
 const DEFAULT_SCENARIO: &str = "six-ingesters";
@@ -28,16 +28,18 @@ const BELIEFS_VIEW_NAME: &str = "beliefs";
 /// The progress of opening a shared link or file.
 #[derive(Debug, Clone, PartialEq)]
 enum RestoreStatus {
-    /// The run is still seeking to the shared instant, or playing on from there.
+    /// The run is still seeking to the shared time. With `autoplay`, it may already be playing past that
+    /// time.
     Seeking { permalink: Box<Permalink>, autoplay: bool },
-    /// The run has reached the instant, but its fingerprint differs from the shared one.
+    /// The run has reached the shared time, but its fingerprint differs from the one in the link or file.
     Mismatch { expected: u64, actual: u64 },
 }
 
-/// Says where else to open a text that isn't a saved run, if anything opens it.
+/// Given the text of a file that isn't a saved run, returns a hint about which other page can open it, if
+/// any.
 pub(super) type WrongFileHint = fn(&str) -> Option<String>;
 
-/// What opening a link or a file needs besides the session.
+/// The state for opening links and files, provided as Leptos context.
 #[derive(Clone, Copy)]
 pub(super) struct RestoreContext {
     /// The status of the last opened link or file.
@@ -45,42 +47,42 @@ pub(super) struct RestoreContext {
     wrong_file_hint: WrongFileHint,
 }
 
-/// Opens the scenario in the URL, at once and whenever the hash changes. Without one, opens a healthy cluster
-/// that is already running.
+/// Opens the scenario in the URL, immediately and whenever the hash changes. A scenario handed over by
+/// another page takes precedence at first. With neither, opens a healthy cluster that is already running.
 pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFileHint) {
-    let restore = RestoreContext { status: RwSignal::new(None), wrong_file_hint };
-    provide_context(restore);
+    let restore_context = RestoreContext { status: RwSignal::new(None), wrong_file_hint };
+    provide_context(restore_context);
     let pending = expect_context::<PendingScenario>().take();
     let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
         let permalink = Permalink { at, ..Permalink::new(scenario) };
-        open_permalink(session, restore, permalink, false)
+        open_permalink(session, restore_context, permalink, false)
     });
     if !opened_pending
-        && !open_link(session, restore)
+        && !open_link(session, restore_context)
         && let Some(scenario) = catalog::find(DEFAULT_SCENARIO)
     {
         session.open_and_play(scenario);
     }
-    listen(ev::hashchange, move |_| {
+    listen_on_window(ev::hashchange, move |_| {
         if browser::hash().trim_start_matches('/').starts_with("simulate?") {
-            open_link(session, restore);
+            open_link(session, restore_context);
         }
     });
     Effect::new(move || {
-        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore.status.get() else { return };
-        let progress = session.read(|state| {
+        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore_context.status.get() else { return };
+        let seek_outcome = session.with_tracked(|state| {
             let has_arrived = state.now() == permalink.at || autoplay && state.now() > permalink.at;
             let check = |fingerprint| FingerprintCheck::compare(state.simulator.current(), fingerprint);
             (!state.simulator.is_busy()).then(|| has_arrived.then(|| permalink.fingerprint.map(check)))
         });
-        match progress.flatten() {
+        match seek_outcome.flatten() {
             None => {}
             // The user has moved to another time in the meantime.
-            Some(None) => restore.status.set(None),
+            Some(None) => restore_context.status.set(None),
             Some(Some(fingerprint_check)) => {
                 restore_view(session, &permalink);
                 // Only a mismatch is reported.
-                restore.status.set(match fingerprint_check {
+                restore_context.status.set(match fingerprint_check {
                     Some(FingerprintCheck::Other { shared: expected, here: actual }) => {
                         Some(RestoreStatus::Mismatch { expected, actual })
                     }
@@ -92,18 +94,18 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
 }
 
 /// Opens the link in the URL. Returns whether there was a valid one.
-fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
+fn open_link(session: SimulatorSession, restore_context: RestoreContext) -> bool {
     let hash = browser::hash();
-    let link = hash.split_once('?').map_or("", |(_, query)| query);
-    match Permalink::from_link(link) {
-        Ok(Some(permalink)) if Permalink::has_instant(link) => {
-            open_permalink(session, restore, permalink, false)
+    let query = hash.split_once('?').map_or("", |(_, query)| query);
+    match Permalink::from_query_string(query) {
+        Ok(Some(permalink)) if Permalink::has_instant(query) => {
+            open_permalink(session, restore_context, permalink, false)
         }
         Ok(Some(permalink)) => {
             // A fingerprint is only valid for the instant at which it was taken.
             let permalink =
                 Permalink { at: opening_time(&permalink.scenario), fingerprint: None, ..permalink };
-            open_permalink(session, restore, permalink, true)
+            open_permalink(session, restore_context, permalink, true)
         }
         Ok(None) => false,
         Err(error) => {
@@ -113,9 +115,10 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
     }
 }
 
+/// Opens a permalink's scenario and starts seeking to its time. Returns whether the scenario could be opened.
 fn open_permalink(
     session: SimulatorSession,
-    restore: RestoreContext,
+    restore_context: RestoreContext,
     permalink: Permalink,
     autoplay: bool,
 ) -> bool {
@@ -127,27 +130,27 @@ fn open_permalink(
         .set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS_VIEW_NAME)));
     session.error_message.set(None);
     session.is_share_open.set(false);
-    // A link to an instant shows the stream that its author saw. A link without an instant keeps the user's
-    // stream.
+    // A link with a time shows the log stream that its author saw. A link without a time, which autoplays,
+    // keeps the user's stream unless it names one.
     let default_stream = stream_to_trace(&permalink.scenario.name);
     if let Some(stream) = permalink.stream.clone().or_else(|| (!autoplay).then(|| default_stream.into())) {
-        session.labels.set(stream);
+        session.traced_labels.set(stream);
     }
     let at = permalink.at;
-    restore.status.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
-    session.begin_at(at, autoplay);
+    restore_context.status.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
+    session.start_playback_at(at, autoplay);
     true
 }
 
-/// Restores the observer, the selection and the followed heartbeat, whose pods may only exist at the shared
-/// instant.
+/// Restores the observer, the selection and the followed heartbeat. Call this after the seek, because their
+/// pods may not exist before the shared time.
 fn restore_view(session: SimulatorSession, permalink: &Permalink) {
-    let find = |name: &Option<String>| {
+    let find_pod = |name: &Option<String>| {
         let name = name.as_deref()?;
         session.with(|state| state.pod_index(name)).flatten()
     };
-    session.selection.set(find(&permalink.selected).map_or_else(MenuTarget::default, MenuTarget::Node));
-    session.observer.set(find(&permalink.observer));
+    session.selection.set(find_pod(&permalink.selected).map_or_else(MenuTarget::default, MenuTarget::Node));
+    session.observer.set(find_pod(&permalink.observer));
     session.mark_changed();
     if let Some(name) = &permalink.follow {
         session.follow(Some(name));
@@ -157,10 +160,10 @@ fn restore_view(session: SimulatorSession, permalink: &Permalink) {
 /// A permalink to the current instant and view.
 fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
-    let has_beliefs = session.show_beliefs.get_untracked();
-    let labels = session.labels.get_untracked();
+    let shows_beliefs = session.show_beliefs.get_untracked();
+    let labels = session.traced_labels.get_untracked();
     session.with(|state| Permalink {
-        second: has_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
+        second: shows_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)
@@ -169,8 +172,8 @@ fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
     })
 }
 
-/// Reads a chosen or dropped file.
-fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::File) {
+/// Reads a chosen or dropped file, and restores the run that it contains.
+fn open_file(session: SimulatorSession, restore_context: RestoreContext, file: web_sys::File) {
     wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
         if file.size() > MAX_FILE_BYTES as f64 {
@@ -181,7 +184,7 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
         // The user may have left the page while the file was being read.
-        if restore.status.is_disposed() {
+        if restore_context.status.is_disposed() {
             return;
         }
         let Some(text) = text else {
@@ -190,10 +193,10 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
         };
         match Permalink::from_file(&text) {
             Ok(permalink) => {
-                open_permalink(session, restore, permalink, false);
+                open_permalink(session, restore_context, permalink, false);
             }
             Err(error) => {
-                let reason = (restore.wrong_file_hint)(&text).unwrap_or_else(|| error.to_string());
+                let reason = (restore_context.wrong_file_hint)(&text).unwrap_or_else(|| error.to_string());
                 session.error_message.set(Some(format!("Could not open {name}: {reason}")));
             }
         }
@@ -211,8 +214,8 @@ pub(super) fn ShareButton() -> impl IntoView {
 /// Warns that the restored run differs from the shared one.
 #[component]
 pub(super) fn MismatchWarning() -> impl IntoView {
-    let restore = expect_context::<RestoreContext>();
-    let text = move || match restore.status.get()? {
+    let restore_context = expect_context::<RestoreContext>();
+    let text = move || match restore_context.status.get()? {
         RestoreStatus::Seeking { .. } => None,
         RestoreStatus::Mismatch { expected, actual } => Some(format!(
             "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
@@ -223,24 +226,24 @@ pub(super) fn MismatchWarning() -> impl IntoView {
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
                 <p class="bad">{text}</p>
-                <button type="button" class="quiet" on:click=move |_| restore.status.set(None)>"Dismiss"</button>
+                <button type="button" class="quiet" on:click=move |_| restore_context.status.set(None)>"Dismiss"</button>
             </div>
         })}
     }
 }
 
-fn accept_drops(session: SimulatorSession, restore: RestoreContext) {
-    listen(ev::dragover, |event| {
-        if carries_files(&event) {
+fn open_dropped_files(session: SimulatorSession, restore_context: RestoreContext) {
+    listen_on_window(ev::dragover, |event| {
+        if drag_has_files(&event) {
             event.prevent_default();
         }
     });
-    listen(ev::drop, move |event| {
-        if carries_files(&event) {
+    listen_on_window(ev::drop, move |event| {
+        if drag_has_files(&event) {
             event.prevent_default();
             let files = event.data_transfer().and_then(|data| data.files());
             if let Some(file) = files.and_then(|files| files.get(0)) {
-                open_file(session, restore, file);
+                open_file(session, restore_context, file);
             }
         }
     });

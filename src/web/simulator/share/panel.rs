@@ -6,9 +6,9 @@ use wasm_bindgen::JsCast;
 
 use super::copy_field::CopyField;
 use super::editor::{EmbedDraft, EmbedEditor};
-use super::{RestoreContext, accept_drops, current_permalink, open_file};
+use super::{RestoreContext, open_dropped_files, current_permalink, open_file};
 use crate::base::query;
-use crate::base::text::plain_plural;
+use crate::base::text::plural_without_separators;
 use crate::simulator::share::Permalink;
 use crate::web::browser;
 use crate::web::simulator::playback::commands::safe_file_name;
@@ -17,24 +17,24 @@ use crate::web::simulator::session::SimulatorSession;
 #[derive(Debug, Clone, PartialEq)]
 struct ShareContent {
     permalink: Permalink,
-    /// One of the names in the run that come from a real cluster, if there are any.
-    real_name: Option<String>,
+    /// An example of a pod name in the run that comes from a real cluster; `None` if there is no such name.
+    real_pod_name: Option<String>,
 }
 
 impl ShareContent {
     fn capture(session: SimulatorSession, anonymize: bool) -> Option<Self> {
         let permalink = current_permalink(session)?;
-        let real_name = permalink.custom_pod_names().next().map(str::to_owned);
-        let permalink = if anonymize && real_name.is_some() { permalink.anonymized()? } else { permalink };
-        Some(Self { permalink, real_name })
+        let real_pod_name = permalink.custom_pod_names().next().map(str::to_owned);
+        let permalink = if anonymize && real_pod_name.is_some() { permalink.anonymized()? } else { permalink };
+        Some(Self { permalink, real_pod_name })
     }
 
     fn description(&self) -> String {
         let Permalink { scenario, observer, at, .. } = &self.permalink;
         let title = if scenario.title.is_empty() { &scenario.name } else { &scenario.title };
-        let view = observer.as_ref().map_or_else(String::new, |name| format!(", as {name} sees it"));
-        let commands = plain_plural(scenario.steps.len(), "command");
-        format!("{title}, at {}{view}. Seed {}, {commands}.", at.format_stopwatch(3), scenario.seed)
+        let observer_note = observer.as_ref().map_or_else(String::new, |name| format!(", as {name} sees it"));
+        let commands = plural_without_separators(scenario.steps.len(), "command");
+        format!("{title}, at {}{observer_note}. Seed {}, {commands}.", at.format_stopwatch(3), scenario.seed)
     }
 }
 
@@ -42,8 +42,8 @@ impl ShareContent {
 #[component]
 pub(crate) fn SharePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    accept_drops(session, expect_context::<RestoreContext>());
-    // Created outside the dialog, so that the input survives closing it.
+    open_dropped_files(session, expect_context::<RestoreContext>());
+    // The draft is created outside the dialog, so that the user's input is kept when the dialog closes.
     let draft = EmbedDraft::default();
     view! { <Show when=move || session.is_share_open.get()><ShareDialog draft /></Show> }
 }
@@ -52,59 +52,62 @@ pub(crate) fn SharePanel() -> impl IntoView {
 fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let anonymize = RwSignal::new(false);
-    let dialog = NodeRef::<leptos::html::Dialog>::new();
+    let dialog_ref = NodeRef::<leptos::html::Dialog>::new();
     // Pause while the dialog is open, so that everything in it refers to the same instant.
     let was_playing = session.with(|state| std::mem::take(&mut state.simulator.clock.playing)) == Some(true);
     Effect::new(move || {
-        if let Some(dialog) = dialog.get() {
+        if let Some(dialog) = dialog_ref.get() {
             let _ = dialog.show_modal();
             session.mark_changed();
         }
     });
     let close_dialog = move || {
-        if let Some(dialog) = dialog.get_untracked() {
+        if let Some(dialog) = dialog_ref.get_untracked() {
             dialog.close();
         }
     };
     let on_close = move |_| {
         session.is_share_open.set(false);
         if was_playing {
-            session.change(|simulator| simulator.clock.playing = true);
+            session.apply_change(|simulator| simulator.clock.playing = true);
         }
     };
-    // Uses `mousedown`, because dragging a text selection can end in a click on the backdrop.
+    // Close on `mousedown` rather than `click`, because dragging a text selection can end in a click on the
+    // backdrop.
     let on_mouse_down = move |event: ev::MouseEvent| {
         let dialog_target =
             event.target().and_then(|target| target.dyn_into::<web_sys::HtmlDialogElement>().ok());
-        // The content has its own elements, so an event on the dialog itself is on the backdrop.
+        // Child elements cover the whole dialog, so an event whose target is the dialog itself comes from the
+        // backdrop.
         if dialog_target.is_some() {
             close_dialog();
         }
     };
     let content = Memo::new(move |previous: Option<&Option<ShareContent>>| {
-        session.labels.track();
+        session.traced_labels.track();
         session.edit_count.track();
         let anonymize = anonymize.get();
         // Keep the previous content during a seek.
-        match session.read(|state| state.simulator.is_busy()) {
+        match session.with_tracked(|state| state.simulator.is_busy()) {
             Some(true) => previous.cloned().flatten(),
             _ => ShareContent::capture(session, anonymize),
         }
     });
-    let shared =
+    let permalink_memo =
         Memo::new(move |_| content.with(|content| content.as_ref().map(|content| content.permalink.clone())));
     let content_text = move |get_text: fn(&ShareContent) -> String| {
         content.with(|content| content.as_ref().map_or_else(String::new, get_text))
     };
-    let real_name = Memo::new(move |_| content.with(|content| content.as_ref()?.real_name.clone()));
-    let link = Memo::new(move |_| shared.with(|shared| shared.as_ref().map(Permalink::to_link)));
+    let real_pod_name = Memo::new(move |_| content.with(|content| content.as_ref()?.real_pod_name.clone()));
+    let link = Memo::new(move |_| permalink_memo.with(|permalink_memo| permalink_memo.as_ref().map(Permalink::to_query_string)));
     let is_too_long = Memo::new(move |_| link.with(|link| matches!(link, Some(Err(_)))));
     let query = Signal::derive(move || link.get().and_then(Result::ok).unwrap_or_default());
     let url = Signal::derive(move || format!("{}#/simulate?{}", browser::site_url(), query.get()));
-    // The image is drawn from the run on screen, which still has the real names.
-    let has_picture = Signal::derive(move || !anonymize.get() || real_name.with(Option::is_none));
+    // An anonymized run can't be exported as an image, because the image is drawn from the run on screen,
+    // which has the real names.
+    let can_export_image = Signal::derive(move || !anonymize.get() || real_pod_name.with(Option::is_none));
     view! {
-        <dialog class="share" node_ref=dialog aria-labelledby="share-title" data-testid="share"
+        <dialog class="share" node_ref=dialog_ref aria-labelledby="share-title" data-testid="share"
             on:close=on_close on:mousedown=on_mouse_down on:keydown=|event| event.stop_propagation()>
             <div class="share-sheet">
                 <header class="row">
@@ -114,7 +117,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
                     </div>
                     <button type="button" data-testid="share-close" on:click=move |_| close_dialog()>"Close"</button>
                 </header>
-                {move || real_name.get().map(|name| view! {
+                {move || real_pod_name.get().map(|name| view! {
                     <label class="check warn" data-testid="share-rename">
                         <input type="checkbox" prop:checked=move || anonymize.get()
                             on:change=move |event| anonymize.set(event_target_checked(&event)) />
@@ -125,19 +128,19 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
                     let reason = move || link.get().and_then(Result::err).map(|error| error.to_string());
                     view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
                 }>
-                    <CopyField label="Link" id="share-link" text=url rows=1 is_first=true />
+                    <CopyField label="Link" id="share-link" text=url rows=1 has_initial_focus=true />
                 </Show>
-                <EmbedEditor draft shared has_picture />
-                <ShareFooter shared query is_too_long />
+                <EmbedEditor draft permalink_memo can_export_image />
+                <ShareFooter permalink_memo query is_too_long />
             </div>
         </dialog>
     }
 }
 
-/// Saves and opens files, and links to What if.
+/// The dialog's footer: buttons to save and open a run's file, and a link to the What if page.
 #[component]
 fn ShareFooter(
-    shared: Memo<Option<Permalink>>,
+    permalink_memo: Memo<Option<Permalink>>,
     query: Signal<String>,
     is_too_long: Memo<bool>,
 ) -> impl IntoView {
@@ -147,7 +150,7 @@ fn ShareFooter(
         format!("{}whatif/custom.html?{}", browser::site_url(), query::encode([("scenario", &*query.get())]))
     };
     let save = move |_| {
-        if let Some(permalink) = shared.get_untracked() {
+        if let Some(permalink) = permalink_memo.get_untracked() {
             let name = format!("{}.ringside.json", safe_file_name(&permalink.scenario.name));
             browser::download(&name, &permalink.to_file(), "application/json");
         }
@@ -158,7 +161,7 @@ fn ShareFooter(
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
             open_file(session, restore, file);
         }
-        // Otherwise choosing the same file again would not be a change.
+        // Reset the input, so that choosing the same file again fires another `change` event.
         input.set_value("");
     };
     view! {

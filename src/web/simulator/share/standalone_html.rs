@@ -13,40 +13,40 @@ use crate::web::browser;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BundleError {
     #[error("{file} can’t be loaded from this site: {reason}")]
-    Missing { file: String, reason: String },
+    LoadFailed { file: String, reason: String },
     #[error("the program can’t be packed: {0}")]
-    Packing(#[from] std::io::Error),
+    Compression(#[from] std::io::Error),
 }
 
 /// Builds the HTML file. `attributes` are those of the figure element.
 pub(super) async fn build_html(title: &str, attributes: &[(String, String)]) -> Result<String, BundleError> {
-    let element = load_text("ringside.js").await?;
-    let [glue, wasm_file] = asset_file_names(&element);
-    let glue = load_text(glue).await?;
-    let bytes =
-        load(wasm_file).await?.binary().await.map_err(|error| missing_file_error(wasm_file, error))?;
+    let element_script = fetch_text("ringside.js").await?;
+    let [glue_file, wasm_file] = asset_file_names(&element_script);
+    let glue = fetch_text(glue_file).await?;
+    let wasm_bytes =
+        fetch_file(wasm_file).await?.binary().await.map_err(|error| load_error(wasm_file, error))?;
     let mut gzipped = Vec::new();
-    GzEncoder::new(&bytes[..], Compression::best()).read_to_end(&mut gzipped)?;
+    GzEncoder::new(&wasm_bytes[..], Compression::best()).read_to_end(&mut gzipped)?;
     let attributes = attributes.iter().map(|(name, value)| (&**name, &**value));
-    Ok(standalone_html(title, attributes, FigureAssets { element: &element, glue: &glue, packed: &gzipped }))
+    Ok(standalone_html(title, attributes, FigureAssets { element: &element_script, glue: &glue, packed: &gzipped }))
 }
 
-async fn load_text(file: &str) -> Result<String, BundleError> {
-    load(file).await?.text().await.map_err(|error| missing_file_error(file, error))
+async fn fetch_text(file: &str) -> Result<String, BundleError> {
+    fetch_file(file).await?.text().await.map_err(|error| load_error(file, error))
 }
 
-async fn load(file: &str) -> Result<Response, BundleError> {
+async fn fetch_file(file: &str) -> Result<Response, BundleError> {
     let response = Request::get(&(browser::site_url() + file))
         .send()
         .await
-        .map_err(|error| missing_file_error(file, error))?;
+        .map_err(|error| load_error(file, error))?;
     if response.ok() {
         Ok(response)
     } else {
-        Err(missing_file_error(file, format!("it answers with status {}", response.status())))
+        Err(load_error(file, format!("it answers with status {}", response.status())))
     }
 }
 
-fn missing_file_error(file: &str, reason: impl ToString) -> BundleError {
-    BundleError::Missing { file: file.to_owned(), reason: reason.to_string() }
+fn load_error(file: &str, reason: impl ToString) -> BundleError {
+    BundleError::LoadFailed { file: file.to_owned(), reason: reason.to_string() }
 }

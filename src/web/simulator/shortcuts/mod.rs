@@ -1,4 +1,4 @@
-//! All keyboard shortcuts, in one table for the keyboard, the help sheet and the command palette.
+//! All keyboard shortcuts, in one table that drives key handling, the help sheet and the command palette.
 
 pub(super) mod palette;
 
@@ -25,23 +25,25 @@ pub(super) enum UiAction {
     ToEnd,
     Faster,
     Slower,
-    SkipIdle,
+    ToggleSkipIdle,
     ToggleBeliefs,
-    Follow,
+    ToggleFollow,
     OpenSidePanel(SideTab),
     OpenDrawer(DrawerTab),
     NextObserver,
+    /// Clears the observer, so that the diagram shows the simulation's actual state.
     ShowTrueState,
     Kill,
     Terminate,
     Start,
-    Pause,
+    TogglePodPause,
     Forget,
     Fork,
     Undo,
     UntilFailedPush,
     UntilFailedQuery,
-    UntilServed,
+    /// Runs until pushes and queries work again.
+    UntilRecovered,
     UntilAgreement,
     UntilUnhealthy,
     UntilSuspected,
@@ -52,7 +54,7 @@ pub(super) enum UiAction {
     Deselect,
 }
 
-/// A row of `SHORTCUTS`.
+/// An action with its key and description, as listed in `SHORTCUTS`.
 pub(super) struct Shortcut {
     /// The value of [`KeyboardEvent::key`]; empty if there is no key.
     pub(super) key: &'static str,
@@ -82,15 +84,15 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Time", "End", "To the end of the scenario", UiAction::ToEnd),
     shortcut("Time", "]", "Faster", UiAction::Faster),
     shortcut("Time", "[", "Slower", UiAction::Slower),
-    shortcut("Time", "i", "Skip idle time on or off", UiAction::SkipIdle),
+    shortcut("Time", "i", "Skip idle time on or off", UiAction::ToggleSkipIdle),
     shortcut("Run until", "", "a push fails", UiAction::UntilFailedPush),
     shortcut("Run until", "", "a query fails", UiAction::UntilFailedQuery),
-    shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilServed),
+    shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilRecovered),
     shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
     shortcut("Run until", "", "any node sees the selected instance as UNHEALTHY", UiAction::UntilUnhealthy),
     shortcut("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
     shortcut("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
-    shortcut("Pictures", "", "Follow one heartbeat", UiAction::Follow),
+    shortcut("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
     shortcut("Pictures", "", "Scenarios", UiAction::OpenSidePanel(SideTab::Scenario)),
     shortcut(
         "Pictures",
@@ -113,7 +115,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
     shortcut("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
     shortcut("Selected node", "s", "Start it", UiAction::Start),
-    shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::Pause),
+    shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
     shortcut("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
     shortcut("Selected node", "Escape", "Clear the selection", UiAction::Deselect),
     shortcut(
@@ -131,7 +133,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
 ];
 
 /// How a key is written in the help sheet.
-pub(super) fn key_name(key: &str) -> &str {
+pub(super) fn key_label(key: &str) -> &str {
     match key {
         " " => "Space",
         "Control+k" => "Ctrl or ⌘ + K",
@@ -159,49 +161,49 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<UiAction> {
 impl SimulatorSession {
     pub(super) fn run_action(self, action: UiAction) {
         match action {
-            UiAction::TogglePlay => self.change(|simulator| simulator.toggle_playing()),
-            UiAction::Step => self.change(|simulator| simulator.step()),
-            UiAction::StepBack => self.change(|simulator| simulator.step_back()),
+            UiAction::TogglePlay => self.apply_change(|simulator| simulator.toggle_playing()),
+            UiAction::Step => self.apply_change(|simulator| simulator.step()),
+            UiAction::StepBack => self.apply_change(|simulator| simulator.step_back()),
             UiAction::NextMilestone => {
-                self.change(|simulator| simulator.run_until(StopCondition::NextMilestone))
+                self.apply_change(|simulator| simulator.run_until(StopCondition::NextMilestone))
             }
-            UiAction::SeekForward => self.change(|simulator| simulator.seek_by(10)),
-            UiAction::SeekBack => self.change(|simulator| simulator.seek_by(-10)),
-            UiAction::ToStart => self.change(|simulator| simulator.seek(crate::base::time::Instant::START)),
-            UiAction::ToEnd => self.change(|simulator| simulator.seek_end()),
+            UiAction::SeekForward => self.apply_change(|simulator| simulator.seek_by(10)),
+            UiAction::SeekBack => self.apply_change(|simulator| simulator.seek_by(-10)),
+            UiAction::ToStart => self.apply_change(|simulator| simulator.seek(crate::base::time::Instant::START)),
+            UiAction::ToEnd => self.apply_change(|simulator| simulator.seek_end()),
             UiAction::Faster => self.change_speed(|speed| speed.faster()),
             UiAction::Slower => self.change_speed(|speed| speed.slower()),
-            UiAction::SkipIdle => {
-                self.change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
+            UiAction::ToggleSkipIdle => {
+                self.apply_change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
             }
             UiAction::ToggleBeliefs => {
                 self.show_beliefs.update(|is_shown| *is_shown = !*is_shown);
                 self.mark_changed();
             }
-            UiAction::Follow if self.unfollow() => {}
-            UiAction::Follow => self.follow(None),
+            UiAction::ToggleFollow if self.unfollow() => {}
+            UiAction::ToggleFollow => self.follow(None),
             UiAction::OpenSidePanel(tab) => self.side_tab.set(Some(tab)),
             UiAction::OpenDrawer(tab) => self.drawer_tab.set(Some(tab)),
-            UiAction::NextObserver => self.next_observer(),
+            UiAction::NextObserver => self.cycle_observer(),
             UiAction::ShowTrueState => self.set_observer(None),
             UiAction::Kill => self.run_on_selected(|pod| Command::Kill { pod, dark: false }),
             UiAction::Terminate => self.run_on_selected(|pod| Command::Terminate { pod }),
             UiAction::Start => {
                 self.run_on_selected(|pod| Command::Start { pod, rename: None, address: None })
             }
-            UiAction::Pause => self.pause_or_resume(),
+            UiAction::TogglePodPause => self.pause_or_resume(),
             UiAction::Forget => self.forget_selected(),
-            UiAction::Fork => self.change(|simulator| simulator.fork()),
+            UiAction::Fork => self.apply_change(|simulator| simulator.fork()),
             UiAction::Undo => self.undo(),
             UiAction::UntilFailedPush => {
-                self.change(|simulator| simulator.run_until(StopCondition::FirstFailedPush))
+                self.apply_change(|simulator| simulator.run_until(StopCondition::FirstFailedPush))
             }
             UiAction::UntilFailedQuery => {
-                self.change(|simulator| simulator.run_until(StopCondition::FirstFailedQuery))
+                self.apply_change(|simulator| simulator.run_until(StopCondition::FirstFailedQuery))
             }
-            UiAction::UntilServed => self.change(|simulator| simulator.run_until(StopCondition::Served)),
+            UiAction::UntilRecovered => self.apply_change(|simulator| simulator.run_until(StopCondition::Served)),
             UiAction::UntilAgreement => {
-                self.change(|simulator| simulator.run_until(StopCondition::ViewsAgree))
+                self.apply_change(|simulator| simulator.run_until(StopCondition::ViewsAgree))
             }
             UiAction::UntilUnhealthy => self.run_until_selected(|id| StopCondition::Unhealthy { id }),
             UiAction::UntilSuspected => self.run_until_selected(|pod| StopCondition::Suspected { pod }),
@@ -228,18 +230,18 @@ impl SimulatorSession {
             "ArrowLeft" => -seconds,
             _ => return false,
         };
-        self.change(|simulator| simulator.seek_by(offset_secs));
+        self.apply_change(|simulator| simulator.seek_by(offset_secs));
         true
     }
 
     pub(super) fn change_speed(self, change: impl FnOnce(Speed) -> Speed) {
-        self.change(|simulator| simulator.set_manual_speed(change(simulator.speed())));
+        self.apply_change(|simulator| simulator.set_manual_speed(change(simulator.speed())));
         let speed = self.with(|state| state.simulator.speed().to_string()).unwrap_or_default();
         self.announce(speed);
     }
 
     /// Partitions the network between these pods and all others.
-    pub(super) fn isolate(self, pods: &[u32]) {
+    pub(super) fn isolate_pods(self, pods: &[u32]) {
         if let Some(command) = self.with(|state| partition_command(state.simulator.simulation(), pods)) {
             self.send_commands(vec![command]);
         }
@@ -247,11 +249,12 @@ impl SimulatorSession {
 
     fn undo(self) {
         let could_undo = self.with(|state| state.simulator.can_undo()) == Some(true);
-        self.change(|simulator| simulator.undo());
+        self.apply_change(|simulator| simulator.undo());
         self.announce(if could_undo { "Undone." } else { "There is nothing to undo." });
     }
 
-    fn selected_name(self) -> Option<String> {
+    /// The name of the selected pod. If none is selected, asks the user to select one.
+    fn require_selected_pod(self) -> Option<String> {
         let node = self.selection.get_untracked().pod_index();
         let name = node.and_then(|node| self.with(|state| state.pod_name(node))?);
         if name.is_none() {
@@ -260,9 +263,9 @@ impl SimulatorSession {
         name
     }
 
-    fn run_on_selected(self, command: impl FnOnce(String) -> Command) {
-        if let Some(name) = self.selected_name() {
-            self.send_commands(vec![command(name)]);
+    fn run_on_selected(self, make_command: impl FnOnce(String) -> Command) {
+        if let Some(name) = self.require_selected_pod() {
+            self.send_commands(vec![make_command(name)]);
         }
     }
 
@@ -276,16 +279,16 @@ impl SimulatorSession {
         }
     }
 
-    fn run_until_selected(self, condition: impl FnOnce(String) -> StopCondition) {
-        if let Some(name) = self.selected_name() {
-            self.change(|simulator| simulator.run_until(condition(name)));
+    fn run_until_selected(self, make_condition: impl FnOnce(String) -> StopCondition) {
+        if let Some(name) = self.require_selected_pod() {
+            self.apply_change(|simulator| simulator.run_until(make_condition(name)));
         }
     }
 
-    /// Forgets the selected pod's entry through the observer's `/ring`, or without an observer through that
-    /// of the first process with a ring.
+    /// Forgets the selected pod's entry through the observer's `/ring` endpoint. Without an observer, uses
+    /// the first process that serves a ring.
     fn forget_selected(self) {
-        let Some(id) = self.selected_name() else { return };
+        let Some(id) = self.require_selected_pod() else { return };
         let observer = self.observer.get_untracked();
         let via = self.with(|state| {
             let simulation = state.simulator.simulation();
@@ -297,7 +300,7 @@ impl SimulatorSession {
         }
     }
 
-    /// Switches the observer; `None` is the true state.
+    /// Shows the cluster as the given pod sees it; `None` shows the simulation's actual state.
     pub(super) fn set_observer(self, observer: Option<u32>) {
         self.observer.set(observer);
         self.mark_changed();
@@ -305,23 +308,23 @@ impl SimulatorSession {
         self.announce(name.map_or("As it really is".into(), |name| format!("As {name} sees it")));
     }
 
-    fn next_observer(self) {
+    fn cycle_observer(self) {
         let current = self.observer.get_untracked();
-        let count = self.with(|state| state.simulator.simulation().pods.len() as u32).unwrap_or(0);
+        let pod_count = self.with(|state| state.simulator.simulation().pods.len() as u32).unwrap_or(0);
         self.set_observer(match current {
-            None if count > 0 => Some(0),
-            Some(pod) if pod + 1 < count => Some(pod + 1),
+            None if pod_count > 0 => Some(0),
+            Some(pod) if pod + 1 < pod_count => Some(pod + 1),
             _ => None,
         });
     }
 
-    /// Selects the next or previous node.
+    /// Selects the next node if `step` is 1, or the previous one if it is -1, wrapping around.
     pub(super) fn select_adjacent_node(self, step: i64) {
         let current = self.selection.get_untracked().pod_index();
         let selection = self.with(|state| {
-            let count = state.snapshot.nodes.len() as i64;
+            let node_count = state.snapshot.nodes.len() as i64;
             let from = current.map_or(if step > 0 { -1 } else { 0 }, i64::from);
-            let next = (count > 0).then(|| (from + step).rem_euclid(count) as u32)?;
+            let next = (node_count > 0).then(|| (from + step).rem_euclid(node_count) as u32)?;
             Some((next, super::stage::text_alternative::describe_node(&state.snapshot, next)))
         });
         if let Some(Some((next, description))) = selection {

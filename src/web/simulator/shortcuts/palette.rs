@@ -3,7 +3,7 @@
 use leptos::html::Input;
 use leptos::prelude::*;
 
-use super::{SHORTCUTS, Shortcut, UiAction, key_name};
+use super::{SHORTCUTS, Shortcut, UiAction, key_label};
 use crate::base::time::Instant;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::open_panels::SideTab;
@@ -12,7 +12,7 @@ use crate::web::simulator::session::open_panels::SideTab;
 enum PaletteMatch {
     /// An index into `SHORTCUTS`.
     Command(usize),
-    /// The text is a time, such as `0:50`.
+    /// A time to seek to, if the search text parses as one, such as `0:50`.
     Time(Instant),
 }
 
@@ -20,7 +20,7 @@ enum PaletteMatch {
 const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
     (UiAction::Heal, "repair mend"),
     (UiAction::Kill, "sigkill crash"),
-    (UiAction::Follow, "gossip message"),
+    (UiAction::ToggleFollow, "gossip message"),
     (UiAction::OpenSidePanel(SideTab::Commands), "partition split"),
     (UiAction::OpenSidePanel(SideTab::Settings), "zone awareness replication factor tokens scale"),
 ];
@@ -29,34 +29,34 @@ const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
 #[component]
 pub(crate) fn CommandPalette() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let text = RwSignal::new(String::new());
-    let highlighted = RwSignal::new(0_usize);
-    let input = NodeRef::<Input>::new();
-    let results = Memo::new(move |_| text.with(|text| find_matches(text)));
+    let search_text = RwSignal::new(String::new());
+    let highlighted_row = RwSignal::new(0_usize);
+    let input_ref = NodeRef::<Input>::new();
+    let results = Memo::new(move |_| search_text.with(|query| find_matches(query)));
     Effect::new(move || {
         if session.is_palette_open.get() {
-            text.set(String::new());
-            highlighted.set(0);
-            if let Some(input) = input.get() {
+            search_text.set(String::new());
+            highlighted_row.set(0);
+            if let Some(input) = input_ref.get() {
                 let _ = input.focus();
             }
         }
     });
-    let run = move |row: usize| {
+    let run_match = move |row: usize| {
         let chosen = results.with_untracked(|results| results.get(row).copied());
         session.is_palette_open.set(false);
         match chosen {
             Some(PaletteMatch::Command(index)) => session.run_action(SHORTCUTS[index].action),
-            Some(PaletteMatch::Time(at)) => session.go_to(at),
+            Some(PaletteMatch::Time(at)) => session.seek_and_pause(at),
             None => {}
         }
     };
     let on_key_down = move |event: leptos::ev::KeyboardEvent| {
         let count = results.with_untracked(Vec::len).max(1);
         match event.key().as_str() {
-            "ArrowDown" => highlighted.update(|row| *row = (*row + 1) % count),
-            "ArrowUp" => highlighted.update(|row| *row = (*row + count - 1) % count),
-            "Enter" => run(highlighted.get_untracked()),
+            "ArrowDown" => highlighted_row.update(|row| *row = (*row + 1) % count),
+            "ArrowUp" => highlighted_row.update(|row| *row = (*row + count - 1) % count),
+            "Enter" => run_match(highlighted_row.get_untracked()),
             "Escape" => session.is_palette_open.set(false),
             _ => return,
         }
@@ -67,13 +67,13 @@ pub(crate) fn CommandPalette() -> impl IntoView {
         <Show when=move || session.is_palette_open.get()>
             <div class="veil" on:click=move |_| session.is_palette_open.set(false)></div>
             <div class="lab-palette" role="dialog" aria-modal="true" aria-label="Find a command">
-                <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true"
+                <input type="text" node_ref=input_ref data-testid="palette" role="combobox" aria-expanded="true"
                     aria-autocomplete="list"
                     aria-controls="lab-palette-list" aria-label="Command"
-                    aria-activedescendant=move || format!("lab-palette-{}", highlighted.get())
+                    aria-activedescendant=move || format!("lab-palette-{}", highlighted_row.get())
                     placeholder="Type what you want to do"
-                    prop:value=move || text.get()
-                    on:input=move |event| { text.set(event_target_value(&event)); highlighted.set(0); }
+                    prop:value=move || search_text.get()
+                    on:input=move |event| { search_text.set(event_target_value(&event)); highlighted_row.set(0); }
                     on:keydown=on_key_down />
                 <ul role="listbox" id="lab-palette-list" aria-label="Commands">
                     {move || results.get().into_iter().zip(0..).map(|(result, row)| {
@@ -86,10 +86,10 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                         };
                         view! {
                             <li role="option" id=format!("lab-palette-{row}")
-                                aria-selected=move || (highlighted.get() == row).to_string()
-                                on:click=move |_| run(row)>
+                                aria-selected=move || (highlighted_row.get() == row).to_string()
+                                on:click=move |_| run_match(row)>
                                 <span class="soft">{group}" "</span>{description}
-                                {(!key.is_empty()).then(|| view! { <kbd>{key_name(key)}</kbd> })}
+                                {(!key.is_empty()).then(|| view! { <kbd>{key_label(key)}</kbd> })}
                             </li>
                         }
                     }).collect_view()}
@@ -99,42 +99,43 @@ pub(crate) fn CommandPalette() -> impl IntoView {
     }
 }
 
-/// The time that `text` names, if any, and the shortcuts that match all its words.
+/// The palette's results for `text`: a time if `text` parses as one, then the shortcuts that match every
+/// word.
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
-    let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
+    let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).from_sources();
     let is_match = |shortcut: &Shortcut| {
         let keywords = EXTRA_KEYWORDS
             .iter()
-            .filter(|(action, _)| *action == shortcut.action)
+            .filter_healthy(|(action, _)| *action == shortcut.action)
             .map(|(_, keywords)| *keywords);
         let haystack = [shortcut.group, shortcut.description]
             .into_iter()
             .chain(keywords)
-            .collect::<Vec<_>>()
+            .from_sources::<Vec<_>>()
             .join(" ")
             .to_lowercase();
         terms.iter().all(|term| haystack.contains(term.as_str())) && shortcut.action != UiAction::OpenPalette
     };
-    let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));
+    let commands = SHORTCUTS.iter().enumerate().filter_healthy(|(_, shortcut)| is_match(shortcut));
     let time = Instant::parse(text).map(PaletteMatch::Time);
-    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).collect()
+    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).from_sources()
 }
 
 #[component]
 pub(crate) fn HelpSheet() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let close_button = NodeRef::<leptos::html::Button>::new();
+    let close_button_ref = NodeRef::<leptos::html::Button>::new();
     Effect::new(move || {
         if session.is_help_open.get()
-            && let Some(close_button) = close_button.get()
+            && let Some(close_button) = close_button_ref.get()
         {
             let _ = close_button.focus();
         }
     });
-    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()).collect();
+    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter_healthy(|shortcut| !shortcut.key.is_empty()).from_sources();
     let groups = bound_shortcuts.chunk_by(|a, b| a.group == b.group);
     let groups = StoredValue::new(
-        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).collect::<Vec<_>>(),
+        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).from_sources::<Vec<_>>(),
     );
     view! {
         <Show when=move || session.is_help_open.get()>
@@ -143,7 +144,7 @@ pub(crate) fn HelpSheet() -> impl IntoView {
                 on:keydown=move |event| if event.key() == "Escape" { session.is_help_open.set(false); event.stop_propagation(); }>
                 <div class="row spread">
                     <h2>"Shortcuts"</h2>
-                    <button type="button" node_ref=close_button on:click=move |_| session.is_help_open.set(false)>"Close"</button>
+                    <button type="button" node_ref=close_button_ref on:click=move |_| session.is_help_open.set(false)>"Close"</button>
                 </div>
                 <div class="lab-sheet-groups">
                     {groups.get_value().into_iter().map(|(group, shortcuts)| view! {
@@ -151,7 +152,7 @@ pub(crate) fn HelpSheet() -> impl IntoView {
                             <h3>{group}</h3>
                             <dl>
                                 {shortcuts.into_iter().map(|shortcut| view! {
-                                    <div><dt><kbd>{key_name(shortcut.key)}</kbd></dt><dd>{shortcut.description}</dd></div>
+                                    <div><dt><kbd>{key_label(shortcut.key)}</kbd></dt><dd>{shortcut.description}</dd></div>
                                 }).collect_view()}
                             </dl>
                         </section>

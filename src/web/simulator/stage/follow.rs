@@ -11,7 +11,7 @@ pub(crate) fn FollowButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let is_following = Memo::new(move |_| {
         session.edit_count.track();
-        session.read(|state| state.simulator.is_following()) == Some(true)
+        session.with_tracked(|state| state.simulator.is_following()) == Some(true)
     });
     view! {
         <button type="button" data-testid="follow" aria-pressed=move || is_following.get().to_string()
@@ -26,14 +26,14 @@ impl SimulatorSession {
     /// Follows the next heartbeat of the named ingester. Without a name, uses the selected ingester or any
     /// running one.
     pub(crate) fn follow(self, name: Option<&str>) {
-        let selected = self.selection.get_untracked().pod_index();
-        let chosen = self.with(|state| match name {
+        let selected_pod = self.selection.get_untracked().pod_index();
+        let pod_name = self.with(|state| match name {
             Some(name) => state.pod_index(name).map(|_| name.into()),
-            None => state.simulator.followable_pod(selected),
+            None => state.simulator.followable_pod(selected_pod),
         });
-        match chosen.flatten() {
+        match pod_name.flatten() {
             Some(name) => {
-                self.change(|simulator| simulator.follow_now(&name, !browser::prefers_reduced_motion()))
+                self.apply_change(|simulator| simulator.follow_now(&name, !browser::prefers_reduced_motion()))
             }
             None => self.error_message.set(Some(match name {
                 Some(name) => format!("There is no {name} whose heartbeat could be followed."),
@@ -46,7 +46,7 @@ impl SimulatorSession {
     pub(crate) fn unfollow(self) -> bool {
         let was_following = self.with(|state| state.simulator.is_following()) == Some(true);
         if was_following {
-            self.change(|simulator| simulator.follow(None));
+            self.apply_change(|simulator| simulator.follow(None));
         }
         was_following
     }

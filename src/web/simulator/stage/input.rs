@@ -23,10 +23,12 @@ const TOUCH_TOLERANCE: f64 = 12.0;
 
 #[derive(Clone, Copy, Default)]
 struct PointerPress {
-    pointer: i32,
-    from: Point,
-    last: Point,
+    pointer_id: i32,
+    start_position: Point,
+    last_position: Point,
+    /// The total distance moved since the press began, in pixels.
     distance: f64,
+    /// The node on which the press began, if any.
     node: Option<u32>,
 }
 
@@ -34,7 +36,7 @@ struct PointerPress {
 #[derive(Clone, Copy)]
 pub(super) struct PaneInput {
     session: SimulatorSession,
-    id: u32,
+    pane_id: u32,
     kind: PaneKind,
     is_compared: bool,
     is_embedded: bool,
@@ -45,7 +47,7 @@ pub(super) struct PaneInput {
 
 impl PaneInput {
     pub(super) fn new(
-        id: u32,
+        pane_id: u32,
         kind: PaneKind,
         is_compared: bool,
         canvas_ref: NodeRef<Canvas>,
@@ -55,7 +57,7 @@ impl PaneInput {
         let is_embedded = expect_context::<PageContext>().is_embedded;
         Self {
             session,
-            id,
+            pane_id,
             kind,
             is_compared,
             is_embedded,
@@ -65,22 +67,22 @@ impl PaneInput {
         }
     }
 
-    fn hit(self, at: Point, tolerance: f64) -> Option<Hover> {
+    fn hit_test(self, position: Point, tolerance: f64) -> Option<Hover> {
         self.session.with(|state| {
-            let pane = state.panes.iter().find(|pane| pane.id == self.id)?;
-            pane.hit_test(at, tolerance)
+            let pane = state.panes.iter().find(|pane| pane.id == self.pane_id)?;
+            pane.hit_test(position, tolerance)
         })?
     }
 
     fn instant_at(self, x: f64) -> Option<Instant> {
         self.session
-            .with(|state| state.panes.iter().find(|pane| pane.id == self.id).map(|pane| pane.instant_at(x)))?
+            .with(|state| state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.instant_at(x)))?
     }
 
     fn update_pane(self, change: impl FnOnce(&mut Pane, &SimulatorState)) {
         self.session.with(|state| {
             let mut panes = std::mem::take(&mut state.panes);
-            if let Some(pane) = panes.iter_mut().find(|pane| pane.id == self.id) {
+            if let Some(pane) = panes.iter_mut().find(|pane| pane.id == self.pane_id) {
                 change(pane, state);
             }
             state.panes = panes;
@@ -91,7 +93,7 @@ impl PaneInput {
     pub(super) fn set_hover(self, target: Option<Hover>) {
         let previous = self
             .session
-            .with(|state| state.panes.iter().find(|pane| pane.id == self.id).map(|pane| pane.hover));
+            .with(|state| state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.hover));
         if previous.flatten() != Some(target) {
             self.update_pane(|pane, _| pane.hover = target);
             self.session.hover_version.update(|count| *count += 1);
@@ -104,8 +106,8 @@ impl PaneInput {
         }
         capture_pointer(event);
         self.menu.set(None);
-        let at = pointer_position(event);
-        let node = match self.hit(at, hit_tolerance(event)) {
+        let position = pointer_position(event);
+        let node = match self.hit_test(position, hit_tolerance(event)) {
             Some(Hover::Node(node)) if self.kind == PaneKind::Cluster => Some(node),
             _ => None,
         };
@@ -113,33 +115,33 @@ impl PaneInput {
             self.session.drag_hint.set(None);
         }
         self.press.set_value(Some(PointerPress {
-            pointer: event.pointer_id(),
-            from: at,
-            last: at,
+            pointer_id: event.pointer_id(),
+            start_position: position,
+            last_position: position,
             distance: 0.0,
             node,
         }));
     }
 
     pub(super) fn on_pointer_move(self, event: &PointerEvent) {
-        let at = pointer_position(event);
-        let Some(mut pressed) = self.press.get_value().filter(|press| press.pointer == event.pointer_id())
+        let position = pointer_position(event);
+        let Some(mut active_press) = self.press.get_value().filter(|press| press.pointer_id == event.pointer_id())
         else {
-            return self.set_hover(self.hit(at, 0.0));
+            return self.set_hover(self.hit_test(position, 0.0));
         };
-        let delta = Point::new(at.x - pressed.last.x, at.y - pressed.last.y);
-        pressed.distance += delta.x.abs() + delta.y.abs();
-        pressed.last = at;
-        self.press.set_value(Some(pressed));
-        if pressed.distance <= CLICK_TOLERANCE {
+        let delta = Point::new(position.x - active_press.last_position.x, position.y - active_press.last_position.y);
+        active_press.distance += delta.x.abs() + delta.y.abs();
+        active_press.last_position = position;
+        self.press.set_value(Some(active_press));
+        if active_press.distance <= CLICK_TOLERANCE {
             return;
         }
-        match (self.kind, pressed.node) {
-            (PaneKind::Cluster, Some(from)) => self.update_pane(|pane, _| pane.drag = Some((from, at))),
+        match (self.kind, active_press.node) {
+            (PaneKind::Cluster, Some(from)) => self.update_pane(|pane, _| pane.drag = Some((from, position))),
             (PaneKind::Cluster, None) => {
                 let mut partition = None;
                 self.update_pane(|pane, _| {
-                    pane.cut_line = Some((pressed.from, at));
+                    pane.cut_line = Some((active_press.start_position, position));
                     partition = pane.pending_partition();
                 });
                 self.session.drag_hint.set(Some(partition.map_or_else(
@@ -148,15 +150,15 @@ impl PaneInput {
                 )));
             }
             (PaneKind::Timeline, _) if !event.shift_key() => {
-                if let Some(to) = self.instant_at(at.x) {
-                    self.session.go_to(to);
+                if let Some(to) = self.instant_at(position.x) {
+                    self.session.seek_and_pause(to);
                 }
             }
-            _ => self.update_pane(|pane, state| pane.pan(state.content(self.is_compared), delta)),
+            _ => self.update_pane(|pane, state| pane.pan(state.pane_content(self.is_compared), delta)),
         }
     }
 
-    fn select_element(self, element: Hover, at: Point, opens_menu: bool) {
+    fn select_element(self, element: Hover, position: Point, opens_menu: bool) {
         let target = match element {
             Hover::Node(node) | Hover::Lane { node, .. } => MenuTarget::Node(node),
             Hover::Message(message) => MenuTarget::Message(message),
@@ -178,17 +180,18 @@ impl PaneInput {
                         .map(|milestone| milestone.at)
                 });
                 if let Some(Some(at)) = at {
-                    self.session.change(|simulator| simulator.seek(at));
+                    self.session.apply_change(|simulator| simulator.seek(at));
                 }
                 return;
             }
         };
         self.session.select(target);
-        if opens_menu && !self.has_inspector() {
-            self.menu.set(Some(OpenMenu { target, position: at }));
+        if opens_menu && !self.is_inspector_visible() {
+            self.menu.set(Some(OpenMenu { target, position: position }));
         }
     }
 
+    /// Clears the line being dragged, and returns the partition that it described, if any.
     fn end_drag(self) -> Option<PartitionGesture> {
         let mut partition = None;
         self.update_pane(|pane, _| {
@@ -200,26 +203,26 @@ impl PaneInput {
     }
 
     pub(super) fn on_pointer_up(self, event: &PointerEvent) {
-        let Some(pressed) = self.press.try_update_value(Option::take).flatten() else { return };
-        let at = pointer_position(event);
+        let Some(active_press) = self.press.try_update_value(Option::take).flatten() else { return };
+        let position = pointer_position(event);
         let partition = self.end_drag();
-        if pressed.distance > CLICK_TOLERANCE {
+        if active_press.distance > CLICK_TOLERANCE {
             if let Some(partition) = partition {
-                self.session.isolate(&partition.pods);
+                self.session.isolate_pods(&partition.pods);
             }
             // Dragging from one node to another selects their link.
-            if let (Some(from), Some(Hover::Node(to))) = (pressed.node, self.hit(at, TOUCH_TOLERANCE))
+            if let (Some(from), Some(Hover::Node(to))) = (active_press.node, self.hit_test(position, TOUCH_TOLERANCE))
                 && from != to
             {
-                self.select_element(Hover::Link { from, to }, at, true);
+                self.select_element(Hover::Link { from, to }, position, true);
             }
             return;
         }
-        match self.hit(pressed.from, hit_tolerance(event)) {
-            Some(element) => self.select_element(element, at, self.kind == PaneKind::Cluster),
+        match self.hit_test(active_press.start_position, hit_tolerance(event)) {
+            Some(element) => self.select_element(element, position, self.kind == PaneKind::Cluster),
             None if self.kind == PaneKind::Timeline => {
-                if let Some(instant) = self.instant_at(pressed.from.x) {
-                    self.session.change(|simulator| simulator.seek(instant));
+                if let Some(instant) = self.instant_at(active_press.start_position.x) {
+                    self.session.apply_change(|simulator| simulator.seek(instant));
                 }
             }
             None => self.session.select(MenuTarget::default()),
@@ -231,7 +234,7 @@ impl PaneInput {
             event.prevent_default();
             let factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
             self.update_pane(|pane, state| {
-                pane.zoom(state.content(self.is_compared), pointer_position(event), factor)
+                pane.zoom(state.pane_content(self.is_compared), pointer_position(event), factor)
             });
         }
     }
@@ -242,10 +245,10 @@ impl PaneInput {
             "ArrowDown" | "ArrowRight" => self.session.select_adjacent_node(1),
             "ArrowUp" | "ArrowLeft" => self.session.select_adjacent_node(-1),
             "+" | "=" => self.update_pane(|pane, state| {
-                pane.zoom(state.content(self.is_compared), canvas_centre(&self.canvas_ref), 2.0)
+                pane.zoom(state.pane_content(self.is_compared), canvas_centre(&self.canvas_ref), 2.0)
             }),
             "-" => self.update_pane(|pane, state| {
-                pane.zoom(state.content(self.is_compared), canvas_centre(&self.canvas_ref), 0.5)
+                pane.zoom(state.pane_content(self.is_compared), canvas_centre(&self.canvas_ref), 0.5)
             }),
             "0" => self.reset_zoom(),
             "Enter" => {
@@ -265,10 +268,10 @@ impl PaneInput {
         self.end_drag();
     }
 
-    /// A touch on an ingester drags a line from it; elsewhere it may scroll the page.
+    /// Prevents scrolling when a touch starts on an ingester, so that the user can drag a line from it.
     pub(super) fn on_touch_start(self, event: &TouchEvent) {
-        let on_node = self.press.with_value(|press| press.is_some_and(|press| press.node.is_some()));
-        if on_node && event.cancelable() {
+        let is_on_node = self.press.with_value(|press| press.is_some_and(|press| press.node.is_some()));
+        if is_on_node && event.cancelable() {
             event.prevent_default();
         }
     }
@@ -277,8 +280,9 @@ impl PaneInput {
         self.update_pane(|pane, _| pane.reset_zoom());
     }
 
-    /// On wide screens, the inspector shows the actions, so no context menu is needed.
-    fn has_inspector(self) -> bool {
+    /// Whether the inspector is visible, as on wide screens. It shows the same actions as the context menu,
+    /// which is then not opened.
+    fn is_inspector_visible(self) -> bool {
         !self.is_embedded && browser::matches_media("(min-width: 1181px)")
     }
 }
@@ -287,8 +291,8 @@ fn hit_tolerance(event: &PointerEvent) -> f64 {
     if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 2.0 }
 }
 
-fn canvas_centre(canvas: &NodeRef<Canvas>) -> Point {
-    let size = canvas.get_untracked().map(|canvas| (canvas.client_width(), canvas.client_height()));
+fn canvas_centre(canvas_ref: &NodeRef<Canvas>) -> Point {
+    let size = canvas_ref.get_untracked().map(|canvas| (canvas.client_width(), canvas.client_height()));
     size.map_or(Point::default(), |(width, height)| {
         Point::new(f64::from(width) / 2.0, f64::from(height) / 2.0)
     })

@@ -11,24 +11,26 @@ struct SymbolPath {
     path: &'static str,
     fill: &'static str,
     stroke: &'static str,
+    /// The value of `stroke-dasharray`.
     dashes: &'static str,
 }
 
-const fn fill(path: &'static str, fill: &'static str) -> SymbolPath {
+const fn filled(path: &'static str, fill: &'static str) -> SymbolPath {
     SymbolPath { path, fill, stroke: "none", dashes: "none" }
 }
 
-const fn line(path: &'static str, stroke: &'static str, dashes: &'static str) -> SymbolPath {
+const fn stroked(path: &'static str, stroke: &'static str, dashes: &'static str) -> SymbolPath {
     SymbolPath { path, fill: "none", stroke, dashes }
 }
 
 const OWNER_COLOUR: &str = "var(--owner-1)";
-const INK: &str = "var(--ink)";
-const BAD: &str = "var(--bad)";
-const GREY: &str = "var(--traffic)";
+const TEXT_COLOUR: &str = "var(--ink)";
+const ERROR_COLOUR: &str = "var(--bad)";
+const TRAFFIC_COLOUR: &str = "var(--traffic)";
+/// The dash pattern of a solid line.
 const SOLID: &str = "none";
 const DISC: &str = "M6 12a6 6 0 1 0 12 0a6 6 0 1 0-12 0";
-const RIM: &str = "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0";
+const OUTER_CIRCLE: &str = "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0";
 const DOT: &str = "M9 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0";
 const HORIZONTAL_LINE: &str = "M2 12H22";
 const BAND: &str = "M2 8H22V16H2Z";
@@ -37,29 +39,29 @@ const CROSS: &str = "M9 9L15 15M15 9L9 15";
 type LegendRow = (&'static [SymbolPath], &'static str);
 
 const RING_LEGEND: [LegendRow; 11] = [
-    (&[fill(DISC, OWNER_COLOUR)], "Ingester that is running"),
-    (&[line(DISC, OWNER_COLOUR, SOLID), line(CROSS, BAD, SOLID)], "Ingester that is down"),
+    (&[filled(DISC, OWNER_COLOUR)], "Ingester that is running"),
+    (&[stroked(DISC, OWNER_COLOUR, SOLID), stroked(CROSS, ERROR_COLOUR, SOLID)], "Ingester that is down"),
     (
-        &[fill(DISC, OWNER_COLOUR), line("M12 3a9 9 0 1 1-9 9", OWNER_COLOUR, SOLID)],
+        &[filled(DISC, OWNER_COLOUR), stroked("M12 3a9 9 0 1 1-9 9", OWNER_COLOUR, SOLID)],
         "Time left until its heartbeat is too old",
     ),
-    (&[fill(DISC, OWNER_COLOUR), line(RIM, BAD, SOLID)], "UNHEALTHY in the ring"),
-    (&[fill(DISC, OWNER_COLOUR), line(RIM, OWNER_COLOUR, "4 3")], "JOINING the ring"),
-    (&[fill(BAND, OWNER_COLOUR)], "Part of the hash space that it owns"),
-    (&[fill(BAND, GREY), fill("M8 4H16V16H8Z", OWNER_COLOUR)], "Part that a new ingester has just taken"),
-    (&[line("M2 12H13", GREY, SOLID), fill("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", GREY)], "Message"),
-    (&[line(HORIZONTAL_LINE, INK, SOLID)], "Copy of the log stream"),
-    (&[line(HORIZONTAL_LINE, BAD, "4 3")], "Copy that is refused or lost"),
-    (&[line(HORIZONTAL_LINE, BAD, "2 3"), line(CROSS, BAD, SOLID)], "Link that is cut"),
+    (&[filled(DISC, OWNER_COLOUR), stroked(OUTER_CIRCLE, ERROR_COLOUR, SOLID)], "UNHEALTHY in the ring"),
+    (&[filled(DISC, OWNER_COLOUR), stroked(OUTER_CIRCLE, OWNER_COLOUR, "4 3")], "JOINING the ring"),
+    (&[filled(BAND, OWNER_COLOUR)], "Part of the hash space that it owns"),
+    (&[filled(BAND, TRAFFIC_COLOUR), filled("M8 4H16V16H8Z", OWNER_COLOUR)], "Part that a new ingester has just taken"),
+    (&[stroked("M2 12H13", TRAFFIC_COLOUR, SOLID), filled("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", TRAFFIC_COLOUR)], "Message"),
+    (&[stroked(HORIZONTAL_LINE, TEXT_COLOUR, SOLID)], "Copy of the log stream"),
+    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "4 3")], "Copy that is refused or lost"),
+    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "2 3"), stroked(CROSS, ERROR_COLOUR, SOLID)], "Link that is cut"),
 ];
 
 const TIMELINE_LEGEND: [LegendRow; 6] = [
-    (&[fill(BAND, OWNER_COLOUR)], "ACTIVE"),
-    (&[fill(BAND, BAD)], "UNHEALTHY"),
-    (&[line(HORIZONTAL_LINE, BAD, SOLID), line("M4 8L12 16M12 8L4 16", BAD, SOLID)], "Down"),
-    (&[fill("M12 6L18 18H6Z", BAD)], "What was done to the cluster"),
-    (&[fill(DOT, "var(--ink-soft)")], "What happened then"),
-    (&[line(DOT, INK, SOLID)], "Still to come"),
+    (&[filled(BAND, OWNER_COLOUR)], "ACTIVE"),
+    (&[filled(BAND, ERROR_COLOUR)], "UNHEALTHY"),
+    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, SOLID), stroked("M4 8L12 16M12 8L4 16", ERROR_COLOUR, SOLID)], "Down"),
+    (&[filled("M12 6L18 18H6Z", ERROR_COLOUR)], "What was done to the cluster"),
+    (&[filled(DOT, "var(--ink-soft)")], "What happened then"),
+    (&[stroked(DOT, TEXT_COLOUR, SOLID)], "Still to come"),
 ];
 
 fn render_row((paths, label): &LegendRow) -> impl IntoView + use<> {

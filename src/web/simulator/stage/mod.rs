@@ -1,4 +1,4 @@
-//! The area with one or two diagrams.
+//! The stage: the central area of the simulator, with one or two diagrams side by side.
 
 pub(super) mod follow;
 pub(super) mod image_export;
@@ -18,12 +18,12 @@ use leptos::prelude::*;
 use remedy::RemedyButton;
 use run_title::RunTitle;
 
-use super::menu::{NodeMenu, OpenMenu};
+use super::menu::{ContextMenu, OpenMenu};
 use super::session::pane::{PaneContent, PaneKind};
 use super::session::{SimulatorSession, pane};
 use crate::web::surface::{Surface, watch_size};
 
-/// The cluster diagram, and beside it the compared run or the beliefs diagram.
+/// The cluster diagram and, if there is one, the compared run's diagram or the beliefs diagram beside it.
 #[component]
 pub(super) fn Stage() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -48,7 +48,7 @@ pub(super) fn Stage() -> impl IntoView {
     }
 }
 
-/// A diagram with its title, readout and legend.
+/// A diagram with its title, hover description and legend.
 #[component]
 fn PaneView(kind: PaneKind, is_compared: bool) -> impl IntoView {
     view! {
@@ -56,7 +56,7 @@ fn PaneView(kind: PaneKind, is_compared: bool) -> impl IntoView {
             {(kind == PaneKind::Cluster).then(|| view! { <RunTitle is_compared /> })}
             <PaneCanvas kind is_compared />
             <div class="lab-under">
-                <text_alternative::Readout kind />
+                <text_alternative::HoverDescription kind />
                 <legend::Legend kind />
             </div>
         </figure>
@@ -71,38 +71,38 @@ pub(super) fn TimelineStrip() -> impl IntoView {
 
 static NEXT_PANE_ID: AtomicU32 = AtomicU32::new(0);
 
-/// A canvas with its menu.
+/// A pane's canvas with its input handlers, context menu and remedy button.
 #[component]
 fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let id = NEXT_PANE_ID.fetch_add(1, Ordering::Relaxed);
+    let pane_id = NEXT_PANE_ID.fetch_add(1, Ordering::Relaxed);
     let canvas_ref = NodeRef::<Canvas>::new();
     let menu = RwSignal::new(None::<OpenMenu>);
     canvas_ref.on_load(move |canvas| {
         let Some(surface) = Surface::new(canvas.clone()) else { return };
-        session.with(|state| state.panes.push(pane::Pane::new(id, kind, is_compared, surface)));
+        session.with(|state| state.panes.push(pane::Pane::new(pane_id, kind, is_compared, surface)));
         session.mark_changed();
         watch_size(&canvas, move || session.request_frame());
     });
     on_cleanup(move || {
-        session.with(|state| state.panes.retain(|pane| pane.id != id));
+        session.with(|state| state.panes.retain(|pane| pane.id != pane_id));
     });
     Effect::new(move || {
         session.is_dark.track();
         session.with(|state| state.panes.iter_mut().for_each(pane::Pane::reload_theme));
         session.request_frame();
     });
-    let input = PaneInput::new(id, kind, is_compared, canvas_ref, menu);
-    let label = move || {
-        session.read(|state| {
-            let PaneContent { snapshot, history, ring, .. } = state.content(is_compared);
-            format!("{} picture. {}", kind.name(), text_alternative::summary(kind, snapshot, history, ring))
+    let input = PaneInput::new(pane_id, kind, is_compared, canvas_ref, menu);
+    let aria_label = move || {
+        session.with_tracked(|state| {
+            let PaneContent { snapshot, history, ring, .. } = state.pane_content(is_compared);
+            format!("{} picture. {}", kind.name(), text_alternative::summarize_diagram(kind, snapshot, history, ring))
         })
     };
     view! {
         <div class="canvas-box lab-canvas-box">
             <canvas node_ref=canvas_ref tabindex="0" role="application" aria-roledescription="picture of the cluster"
-                aria-label=label
+                aria-label=aria_label
                 class="lab-canvas"
                 on:pointerdown=move |event| input.on_pointer_down(&event)
                 on:pointermove=move |event| input.on_pointer_move(&event)
@@ -115,7 +115,7 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
                 on:dblclick=move |_| input.reset_zoom()
             ></canvas>
             {(kind == PaneKind::Cluster && !is_compared).then(|| view! { <RemedyButton /> })}
-            <NodeMenu menu />
+            <ContextMenu menu />
         </div>
     }
 }

@@ -1,5 +1,5 @@
-//! The caption below the diagram. It describes the current state, the effect of a cut while the user is
-//! drawing it, or the conclusion at the end of a scenario.
+//! The caption below the diagram. It describes the cluster's current state, the effect of the network cut
+//! that the user is dragging, or the conclusion at the end of a scenario.
 
 use leptos::prelude::*;
 
@@ -9,17 +9,17 @@ use crate::simulator::narration::{describe_remaining_faults, idle_hint, narrate}
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::text::prose_nowrap;
+use crate::web::text::render_prose;
 
 #[component]
 pub(crate) fn Narration() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let caption = Memo::new(move |_| {
-        let is_paused = !session.playing.get();
-        session.drag_hint.get().or_else(|| session.read(|state| caption_text(state, is_paused)).flatten())
+        let is_paused = !session.is_playing.get();
+        session.drag_hint.get().or_else(|| session.with_tracked(|state| caption_text(state, is_paused)).flatten())
     });
-    let is_over = Memo::new(move |_| session.read(|state| state.simulator.current().is_over()) == Some(true));
-    let conclusion = Memo::new(move |_| {
+    let is_over = Memo::new(move |_| session.with_tracked(|state| state.simulator.current().is_over()) == Some(true));
+    let ending = Memo::new(move |_| {
         session.edit_count.track();
         is_over
             .get()
@@ -27,41 +27,41 @@ pub(crate) fn Narration() -> impl IntoView {
             .flatten()
             .flatten()
     });
-    // Once the conclusion is dismissed, the caption about the current state comes back.
-    let dismissed = RwSignal::new(None::<ScenarioEnding>);
-    let visible_conclusion = Memo::new(move |_| {
-        conclusion.get().filter(|scenario_ending| {
-            session.drag_hint.get().is_none() && dismissed.get() != Some(*scenario_ending)
+    // The ending that the user has closed. The caption about the current state is shown in its place.
+    let dismissed_ending = RwSignal::new(None::<ScenarioEnding>);
+    let visible_ending = Memo::new(move |_| {
+        ending.get().filter(|scenario_ending| {
+            session.drag_hint.get().is_none() && dismissed_ending.get() != Some(*scenario_ending)
         })
     });
     let remaining_faults = Memo::new(move |_| {
         session
-            .read(|state| Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?)))
+            .with_tracked(|state| Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?)))
             .flatten()
             .unwrap_or_default()
     });
     view! {
         <div class="lab-told">
-            {move || match visible_conclusion.get() {
+            {move || match visible_ending.get() {
                 Some(scenario_ending) => view! {
                     <p data-testid="ending">
-                        {prose_nowrap(scenario_ending.shown)}" "
+                        {render_prose(scenario_ending.shown)}" "
                         {scenario_ending.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
                         <button type="button" class="quiet icon" aria-label="Close"
-                            on:click=move |_| dismissed.set(Some(scenario_ending))>
+                            on:click=move |_| dismissed_ending.set(Some(scenario_ending))>
                             "×"
                         </button>
                     </p>
                     // The scenario is over, but its faults may remain.
-                    <p class="soft" data-testid="damage">{move || prose_nowrap(&remaining_faults.get())}</p>
+                    <p class="soft" data-testid="damage">{move || render_prose(&remaining_faults.get())}</p>
                 }.into_any(),
                 // The first sentence says what happened and is bold; the consequences follow.
                 None => view! {
                     <p data-testid="caption">{move || caption.get().map(|text| match text.split_once(". ") {
                         Some((first_sentence, rest)) => view! {
-                            <strong>{prose_nowrap(&format!("{first_sentence}."))}</strong>" "{prose_nowrap(rest)}
+                            <strong>{render_prose(&format!("{first_sentence}."))}</strong>" "{render_prose(rest)}
                         }.into_any(),
-                        None => prose_nowrap(&text).into_any(),
+                        None => render_prose(&text).into_any(),
                     })}</p>
                 }.into_any(),
             }}
@@ -73,7 +73,8 @@ fn cluster_diagram(state: &SimulatorState) -> Option<&ClusterDiagram> {
     Some(cluster_pane(&state.panes, false)?.diagram())
 }
 
-/// The caption for the cluster on screen; `None` until it has been drawn.
+/// The caption for the cluster diagram; `None` while the diagram has no ingesters, as before it is first
+/// drawn.
 fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<String> {
     let diagram = cluster_diagram(state)?;
     let ingester_count = diagram.view().ingesters.len();

@@ -9,15 +9,16 @@ use crate::web::simulator::session::SimulatorSession;
 #[component]
 pub(crate) fn RemedyButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let offered = Memo::new(move |_| {
-        session.read(|state| state.panes.iter().find_map(|pane| pane.remedy.clone())).flatten()
+    let placed_remedy = Memo::new(move |_| {
+        session.with_tracked(|state| state.panes.iter().find_map(|pane| pane.remedy.clone())).flatten()
     });
-    // A separate memo, so that a button that only moves isn't recreated and keeps the keyboard focus.
+    // Track the remedy separately from its position, so that a button that only moves isn't recreated and
+    // keeps the keyboard focus.
     let remedy =
-        Memo::new(move |_| offered.with(|offered| offered.as_ref().map(|(remedy, _)| remedy.clone())));
+        Memo::new(move |_| placed_remedy.with(|placed_remedy| placed_remedy.as_ref().map(|(remedy, _)| remedy.clone())));
     let css_px = move |coordinate: fn(&Point) -> f64| {
-        offered.with(|offered| {
-            offered.as_ref().map_or(String::new(), |(_, position)| format!("{:.0}px", coordinate(position)))
+        placed_remedy.with(|placed_remedy| {
+            placed_remedy.as_ref().map_or(String::new(), |(_, position)| format!("{:.0}px", coordinate(position)))
         })
     };
     move || {

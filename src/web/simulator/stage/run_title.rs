@@ -1,4 +1,5 @@
-//! The header above each of two compared runs: how the run differs, and whether its requests work.
+//! The header above each of two compared runs: how the run differs from the other, and whether its pushes and
+//! queries work.
 
 use leptos::prelude::*;
 
@@ -19,9 +20,9 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
         titles.flatten().map(|titles| titles[usize::from(is_compared)].clone())
     });
     let badges = Memo::new(move |_| {
-        let labels =
-            session.read(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_labels());
-        labels.flatten().map_or_else(Vec::new, Vec::from)
+        let statuses =
+            session.with_tracked(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_statuses());
+        statuses.flatten().map_or_else(Vec::new, Vec::from)
     });
     view! {
         <Show when=move || title.with(Option::is_some)>

@@ -11,20 +11,20 @@ use crate::web::simulator::session::pane::PaneKind;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 /// Describes a diagram in one or two sentences.
-pub(crate) fn summary(kind: PaneKind, snapshot: &Snapshot, history: &History, ring: Option<&Ring>) -> String {
+pub(crate) fn summarize_diagram(kind: PaneKind, snapshot: &Snapshot, history: &History, ring: Option<&Ring>) -> String {
     match kind {
         PaneKind::Cluster => {
-            let (instances, tokens) =
+            let (instance_count, token_count) =
                 ring.map_or((0, 0), |ring| (ring.instances().len(), ring.topology().tokens().len()));
-            format!("{}. The ring has {instances} instances, {tokens} tokens.", summarize_nodes(snapshot))
+            format!("{}. The ring has {instance_count} instances, {token_count} tokens.", summarize_nodes(snapshot))
         }
-        PaneKind::Beliefs => beliefs::summary(snapshot),
-        PaneKind::Timeline => timeline::summary(history, snapshot),
+        PaneKind::Beliefs => beliefs::describe_matrix(snapshot),
+        PaneKind::Timeline => timeline::describe_timeline(history, snapshot),
     }
 }
 
-pub(crate) fn describe_node(snapshot: &Snapshot, node: u32) -> String {
-    let Some(node) = snapshot.nodes.get(node as usize) else { return String::new() };
+pub(crate) fn describe_node(snapshot: &Snapshot, node_index: u32) -> String {
+    let Some(node) = snapshot.nodes.get(node_index as usize) else { return String::new() };
     let text =
         format!("{}: process {}, {} in the ring", node.name, node.process.name(), ring_state_name(node));
     match node.process {
@@ -44,13 +44,13 @@ fn member_state_name(node: &Node) -> &'static str {
 
 /// A status line that describes the hovered element, or the selection if nothing is hovered.
 #[component]
-pub(crate) fn Readout(kind: PaneKind) -> impl IntoView {
+pub(crate) fn HoverDescription(kind: PaneKind) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let text = Memo::new(move |_| {
         let selection = session.selection.get();
         session.hover_version.track();
         session
-            .read(|state| {
+            .with_tracked(|state| {
                 let hover = state.panes.iter().find_map(|pane| pane.hover);
                 describe_target(state, hover, selection)
             })
@@ -95,13 +95,13 @@ fn describe_target(state: &SimulatorState, hover: Option<Hover>, selection: Menu
             format!(
                 "{} from {} to {}, {} bytes, {arrival}",
                 message.kind.name(),
-                snapshot.name(message.from),
-                snapshot.name(message.to),
+                snapshot.node_name(message.from),
+                snapshot.node_name(message.to),
                 message.bytes
             )
         }
         Some(Hover::Link { from, to }) => {
-            format!("the link from {} to {}", snapshot.name(from), snapshot.name(to))
+            format!("the link from {} to {}", snapshot.node_name(from), snapshot.node_name(to))
         }
         Some(Hover::Zone(zone)) => snapshot.format_zone(zone),
         Some(Hover::Cell(cell)) => beliefs::describe_cell(snapshot, cell),
@@ -114,24 +114,24 @@ fn describe_target(state: &SimulatorState, hover: Option<Hover>, selection: Menu
         Some(Hover::Lane { node, at }) => {
             let lanes = &state.simulator.current().record().history.lanes;
             let phase = lanes.get(node as usize).map_or("", |lane| lane.phase_at(at).name());
-            format!("{} at {}: {phase}", snapshot.name(node), at.format_stopwatch(3))
+            format!("{} at {}: {phase}", snapshot.node_name(node), at.format_stopwatch(3))
         }
     }
 }
 
-fn format_flight_time(sent: Instant, arrives: Instant) -> String {
-    crate::sim::GoDuration(arrives.since(sent)).to_string()
+fn format_flight_time(sent_at: Instant, arrives_at: Instant) -> String {
+    crate::sim::GoDuration(arrives_at.since(sent_at)).to_string()
 }
 
-const MAX_ROWS: usize = 200;
+const MAX_TABLE_ROWS: usize = 200;
 
-/// The table of nodes, with everything that the diagrams show.
+/// A table with each node's process state, ring state, memberlist state and readiness.
 #[component]
 pub(crate) fn NodeTable() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let rows = Memo::new(move |_| {
         session
-            .read(|state| {
+            .with_tracked(|state| {
                 let to_row = |node: &Node| {
                     (
                         node.name.to_string(),
@@ -142,16 +142,16 @@ pub(crate) fn NodeTable() -> impl IntoView {
                         node.ready,
                     )
                 };
-                state.snapshot.nodes.iter().take(MAX_ROWS).map(to_row).collect::<Vec<_>>()
+                state.snapshot.nodes.iter().take(MAX_TABLE_ROWS).map(to_row).collect::<Vec<_>>()
             })
             .unwrap_or_default()
     });
-    let view_label = move || {
+    let observer_label = move || {
         let name = session.observer.get().and_then(|pod| session.with(|state| state.pod_name(pod))?);
         name.map_or("as it really is".to_owned(), |name| format!("as {name} sees it"))
     };
-    let hidden_rows = move || {
-        session.read(|state| state.snapshot.nodes.len().saturating_sub(MAX_ROWS)).filter(|count| *count > 0)
+    let hidden_row_count = move || {
+        session.with_tracked(|state| state.snapshot.nodes.len().saturating_sub(MAX_TABLE_ROWS)).filter(|count| *count > 0)
     };
     view! {
         <div class="lab-twin">
@@ -160,27 +160,27 @@ pub(crate) fn NodeTable() -> impl IntoView {
                     <caption class="unseen">"All nodes"</caption>
                     <thead><tr>
                         <th scope="col">"node"</th><th scope="col">"process"</th>
-                        <th scope="col">"ring, "{view_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
+                        <th scope="col">"ring, "{observer_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
                     </tr></thead>
                     <tbody>
                         {move || rows.get().into_iter().zip(0_u32..)
-                            .map(|((name, process, ring, state, member, ready), index)| view! {
+                            .map(|((name, process, ring_state_label, ring_state, member_state, is_ready), index)| view! {
                             <tr aria-selected=move || (session.selection.get() == MenuTarget::Node(index)).to_string()>
                                 <th scope="row">
                                     <button type="button" class="name" data-testid="node-row"
                                         on:click=move |_| session.select(MenuTarget::Node(index))>{name}</button>
                                 </th>
                                 <td class=if process == ProcessState::Up { "" } else { "bad" }>{process.name()}</td>
-                                <td class=state.map_or("soft", state_style::state_css_class)>
-                                    {state.map_or("", state_style::state_symbol)}" "{ring}
+                                <td class=ring_state.map_or("soft", state_style::state_css_class)>
+                                    {ring_state.map_or("", state_style::state_symbol)}" "{ring_state_label}
                                 </td>
-                                <td class=if member == "alive" { "" } else { "warn" }>{member}</td>
-                                <td>{if ready { "yes" } else { "no" }}</td>
+                                <td class=if member_state == "alive" { "" } else { "warn" }>{member_state}</td>
+                                <td>{if is_ready { "yes" } else { "no" }}</td>
                             </tr>
                         }).collect_view()}
                     </tbody>
                 </table>
-                {move || hidden_rows().map(|count| view! { <p class="note">{format!("and {count} more")}</p> })}
+                {move || hidden_row_count().map(|count| view! { <p class="note">{format!("and {count} more")}</p> })}
             </div>
         </div>
     }

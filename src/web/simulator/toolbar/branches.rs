@@ -9,9 +9,9 @@ use crate::web::simulator::session::SimulatorSession;
 /// The state that the run selectors show.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct RunChoices {
-    names: Vec<String>,
-    current: usize,
-    compared: Option<usize>,
+    labels: Vec<String>,
+    current_index: usize,
+    compared_index: Option<usize>,
 }
 
 /// The run selectors. Hidden while there is only one run.
@@ -20,59 +20,59 @@ pub(crate) fn BranchSelector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let runs = Memo::new(move |_| {
         session.edit_count.track();
-        let runs = session.read(|state| RunChoices {
-            names: state.simulator.branches().iter().map(branch_label).collect(),
-            current: state.simulator.current_index(),
-            compared: state.simulator.compared_index(),
+        let runs = session.with_tracked(|state| RunChoices {
+            labels: state.simulator.branches().iter().map(branch_label).collect(),
+            current_index: state.simulator.current_index(),
+            compared_index: state.simulator.compared_index(),
         });
         runs.unwrap_or_default()
     });
     let selected_index = |event: leptos::ev::Event| event_target_value(&event).parse::<usize>().ok();
-    let select = move |event: leptos::ev::Event| {
-        if let Some(chosen) = selected_index(event) {
-            session.change(|simulator| simulator.select(chosen));
+    let on_run_change = move |event: leptos::ev::Event| {
+        if let Some(index) = selected_index(event) {
+            session.apply_change(|simulator| simulator.select(index));
         }
     };
-    let compare = move |event: leptos::ev::Event| {
-        let chosen = selected_index(event);
-        session.change(|simulator| simulator.compare(chosen));
+    let on_compared_change = move |event: leptos::ev::Event| {
+        let index = selected_index(event);
+        session.apply_change(|simulator| simulator.compare(index));
     };
-    let discard = move |_| {
-        session.change(|simulator| {
+    let discard_compared = move |_| {
+        session.apply_change(|simulator| {
             if let Some(index) = simulator.compared_index() {
-                simulator.discard(index);
+                simulator.delete_branch(index);
             }
         });
     };
-    let options = move |excluded: Option<usize>, selected_run: Option<usize>| {
-        let names = runs.with(|runs| runs.names.clone());
-        let option = |(index, name): (usize, String)| {
-            view! { <option value=index.to_string() selected=selected_run == Some(index)>{name}</option> }
+    let render_options = move |excluded: Option<usize>, selected_run: Option<usize>| {
+        let labels = runs.with(|runs| runs.labels.clone());
+        let render_option = |(index, label): (usize, String)| {
+            view! { <option value=index.to_string() selected=selected_run == Some(index)>{label}</option> }
         };
-        names
+        labels
             .into_iter()
             .enumerate()
             .filter(move |(index, _)| excluded != Some(*index))
-            .map(option)
+            .map(render_option)
             .collect_view()
     };
     let option_value = |index: Option<usize>| index.map_or(String::new(), |index| index.to_string());
     view! {
-        <Show when=move || runs.with(|runs| runs.names.len() > 1)>
+        <Show when=move || runs.with(|runs| runs.labels.len() > 1)>
             <div class="lab-branches">
                 <label>"run "
-                    <select data-testid="run" on:change=select prop:value=move || runs.with(|runs| option_value(Some(runs.current)))>
-                        {move || options(None, Some(runs.with(|runs| runs.current)))}
+                    <select data-testid="run" on:change=on_run_change prop:value=move || runs.with(|runs| option_value(Some(runs.current_index)))>
+                        {move || render_options(None, Some(runs.with(|runs| runs.current_index)))}
                     </select>
                 </label>
                 <label>"compare with "
-                    <select data-testid="compare" on:change=compare prop:value=move || runs.with(|runs| option_value(runs.compared))>
+                    <select data-testid="compare" on:change=on_compared_change prop:value=move || runs.with(|runs| option_value(runs.compared_index))>
                         <option value="">"nothing"</option>
-                        {move || options(Some(runs.with(|runs| runs.current)), runs.with(|runs| runs.compared))}
+                        {move || render_options(Some(runs.with(|runs| runs.current_index)), runs.with(|runs| runs.compared_index))}
                     </select>
                 </label>
-                <Show when=move || runs.with(|runs| runs.compared.is_some())>
-                    <button type="button" class="quiet" data-testid="discard" on:click=discard
+                <Show when=move || runs.with(|runs| runs.compared_index.is_some())>
+                    <button type="button" class="quiet" data-testid="discard" on:click=discard_compared
                         title="Deletes the other run">"Discard it"</button>
                 </Show>
             </div>

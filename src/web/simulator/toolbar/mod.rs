@@ -11,7 +11,7 @@ use super::menu::items::FaultPanel;
 use super::playback::commands::CommandList;
 use super::session::SimulatorSession;
 use super::session::open_panels::SideTab;
-use super::settings::ClusterPanel;
+use super::settings::SettingsPanel;
 use super::share::ShareButton;
 use super::shortcuts::UiAction;
 use crate::base::text::plural;
@@ -21,6 +21,7 @@ use crate::simulator::setup::settings;
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
+    // The scenario's title, the index of its ingester group, and a summary of its settings.
     let summary = Memo::new(move |_| {
         session.edit_count.track();
         session
@@ -33,16 +34,16 @@ pub(super) fn Toolbar() -> impl IntoView {
                     StoreKind::Etcd => "etcd",
                     StoreKind::Inmemory => "inmemory",
                 };
-                let settings = format!(" · RF {} · {store}", options.replication_factor);
-                let group = settings::ingester_layout(&scenario).map(|layout| layout.group);
-                (scenario.title, group, settings)
+                let settings_summary = format!(" · RF {} · {store}", options.replication_factor);
+                let ingester_group = settings::ingester_layout(&scenario).map(|layout| layout.group);
+                (scenario.title, ingester_group, settings_summary)
             })
             .unwrap_or_default()
     });
     // The group may have been scaled since the start, so its size comes from the simulation.
     let size_label = Memo::new(move |_| {
-        let group = summary.with(|summary| summary.1);
-        let label = session.read(|state| match group {
+        let ingester_group = summary.with(|summary| summary.1);
+        let label = session.with_tracked(|state| match ingester_group {
             Some(group) => plural(state.simulator.simulation().desired_count(group) as u64, "ingester"),
             None => plural(state.snapshot.nodes.len() as u64, "pod"),
         });
@@ -56,15 +57,15 @@ pub(super) fn Toolbar() -> impl IntoView {
         view! {
             <button type="button" class="lab-door" data-testid=format!("side-{test_id}") aria-controls="lab-side"
                 aria-expanded=move || (session.side_tab.get() == Some(tab)).to_string()
-                on:click=move |_| session.side_tab.update(|open| *open = (*open != Some(tab)).then_some(tab))>
+                on:click=move |_| session.side_tab.update(|open_tab| *open_tab = (*open_tab != Some(tab)).then_some(tab))>
                 <span>{label}<span class="lab-rest">{suffix}</span></span><span aria-hidden="true">"▾"</span>
             </button>
         }
     };
-    let tool_button = move |action: UiAction, name: &'static str, shortcut: &'static str| {
+    let tool_button = move |action: UiAction, label: &'static str, shortcut: &'static str| {
         view! {
-            <button type="button" class="quiet" title=format!("{name} ({shortcut})") on:click=move |_| session.run_action(action)>
-                {name}
+            <button type="button" class="quiet" title=format!("{label} ({shortcut})") on:click=move |_| session.run_action(action)>
+                {label}
             </button>
         }
     };
@@ -100,7 +101,7 @@ pub(super) fn Toolbar() -> impl IntoView {
 #[component]
 fn ObserverMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let names = session.node_names();
+    let node_names = session.node_names();
     let select_observer =
         move |event: leptos::ev::Event| session.set_observer(event_target_value(&event).parse().ok());
     view! {
@@ -108,7 +109,7 @@ fn ObserverMenu() -> impl IntoView {
             <select data-testid="observer" on:change=select_observer
                 prop:value=move || session.observer.get().map_or(String::new(), |pod| pod.to_string())>
                 <option value="">"as it really is"</option>
-                {move || names.get().into_iter().zip(0_u32..).map(|(name, pod)| view! {
+                {move || node_names.get().into_iter().zip(0_u32..).map(|(name, pod)| view! {
                     <option value=pod.to_string() selected=move || session.observer.get() == Some(pod)>
                         "as "{name}" sees it"
                     </option>
@@ -123,9 +124,9 @@ pub(super) fn SidePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
         <aside class="lab-side" id="lab-side" aria-label="Cluster and faults" class:gone=move || session.side_tab.get().is_none()>
-            <KeepAlive side=SideTab::Scenario><ScenarioMenu /></KeepAlive>
-            <KeepAlive side=SideTab::Settings><ClusterPanel /></KeepAlive>
-            <KeepAlive side=SideTab::Commands><FaultPanel /><CommandList /></KeepAlive>
+            <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAlive>
+            <KeepAliveTab tab=SideTab::Settings><SettingsPanel /></KeepAlive>
+            <KeepAliveTab tab=SideTab::Commands><FaultPanel /><CommandList /></KeepAlive>
         </aside>
     }
 }
@@ -133,14 +134,14 @@ pub(super) fn SidePanel() -> impl IntoView {
 /// A tab of the side panel. It is rendered when first opened and then stays mounted, so that typed input
 /// survives.
 #[component]
-fn KeepAlive(side: SideTab, children: ChildrenFn) -> impl IntoView {
+fn KeepAliveTab(tab: SideTab, children: ChildrenFn) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let was_open = Memo::new(move |previous: Option<&bool>| {
-        session.side_tab.get() == Some(side) || previous.is_some_and(|previous| *previous)
+        session.side_tab.get() == Some(tab) || previous.is_some_and(|previous| *previous)
     });
     let children = StoredValue::new(children);
     view! {
-        <div class:gone=move || session.side_tab.get() != Some(side)>
+        <div class:gone=move || session.side_tab.get() != Some(tab)>
             <Show when=move || was_open.get()>{children.with_value(|children| children())}</Show>
         </div>
     }

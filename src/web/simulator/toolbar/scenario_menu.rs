@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::text::prose_nowrap;
+use crate::web::text::render_prose;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct ScenarioInfo {
@@ -37,14 +37,14 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             session.open_and_play(scenario);
         }
     };
-    let reseed = move |event: leptos::ev::Event| {
+    let restart_with_seed = move |event: leptos::ev::Event| {
         let Ok(seed) = event_target_value(&event).trim().parse::<u64>() else {
             session
                 .error_message
                 .set(Some("A seed is a whole number from 0 to 18446744073709551615.".into()));
             return;
         };
-        session.try_change(|simulator| {
+        session.try_apply_change(|simulator| {
             let scenario = Scenario { seed, ..simulator.current().scenario() };
             simulator.restart(scenario)
         });
@@ -71,14 +71,14 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             <p class="note"><a href="learn/scenarios.html">"All scenarios, by question"</a></p>
             <label>"Seed"
                 <input type="text" inputmode="numeric" data-testid="seed" prop:value=move || info_text(|info| info.seed.to_string())
-                    on:change=reseed />
+                    on:change=restart_with_seed />
             </label>
             <details open>
                 <summary>"What it shows"</summary>
-                <p data-testid="about">{move || prose_nowrap(&info_text(|info| info.description.clone()))}</p>
+                <p data-testid="about">{move || render_prose(&info_text(|info| info.description.clone()))}</p>
                 <ul class="lab-watch">
                     {move || info.with(|info| info.as_ref().map(|info| info.watch_hints.clone()).unwrap_or_default())
-                        .into_iter().map(|line| view! { <li>{prose_nowrap(&line)}</li> }).collect_view()}
+                        .into_iter().map(|line| view! { <li>{render_prose(&line)}</li> }).collect_view()}
                 </ul>
             </details>
         </section>

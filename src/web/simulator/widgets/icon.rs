@@ -26,7 +26,7 @@ impl Icon {
     }
 
     /// Renders the icon at the size of the surrounding text.
-    pub(crate) fn draw(self) -> impl IntoView {
+    pub(crate) fn render(self) -> impl IntoView {
         view! {
             <svg class="lab-icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
                 <path d=self.path() fill="currentColor" />

@@ -7,23 +7,23 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-/// A collapsible section. `opened` holds the titles of the open sections, so their state survives
-/// re-rendering.
+/// A collapsible section. `expanded_titles` holds the titles of the open sections, so that their state
+/// survives re-rendering.
 #[component]
 pub(crate) fn DetailsSection(
-    opened: RwSignal<BTreeSet<String>>,
+    expanded_titles: RwSignal<BTreeSet<String>>,
     title: String,
     children: ChildrenFn,
 ) -> impl IntoView {
     let key = StoredValue::new(title.clone());
-    let is_open = Memo::new(move |_| opened.with(|opened| key.with_value(|key| opened.contains(key))));
+    let is_open = Memo::new(move |_| expanded_titles.with(|expanded_titles| key.with_value(|key| expanded_titles.contains(key))));
     let toggle = move |event: leptos::ev::MouseEvent| {
-        // The signal controls `open`, so the element must not toggle itself.
+        // The `is_open` signal controls the `open` attribute, so prevent the element from toggling itself.
         event.prevent_default();
-        opened.update(|opened| {
+        expanded_titles.update(|expanded_titles| {
             let key = key.get_value();
-            if !opened.remove(&key) {
-                opened.insert(key);
+            if !expanded_titles.remove(&key) {
+                expanded_titles.insert(key);
             }
         });
     };

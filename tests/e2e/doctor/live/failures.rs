@@ -4,12 +4,12 @@
 use std::net::{Ipv4Addr, TcpListener};
 
 use super::pod::{CorsPolicy, MockPod, RingResponse};
-use super::ring;
+use super::ring_json;
 use crate::doctor::reader::ClusterPage;
 use crate::server::Site;
 
 fn healthy_ring() -> String {
-    ring(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)])
+    ring_json(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)])
 }
 
 #[test]
@@ -20,7 +20,7 @@ fn every_failure_has_its_own_reason_and_the_page_recovers() {
     page.watch(&pod.address);
     page.wait_for_verdict("cant-tell");
     let truncated = healthy_ring()[..900].to_owned();
-    for (response, key) in [
+    for (response, failure_key) in [
         (RingResponse::Status(401), "login"),
         (RingResponse::Status(403), "login"),
         (RingResponse::Status(404), "not-found"),
@@ -36,11 +36,11 @@ fn every_failure_has_its_own_reason_and_the_page_recovers() {
     ] {
         pod.set_response(response);
         page.click("[data-testid=source-refresh]");
-        page.wait_for_source_status(key);
+        page.wait_for_source_status(failure_key);
         page.wait_for_any_text("[data-testid=failure] p");
-        assert_eq!(page.attributes("[data-testid=failure]", "data-failure"), [key]);
+        assert_eq!(page.attributes("[data-testid=failure]", "data-failure"), [failure_key]);
         // The last good ring stays.
-        assert_eq!(page.states().len(), 3, "{key}");
+        assert_eq!(page.instance_states().len(), 3, "{failure_key}");
         pod.set_ring(&healthy_ring());
         page.retry_source();
         page.wait_for_source_status("fine");
@@ -50,7 +50,7 @@ fn every_failure_has_its_own_reason_and_the_page_recovers() {
 }
 
 #[test]
-fn a_missing_header_and_a_missing_server_have_different_reasons() {
+fn missing_cors_header_and_unreachable_server_have_different_reasons() {
     let site = Site::start();
     let pod = MockPod::start(&healthy_ring(), &site.address);
     let page = ClusterPage::open_empty(&site);
@@ -65,8 +65,8 @@ fn a_missing_header_and_a_missing_server_have_different_reasons() {
         page.wait_for_source_status("fine");
         page.click("[data-testid=source-remove]");
     }
-    let closed_port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap();
-    page.watch(&closed_port.to_string());
+    let closed_address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap();
+    page.watch(&closed_address.to_string());
     page.wait_for_source_status("unreachable");
     assert!(page.texts("[data-testid=snippet]").is_empty(), "no header helps there");
     page.assert_only_network_errors();
@@ -87,7 +87,7 @@ fn a_refused_preflight_has_its_own_reason_and_a_password_is_sent_where_allowed()
     page.click("[data-testid=failure-again]");
     page.wait_for_source_status("cors");
     // "loki:secret" in Base64.
-    pod.require_password("Basic bG9raTpzZWNyZXQ=");
+    pod.require_authorization("Basic bG9raTpzZWNyZXQ=");
     pod.set_cors(CorsPolicy::OriginWithHeaders(origin.into()));
     pod.take_requests();
     page.retry_source();

@@ -5,27 +5,27 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::pod::{MockPod, RingResponse};
-use super::ring_at;
+use super::ring_json_at;
 use crate::doctor::reader::ClusterPage;
 use crate::server::Site;
 
 /// A row of a ring page: ID, state, and heartbeat age in seconds.
-type Row<'s> = (&'s str, &'s str, i64);
+type RingRow<'s> = (&'s str, &'s str, i64);
 
-const HEALTHY_RING: [Row<'_>; 3] =
+const HEALTHY_RING: [RingRow<'_>; 3] =
     [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
 
-fn now() -> i64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs() as i64)
+fn now_unix_secs() -> i64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |elapsed| elapsed.as_secs() as i64)
 }
 
-/// Starts and polls one pod for each ring and clock offset. Also returns the time at which all clocks
-/// started.
-fn watch_three_pods(site: &Site, rings: [(&[Row<'_>], i64); 3]) -> ([MockPod; 3], ClusterPage, i64) {
+/// Starts and polls one mock pod for each pair of ring rows and clock offset in seconds. Returns the pods,
+/// the browser page, and the Unix time at which the pods' clocks started (before their offsets).
+fn watch_three_pods(site: &Site, rings: [(&[RingRow<'_>], i64); 3]) -> ([MockPod; 3], ClusterPage, i64) {
     let page = ClusterPage::open_empty(site);
-    let start = now();
-    let pods = rings.map(|(rows, offset)| {
-        let pod = MockPod::start(&ring_at(start + offset, rows), &site.address);
+    let start = now_unix_secs();
+    let pods = rings.map(|(rows, offset_secs)| {
+        let pod = MockPod::start(&ring_json_at(start + offset_secs, rows), &site.address);
         pod.start_clock();
         pod
     });
@@ -63,12 +63,12 @@ fn two_rings_are_reported_whichever_source_is_selected() {
 }
 
 #[test]
-fn the_last_page_of_a_stopped_pod_does_not_count() {
+fn last_response_of_a_stopped_pod_is_ignored() {
     let site = Site::start();
     let (pods, page, start) = watch_three_pods(&site, [(&HEALTHY_RING, 0); 3]);
     pods[2].set_response(RingResponse::Truncated(String::new()));
     for survivor in &pods[..2] {
-        survivor.set_ring(&ring_at(start, &HEALTHY_RING[..2]));
+        survivor.set_ring(&ring_json_at(start, &HEALTHY_RING[..2]));
     }
     page.wait_for_verdict("no-spare");
     page.wait_for_finding("service");
@@ -79,9 +79,9 @@ fn the_last_page_of_a_stopped_pod_does_not_count() {
 #[test]
 fn a_clock_that_is_ahead_is_named() {
     let site = Site::start();
-    let by_others = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", -89)];
-    let by_itself = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), ("loki-2", "ACTIVE", 1)];
-    let (_pods, page, _) = watch_three_pods(&site, [(&by_others, 0), (&by_others, 0), (&by_itself, 90)]);
+    let other_pods_rows = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", -89)];
+    let skewed_pod_rows = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), ("loki-2", "ACTIVE", 1)];
+    let (_pods, page, _) = watch_three_pods(&site, [(&other_pods_rows, 0), (&other_pods_rows, 0), (&skewed_pod_rows, 90)]);
     page.wait_for_verdict("act");
     page.wait_for_finding("clock");
     page.wait_for_text("#verdict-headline", "loki-2");
@@ -90,10 +90,10 @@ fn a_clock_that_is_ahead_is_named() {
 }
 
 #[test]
-fn a_live_pod_without_heartbeats_keeps_its_entry() {
+fn responding_pod_without_heartbeats_is_distinguished_from_a_dead_one() {
     let site = Site::start();
-    let stale = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "UNHEALTHY", 70)];
-    let (pods, page, _) = watch_three_pods(&site, [(&stale, 0); 3]);
+    let stale_rows = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "UNHEALTHY", 70)];
+    let (pods, page, _) = watch_three_pods(&site, [(&stale_rows, 0); 3]);
     page.wait_for_finding("unheard");
     page.wait_for_text("#verdict-headline", "loki-2");
     page.wait_for_text("#verdict-why", "heartbeat_period");
@@ -105,7 +105,7 @@ fn a_live_pod_without_heartbeats_keeps_its_entry() {
 }
 
 #[test]
-fn the_example_cluster_gets_into_trouble_while_it_is_watched() {
+fn demo_cluster_loses_an_ingester_while_it_is_watched() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
     page.click("#example-three-healthy");

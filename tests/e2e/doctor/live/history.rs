@@ -2,19 +2,19 @@
 //! and continuing in the simulator.
 
 use super::pod::MockPod;
-use super::ring_at;
+use super::ring_json_at;
 use crate::doctor::reader::ClusterPage;
 use crate::page::Screen;
 use crate::server::Site;
 
-const START: i64 = 1_790_000_000;
+const START_UNIX_SECS: i64 = 1_790_000_000;
 
-/// Polls a ring through three states: all ACTIVE, one LEAVING, and that one gone.
+/// Polls a ring through three states: all ingesters are ACTIVE, then loki-1 is LEAVING, then loki-1 is gone.
 fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     let rings = [
-        ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-1", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
-        ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-1", "LEAVING", 1), ("loki-2", "ACTIVE", 1)]),
-        ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
+        ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-1", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
+        ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-1", "LEAVING", 1), ("loki-2", "ACTIVE", 1)]),
+        ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
     ];
     let pod = MockPod::start(&rings[0], &site.address);
     pod.start_clock();
@@ -24,7 +24,7 @@ fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     pod.set_ring(&rings[1]);
     page.wait_for_verdict("wait");
     pod.set_ring(&rings[2]);
-    page.wait_until("two are left", |page| page.states().len() == 2);
+    page.wait_until("two are left", |page| page.instance_states().len() == 2);
     (pod, page)
 }
 
@@ -36,7 +36,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     page.click("#live-time");
     page.press("Home");
     page.wait_for_text("#stage-notice", "PAST");
-    page.wait_until("all 3 were there", |page| page.states() == ["ACTIVE"; 3]);
+    page.wait_until("all 3 were there", |page| page.instance_states() == ["ACTIVE"; 3]);
     page.click("#mark-instant-summary, #two-instants summary");
     page.click("#mark-instant");
     page.wait_until("the LEAVING one is seen", |page| {
@@ -45,7 +45,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     });
     page.wait_until("the difference", |page| page.count("#two-instants-table tbody tr") == 1);
     page.click("#live-now");
-    page.wait_until("two are left", |page| page.states().len() == 2);
+    page.wait_until("two are left", |page| page.instance_states().len() == 2);
     page.wait_until("the difference is that one left", |page| {
         page.texts("#two-instants-table tbody th").iter().any(|name| name == "loki-1")
     });
@@ -59,7 +59,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
 fn a_recording_is_saved_and_opened_again() {
     let site = Site::start();
     let (_pod, page) = watch_a_shutdown(&site);
-    let changes = page.changes();
+    let changes = page.ring_changes();
     // Intercept the file that the web UI saves.
     page.eval(
         "window.__saved = [];
@@ -69,15 +69,15 @@ fn a_recording_is_saved_and_opened_again() {
     );
     page.click("#save-recording");
     page.wait_until("a file is saved", |page| page.eval("return window.__saved.length", &[]) == 1);
-    let saved = page.eval("return window.__saved[0]", &[]).as_str().unwrap().to_owned();
-    assert!(saved.starts_with("{\"ringside_recording\":1,"), "{}", &saved[..80]);
+    let recording_json = page.eval("return window.__saved[0]", &[]).as_str().unwrap().to_owned();
+    assert!(recording_json.starts_with("{\"ringside_recording\":1,"), "{}", &recording_json[..80]);
 
     let second_page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
-    second_page.drop_file("#main", "recording.json", &saved);
+    second_page.drop_file("#main", "recording.json", &recording_json);
     second_page.wait_for_source_status("recorded");
     second_page.wait_for_text("#stage-notice", "RECORDED");
-    assert_eq!(second_page.changes(), changes);
-    second_page.drop_file("#main", "recording.json", &saved.replacen("\"roster\":0", "\"roster\":9", 1));
+    assert_eq!(second_page.ring_changes(), changes);
+    second_page.drop_file("#main", "recording.json", &recording_json.replacen("\"roster\":0", "\"roster\":9", 1));
     second_page.wait_for_text("[data-testid=input-problem]", "roster 9");
     second_page.assert_console_is_clean();
 }

@@ -9,22 +9,22 @@ use crate::server::Site;
 #[test]
 fn hostile_names_are_shown_as_text() {
     let site = Site::start();
-    let long = "x".repeat(10_000);
+    let long_id = "x".repeat(10_000);
     let ids = [
         "<script>window.hacked = 1</script>",
         "<img src=x onerror='window.hacked=1'>",
         "\u{202e}gnp.exe",
-        &long,
+        &long_id,
     ];
-    let shard = |(index, id): (usize, &&str)| json!({ "id": id, "state": "ACTIVE", "address": id, "zone": id, "timestamp": 1_790_000_000, "tokens": [index * 1000 + 1] });
-    let shards: Vec<_> = ids.iter().enumerate().map(shard).collect();
+    let to_shard_json = |(index, id): (usize, &&str)| json!({ "id": id, "state": "ACTIVE", "address": id, "zone": id, "timestamp": 1_790_000_000, "tokens": [index * 1000 + 1] });
+    let shards: Vec<_> = ids.iter().enumerate().map(to_shard_json).collect();
     let pod = MockPod::start(&json!({ "shards": shards, "now": 1_790_000_001 }).to_string(), &site.address);
     let page = ClusterPage::open_empty(&site);
     page.watch_pod("<b>bold</b>", &pod.address, false);
     page.wait_for_verdict("cant-tell");
     page.wait_for_text("[data-testid=source] summary", "<b>bold</b>");
     pod.set_ring(&json!({ "shards": shards[1..], "now": 1_790_000_005 }).to_string());
-    page.wait_until("one is gone", |page| !page.changes().is_empty());
+    page.wait_until("one is gone", |page| !page.ring_changes().is_empty());
     page.wait_for_paint();
     pod.set_response(RingResponse::Json("<script>window.hacked = 1</script>".into()));
     page.click("[data-testid=source-refresh]");

@@ -1,21 +1,21 @@
-//! Tests what an on-call engineer sees first: the verdict with its names, one command, and a warning.
-//! Everything else is collapsed.
+//! Tests what an on-call engineer sees first: the verdict with the names of the affected pods, one command,
+//! and a warning. Everything else is collapsed.
 
 use serde_json::{Value, json};
 
-use super::ring_at;
+use super::ring_json_at;
 use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::Screen;
 use crate::server::Site;
 
-/// 14:13:20 UTC.
+/// 2026-09-21T14:13:20Z, in Unix seconds.
 const NOW: i64 = 1_790_000_000;
-const FAST_JOIN: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
+const FAST_JOIN_LOG: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
 
 /// A row of a ring page: ID, state, and heartbeat age in seconds.
-type Row = (&'static str, &'static str, i64);
+type RingRow = (&'static str, &'static str, i64);
 
-const HEALTHY_RING: [Row; 3] = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
+const HEALTHY_RING: [RingRow; 3] = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
 
 /// The files that a user has during an incident, and what the web UI must show.
 struct IncidentCase {
@@ -23,13 +23,13 @@ struct IncidentCase {
     files: Vec<(&'static str, String)>,
     verdict: &'static str,
     /// Text that the headline must contain.
-    headline: &'static [&'static str],
-    /// A substring of the first command. Empty if no action is needed.
-    command: &'static str,
+    headline_parts: &'static [&'static str],
+    /// Text that the first command must contain. Empty if no action is needed.
+    command_part: &'static str,
     has_warning: bool,
 }
 
-/// The file that the suggested kubectl loop produces: each pod's ring, or its error.
+/// The name and content of the file that the suggested kubectl loop produces: each pod's ring, or its error.
 fn kubectl_output(pods: [Result<String, &str>; 3]) -> (&'static str, String) {
     let sections = pods.into_iter().enumerate().map(|(number, response)| {
         let body = response.unwrap_or_else(|error| {
@@ -41,9 +41,9 @@ fn kubectl_output(pods: [Result<String, &str>; 3]) -> (&'static str, String) {
 }
 
 /// Ten log lines of a distributor that can't reach two ingesters.
-fn refusal_log(ring: &str) -> String {
+fn connection_refused_log(ring: &str) -> String {
     let ring: Value = serde_json::from_str(ring).unwrap();
-    let line = |second: usize| {
+    let format_line = |second: usize| {
         let address = ring["shards"][1 + second % 2]["address"].as_str().unwrap();
         format!(
             "level=warn ts=2026-09-21T14:13:{:02}.5Z caller=logging.go:144 orgID=prod msg=\"POST /loki/api/v1/push (500) 1.5ms \
@@ -52,15 +52,15 @@ fn refusal_log(ring: &str) -> String {
             second + 8
         )
     };
-    (0..10).map(line).collect()
+    (0..10).map(format_line).collect()
 }
 
 fn incidents() -> [IncidentCase; 5] {
-    let ring_of = |rows: &[Row]| Ok(ring_at(NOW, rows));
+    let ring_of = |rows: &[RingRow]| Ok(ring_json_at(NOW, rows));
     let two_dead = [HEALTHY_RING[0], ("loki-1", "UNHEALTHY", 80), ("loki-2", "UNHEALTHY", 75)];
-    let one_late = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "UNHEALTHY", 75)];
-    let ahead = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "ACTIVE", -89)];
-    let others_late = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), HEALTHY_RING[2]];
+    let one_unhealthy = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "UNHEALTHY", 75)];
+    let one_in_future = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "ACTIVE", -89)];
+    let skewed_pod_rows = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), HEALTHY_RING[2]];
     [
         IncidentCase {
             name: "two of three ingesters are dead",
@@ -70,34 +70,34 @@ fn incidents() -> [IncidentCase; 5] {
                     Err("dial tcp 10.0.0.2:3100: connect: connection refused"),
                     Err("dial tcp 10.0.0.3:3100: connect: connection refused"),
                 ]),
-                ("loki.log", refusal_log(&ring_at(NOW, &two_dead))),
+                ("loki.log", connection_refused_log(&ring_json_at(NOW, &two_dead))),
             ],
             verdict: "act",
-            headline: &["loki-1", "loki-2"],
-            command: "kubectl -n loki describe pod loki-",
+            headline_parts: &["loki-1", "loki-2"],
+            command_part: "kubectl -n loki describe pod loki-",
             has_warning: true,
         },
         IncidentCase {
             name: "a failed first join did no harm",
             files: vec![
                 kubectl_output([ring_of(&HEALTHY_RING), ring_of(&HEALTHY_RING), ring_of(&HEALTHY_RING)]),
-                ("loki-0.log", FAST_JOIN.to_owned()),
+                ("loki-0.log", FAST_JOIN_LOG.to_owned()),
             ],
             verdict: "healthy",
-            headline: &["ACTIVE"],
-            command: "",
+            headline_parts: &["ACTIVE"],
+            command_part: "",
             has_warning: false,
         },
         IncidentCase {
             name: "a pod is frozen",
             files: vec![kubectl_output([
-                ring_of(&one_late),
-                ring_of(&one_late),
+                ring_of(&one_unhealthy),
+                ring_of(&one_unhealthy),
                 Err("context deadline exceeded"),
             ])],
             verdict: "no-spare",
-            headline: &["loki-2"],
-            command: "loki-2",
+            headline_parts: &["loki-2"],
+            command_part: "loki-2",
             has_warning: true,
         },
         IncidentCase {
@@ -108,20 +108,20 @@ fn incidents() -> [IncidentCase; 5] {
                 ring_of(&HEALTHY_RING[2..]),
             ])],
             verdict: "act",
-            headline: &["loki-0", "loki-2"],
-            command: "kubectl",
+            headline_parts: &["loki-0", "loki-2"],
+            command_part: "kubectl",
             has_warning: false,
         },
         IncidentCase {
             name: "a clock is wrong",
             files: vec![kubectl_output([
-                ring_of(&ahead),
-                ring_of(&ahead),
-                Ok(ring_at(NOW + 90, &others_late)),
+                ring_of(&one_in_future),
+                ring_of(&one_in_future),
+                Ok(ring_json_at(NOW + 90, &skewed_pod_rows)),
             ])],
             verdict: "act",
-            headline: &["loki-2"],
-            command: "get pod loki-2",
+            headline_parts: &["loki-2"],
+            command_part: "get pod loki-2",
             has_warning: true,
         },
     ]
@@ -129,10 +129,10 @@ fn incidents() -> [IncidentCase; 5] {
 
 /// Opens My cluster and drops all files of an incident on it.
 #[track_caller]
-fn open(site: &Site, incident: &IncidentCase, screen: Screen) -> ClusterPage {
+fn open_incident(site: &Site, incident: &IncidentCase, screen: Screen) -> ClusterPage {
     let page = ClusterPage::visit(site, "#/cluster", screen);
     let files: Vec<_> = incident.files.iter().map(|(name, text)| (*name, text.as_str())).collect();
-    page.drop_all("#main", &files);
+    page.drop_files("#main", &files);
     page.wait_until("all is read", |page| {
         let is_done_script = "return !!document.querySelector('#verdict-word') && !document.querySelector('#doctor-progress, #doctor-reading')";
         page.eval(is_done_script, &[]) == true
@@ -146,29 +146,29 @@ fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
     let site = Site::start();
     for incident in incidents() {
         for screen in [Screen::DESKTOP, Screen::PHONE.dark()] {
-            let page = open(&site, &incident, screen);
+            let page = open_incident(&site, &incident, screen);
             let context = format!("{}, {screen:?}", incident.name);
             assert_eq!(page.attributes("#verdict-word", "data-verdict"), [incident.verdict], "{context}");
             let headline = page.texts("#verdict-headline").concat();
-            assert!(incident.headline.iter().all(|part| headline.contains(part)), "{context}: {headline}");
-            // Each element's text, and where it ends as a fraction of the screen's height.
+            assert!(incident.headline_parts.iter().all(|part| headline.contains(part)), "{context}: {headline}");
+            // Each element's text, and the position of its bottom edge as a fraction of the screen's height.
             let script =
                 "return ['#verdict-headline', '#verdict-first pre', '#verdict-avoid'].flatMap(part => {
                 const it = document.querySelector(part);
                 return it ? [[it.textContent, it.getBoundingClientRect().bottom / innerHeight]] : [];
             })";
             let elements: Vec<(String, f64)> = from_json(page.eval(script, &[]));
-            let command = Some(incident.command).filter(|command| !command.is_empty());
+            let command = Some(incident.command_part).filter(|command| !command.is_empty());
             // Any warning will do.
             let warning = incident.has_warning.then_some("");
             let expected: Vec<_> =
-                [Some(incident.headline[0]), command, warning].into_iter().flatten().collect();
+                [Some(incident.headline_parts[0]), command, warning].into_iter().flatten().collect();
             assert_eq!(elements.len(), expected.len(), "{context}: {elements:#?}");
             for ((text, _), part) in elements.iter().zip(expected) {
                 assert!(text.contains(part), "{context}: no {part:?} in {text:?}");
             }
             assert!(elements.is_sorted_by(|a, b| a.1 < b.1), "{context}: {elements:#?}");
-            assert!(elements.iter().all(|(_, end)| *end <= 1.0), "{context} needs scrolling: {elements:#?}");
+            assert!(elements.iter().all(|(_, bottom)| *bottom <= 1.0), "{context} needs scrolling: {elements:#?}");
 
             let script = "return [...document.querySelectorAll('#application details[open] > summary')]
                 .filter(it => it.checkVisibility()).map(it => it.textContent)";
@@ -187,25 +187,25 @@ fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
 #[test]
 fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
     let site = Site::start();
-    let healthy = || Ok(ring_at(NOW, &HEALTHY_RING));
-    let (name, rings) = kubectl_output([healthy(), healthy(), healthy()]);
+    let healthy_ring = || Ok(ring_json_at(NOW, &HEALTHY_RING));
+    let (name, rings) = kubectl_output([healthy_ring(), healthy_ring(), healthy_ring()]);
     let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
-    page.drop_all("#main", &[(name, &rings)]);
+    page.drop_files("#main", &[(name, &rings)]);
     page.wait_for_verdict("healthy");
     let pod_list = |last_status: &str| {
         let row =
-            |number: usize, state: &str| format!("loki-{number}  {state}  0  2d  10.1.0.{number}  node-a\n");
+            |number: usize, status: &str| format!("loki-{number}  {status}  0  2d  10.1.0.{number}  node-a\n");
         format!(
             "NAME  READY  STATUS  RESTARTS  AGE  IP  NODE\n{}{}{}",
-            row(0, RUNNING),
-            row(1, RUNNING),
+            row(0, RUNNING_COLUMNS),
+            row(1, RUNNING_COLUMNS),
             row(2, last_status)
         )
     };
-    page.drop_all("#main", &[("pods.txt", &pod_list(RUNNING))]);
+    page.drop_files("#main", &[("pods.txt", &pod_list(RUNNING_COLUMNS))]);
     page.wait_for_paint();
     page.wait_for_verdict("healthy");
-    page.drop_all("#main", &[("pods.txt", &pod_list("0/1  CrashLoopBackOff"))]);
+    page.drop_files("#main", &[("pods.txt", &pod_list("0/1  CrashLoopBackOff"))]);
     page.wait_for_verdict("no-spare");
     page.wait_for_text("#verdict-headline", "loki-2");
     assert_eq!(page.texts("[data-testid=source]").len(), 3, "they are the same pods");
@@ -213,16 +213,16 @@ fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
 }
 
 /// The READY and STATUS columns of a healthy pod.
-const RUNNING: &str = "1/1  Running";
+const RUNNING_COLUMNS: &str = "1/1  Running";
 
 #[test]
 fn collapsed_sections_open_with_the_keyboard() {
     let site = Site::start();
-    let page = open(&site, &incidents()[0], Screen::DESKTOP);
+    let page = open_incident(&site, &incidents()[0], Screen::DESKTOP);
     page.eval("document.querySelector('#why > summary').focus()", &[]);
     page.press("Enter");
-    let is_open = "return document.querySelector('#why').open && document.querySelector('#verdict-why').checkVisibility()";
-    page.wait_until("the reasons are seen", |page| page.eval(is_open, &[]) == true);
+    let is_open_script = "return document.querySelector('#why').open && document.querySelector('#verdict-why').checkVisibility()";
+    page.wait_until("the reasons are seen", |page| page.eval(is_open_script, &[]) == true);
     page.press("Tab");
     assert_eq!(
         page.eval("return document.activeElement.textContent", &[]),

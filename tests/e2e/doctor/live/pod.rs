@@ -46,39 +46,40 @@ pub(crate) enum CorsPolicy {
     OriginWithHeaders(String),
 }
 
-struct Behaviour {
-    ring: RingResponse,
-    /// When the pod's clock started to advance from the time on its page. `None` if the clock stands still.
+struct PodBehaviour {
+    ring_response: RingResponse,
+    /// When the pod's clock started to advance from the `now` in its ring. `None` if the clock stands still.
     clock_started_at: Option<Instant>,
     memberlist: Option<String>,
     metrics: Option<String>,
     cors: CorsPolicy,
-    password: Option<String>,
+    /// The `Authorization` header that requests must have.
+    required_authorization: Option<String>,
 }
 
 pub(crate) struct MockPod {
-    /// Has no trailing slash.
+    /// The pod's base URL, without a trailing slash.
     pub(crate) address: String,
-    behaviour: Arc<Mutex<Behaviour>>,
+    behaviour: Arc<Mutex<PodBehaviour>>,
     requests: Arc<Mutex<Vec<String>>>,
 }
 
 impl MockPod {
     /// Starts a pod that serves `ring` and allows requests from `origin`.
     pub(crate) fn start(ring: &str, origin: &str) -> Self {
-        let behaviour = Arc::new(Mutex::new(Behaviour {
-            ring: RingResponse::Json(ring.to_owned()),
+        let behaviour = Arc::new(Mutex::new(PodBehaviour {
+            ring_response: RingResponse::Json(ring.to_owned()),
             clock_started_at: None,
             memberlist: None,
             metrics: None,
             cors: CorsPolicy::Origin(origin.trim_end_matches('/').to_owned()),
-            password: None,
+            required_authorization: None,
         }));
         let requests = Arc::new(Mutex::new(Vec::new()));
-        let (shared, log) = (Arc::clone(&behaviour), Arc::clone(&requests));
+        let (shared_behaviour, request_log) = (Arc::clone(&behaviour), Arc::clone(&requests));
         let router = Router::new().fallback(move |request: Request<Body>| {
-            log.lock().unwrap().push(format!("{} {}", request.method(), request.uri()));
-            let (response, never_responds) = respond(&shared.lock().unwrap(), &request);
+            request_log.lock().unwrap().push(format!("{} {}", request.method(), request.uri()));
+            let (response, never_responds) = respond(&shared_behaviour.lock().unwrap(), &request);
             async move {
                 if never_responds {
                     tokio::time::sleep(Duration::from_secs(3600)).await;
@@ -93,8 +94,8 @@ impl MockPod {
         format!("{}/ring", self.address)
     }
 
-    pub(crate) fn set_response(&self, ring: RingResponse) {
-        self.behaviour.lock().unwrap().ring = ring;
+    pub(crate) fn set_response(&self, response: RingResponse) {
+        self.behaviour.lock().unwrap().ring_response = response;
     }
 
     pub(crate) fn set_ring(&self, ring: &str) {
@@ -110,11 +111,11 @@ impl MockPod {
         self.behaviour.lock().unwrap().cors = cors;
     }
 
-    pub(crate) fn require_password(&self, authorization: &str) {
-        self.behaviour.lock().unwrap().password = Some(authorization.to_owned());
+    pub(crate) fn require_authorization(&self, authorization: &str) {
+        self.behaviour.lock().unwrap().required_authorization = Some(authorization.to_owned());
     }
 
-    pub(crate) fn set_other_pages(&self, memberlist: &str, metrics: &str) {
+    pub(crate) fn set_memberlist_and_metrics(&self, memberlist: &str, metrics: &str) {
         let mut behaviour = self.behaviour.lock().unwrap();
         (behaviour.memberlist, behaviour.metrics) = (Some(memberlist.to_owned()), Some(metrics.to_owned()));
     }
@@ -126,7 +127,7 @@ impl MockPod {
 }
 
 /// Builds the response. The flag is true if it must never be sent.
-fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, bool) {
+fn respond(behaviour: &PodBehaviour, request: &Request<Body>) -> (Response<Body>, bool) {
     let mut builder = Response::builder();
     let allowed_origin = match &behaviour.cors {
         CorsPolicy::Disabled => None,
@@ -145,7 +146,7 @@ fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, b
         return (builder.body(Body::empty()).unwrap(), false);
     }
     let authorization = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    if behaviour.password.is_some() && behaviour.password.as_deref() != authorization {
+    if behaviour.required_authorization.is_some() && behaviour.required_authorization.as_deref() != authorization {
         return (builder.status(401).body(Body::from("who are you?")).unwrap(), false);
     }
     let other_page = match request.uri().path() {
@@ -154,18 +155,18 @@ fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, b
         path if path.ends_with("/ring") => None,
         _ => Some(&None),
     };
-    let kind = match other_page {
+    let response_kind = match other_page {
         Some(Some(page)) => RingResponse::Json(page.clone()),
         Some(None) => RingResponse::Status(404),
-        None => match (&behaviour.ring, behaviour.clock_started_at) {
+        None => match (&behaviour.ring_response, behaviour.clock_started_at) {
             (RingResponse::Json(ring), Some(started_at)) => {
                 RingResponse::Json(advance_clock(ring, started_at.elapsed().as_secs() as i64))
             }
             (other, _) => other.clone(),
         },
     };
-    let never_responds = matches!(kind, RingResponse::Never);
-    let response = match kind {
+    let never_responds = matches!(response_kind, RingResponse::Never);
+    let response = match response_kind {
         RingResponse::Json(text) => builder.header(CONTENT_TYPE, "application/json").body(Body::from(text)),
         RingResponse::Status(status) => {
             builder.status(StatusCode::from_u16(status).unwrap()).body(Body::from("404 page not found"))
@@ -174,7 +175,7 @@ fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, b
             builder.header(CONTENT_TYPE, "text/html").body(Body::from("<!DOCTYPE html><html></html>"))
         }
         RingResponse::Truncated(text) => {
-            builder.header(CONTENT_TYPE, "application/json").body(Body::new(BrokenBody::after(text)))
+            builder.header(CONTENT_TYPE, "application/json").body(Body::new(BrokenBody::new(text)))
         }
         RingResponse::TooLarge => builder.body(Body::from(vec![b' '; 33 << 20])),
         RingResponse::Never => builder.body(Body::empty()),
@@ -183,7 +184,7 @@ fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, b
 }
 
 /// Advances a ring's time and its fresh heartbeats by `seconds`, because a page whose time stands still looks
-/// like a cached copy. Captured pages are returned unchanged.
+/// like a cached copy. Captured pages, whose `now` isn't a number, are returned unchanged.
 fn advance_clock(ring: &str, seconds: i64) -> String {
     let mut page = serde_json::from_str(ring).unwrap_or(Value::Null);
     let Some(now) = page["now"].as_i64() else { return ring.to_owned() };
@@ -196,11 +197,11 @@ fn advance_clock(ring: &str, seconds: i64) -> String {
     page.to_string()
 }
 
-/// A body that fails shortly after its first chunk.
+/// A response body that sends one chunk and then, after a short delay, fails with a connection reset.
 struct BrokenBody(Option<Bytes>, Pin<Box<tokio::time::Sleep>>);
 
 impl BrokenBody {
-    fn after(chunk: String) -> Self {
+    fn new(chunk: String) -> Self {
         Self(Some(chunk.into()), Box::pin(tokio::time::sleep(Duration::from_millis(300))))
     }
 }
@@ -220,7 +221,8 @@ impl http_body::Body for BrokenBody {
     }
 }
 
+/// The JSON body of a captured response, without its HTTP headers.
 pub(crate) fn captured_body(name: &str) -> String {
-    let saved = read_capture(name);
-    saved[saved.find('{').unwrap()..].to_owned()
+    let capture = read_capture(name);
+    capture[capture.find('{').unwrap()..].to_owned()
 }

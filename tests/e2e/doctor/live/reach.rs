@@ -8,7 +8,7 @@ use ringside::cluster::access::cors::nginx_snippet;
 use ringside::cluster::access::origin::Origin;
 
 use super::pod::{CorsPolicy, MockPod};
-use super::ring;
+use super::ring_json;
 use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::{Page, Screen};
 use crate::proxy::Proxy;
@@ -16,7 +16,7 @@ use crate::server::Site;
 
 fn pod_without_cors(site: &Site) -> MockPod {
     let pod =
-        MockPod::start(&ring(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), &site.address);
+        MockPod::start(&ring_json(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), &site.address);
     pod.set_cors(CorsPolicy::Disabled);
     pod
 }
@@ -28,14 +28,14 @@ fn printed_nginx_config_allows_access() {
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_source_status("cors");
-    let printed = page.texts("[data-snippet=nginx] pre");
+    let printed_configs = page.texts("[data-snippet=nginx] pre");
     let expected = nginx_snippet(
         &Origin::parse(site.address.trim_end_matches('/')).unwrap(),
         &Origin::parse(&pod.address).unwrap(),
         false,
     );
-    assert_eq!(printed, [expected.text.as_str()]);
-    let proxy = Proxy::nginx("page", &printed[0]);
+    assert_eq!(printed_configs, [expected.text.as_str()]);
+    let proxy = Proxy::start_nginx("page", &printed_configs[0]);
     page.click("[data-testid=source-remove]");
     page.watch(&format!("{}/ring", proxy.address));
     page.wait_for_source_status("fine");
@@ -50,7 +50,7 @@ fn connect_shows_instructions_and_focuses_the_address_field() {
     let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
     page.click("#connect");
     page.wait_for_text("#how-to-connect pre", site.address.trim_end_matches('/'));
-    page.wait_until("the field has the keyboard", |page| page.focused() == "given");
+    page.wait_until("the field has the keyboard", |page| page.focused_element() == "given");
     pod.set_cors(CorsPolicy::Origin(site.address.trim_end_matches('/').to_owned()));
     page.type_into("#given", &pod.address);
     page.press("Enter");
@@ -104,10 +104,10 @@ fn relay_allows_access_with_and_without_headers() {
 }
 
 #[test]
-fn the_bookmarklet_copies_a_pod_on_its_own_origin_and_the_page_takes_it() {
+fn bookmarklet_copies_responses_that_the_web_ui_accepts() {
     let site = Site::start();
     let pod = pod_without_cors(&site);
-    pod.set_other_pages(r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#, "");
+    pod.set_memberlist_and_metrics(r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#, "");
     let page = ClusterPage::open_empty(&site);
     let bookmarklet: String =
         from_json(page.eval("return document.querySelector('#bookmarklet').getAttribute('href')", &[]));

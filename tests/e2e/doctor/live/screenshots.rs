@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use super::pod::{CorsPolicy, MockPod, RingResponse, captured_body};
-use super::ring;
+use super::ring_json;
 use crate::doctor::reader::ClusterPage;
 use crate::page::{ColorScheme, Screen};
 use crate::server::Site;
@@ -25,14 +25,14 @@ fn check_layout(page: &ClusterPage, name: &str, screens: &[Screen]) {
     }
 }
 
-fn large_ring(count: usize, unhealthy: &[usize]) -> String {
+fn large_ring(instance_count: usize, unhealthy_indexes: &[usize]) -> String {
     let ids: Vec<_> =
-        (0..count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])).collect();
-    let instance = |(index, id): (usize, &'static str)| {
-        if unhealthy.contains(&index) { (id, "UNHEALTHY", 90) } else { (id, "ACTIVE", (index % 5) as i64) }
+        (0..instance_count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])).collect();
+    let to_row = |(index, id): (usize, &'static str)| {
+        if unhealthy_indexes.contains(&index) { (id, "UNHEALTHY", 90) } else { (id, "ACTIVE", (index % 5) as i64) }
     };
     let ids = ids.into_iter().map(|id| &*id.leak());
-    ring(&ids.enumerate().map(instance).collect::<Vec<_>>())
+    ring_json(&ids.enumerate().map(to_row).collect::<Vec<_>>())
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn a_cluster_with_a_dead_ingester_fits_every_screen() {
 
 #[test]
 #[ignore = "`make screenshots` takes them for people to look at"]
-fn every_condition_fits_every_screen() {
+fn every_state_fits_every_screen() {
     let site = Site::start();
     let pod = MockPod::start(&captured_body("06_healthy/loki-1.ring.json.http"), &site.address);
     let page = ClusterPage::open_empty(&site);
@@ -68,7 +68,7 @@ fn every_condition_fits_every_screen() {
     pod.set_ring(&large_ring(300, &[7, 8]));
     page.wait_for_verdict("act");
     check_layout(&page, "300", &SCREENS);
-    for (response, key) in [
+    for (response, status) in [
         (RingResponse::Status(401), "login"),
         (RingResponse::Status(404), "not-found"),
         (RingResponse::Status(503), "server-error"),
@@ -80,8 +80,8 @@ fn every_condition_fits_every_screen() {
     ] {
         pod.set_response(response);
         page.click("[data-testid=source-refresh]");
-        page.wait_for_source_status(key);
-        check_layout(&page, &format!("failing-{key}"), &[Screen::DESKTOP, Screen::PHONE.dark()]);
+        page.wait_for_source_status(status);
+        check_layout(&page, &format!("failing-{status}"), &[Screen::DESKTOP, Screen::PHONE.dark()]);
     }
     pod.set_ring(&large_ring(3, &[]));
     page.retry_source();

@@ -9,13 +9,13 @@ use crate::doctor::reader::ClusterPage;
 use crate::page::Screen;
 use crate::server::Site;
 
-const INSTANCES: usize = 1_000;
-const TOKENS: usize = 512;
-const SECONDS: i64 = 300;
+const INSTANCE_COUNT: usize = 1_000;
+const TOKENS_PER_INSTANCE: usize = 512;
+const DURATION_SECS: i64 = 300;
 
-fn large_ring(tokens: &[Vec<u32>], second: i64) -> String {
+fn large_ring(tokens_by_instance: &[Vec<u32>], second: i64) -> String {
     let now = 1_790_000_000 + second;
-    let shards = tokens.iter().enumerate().map(|(index, tokens)| {
+    let shards = tokens_by_instance.iter().enumerate().map(|(index, tokens)| {
         // The instances' heartbeats are staggered.
         let age = (second + index as i64) % 15;
         json!({ "id": format!("ingester-{index:04}"), "state": "ACTIVE", "address": format!("10.0.{}.{}:9095", index / 250, index % 250),
@@ -26,33 +26,33 @@ fn large_ring(tokens: &[Vec<u32>], second: i64) -> String {
 
 #[test]
 #[ignore = "takes five minutes; `make soak` runs it"]
-fn five_minutes_of_a_thousand_instances_every_second_do_not_grow() {
+fn memory_does_not_grow_while_a_large_ring_is_polled_for_five_minutes() {
     let site = Site::start();
-    let mut state = 1_u64;
+    let mut rng_state = 1_u64;
     let mut next_token = || {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 32) as u32
+        rng_state = rng_state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (rng_state >> 32) as u32
     };
-    let tokens: Vec<_> =
-        (0..INSTANCES).map(|_| (0..TOKENS).map(|_| next_token()).collect::<Vec<_>>()).collect();
-    let pod = MockPod::start(&large_ring(&tokens, 0), &site.address);
+    let tokens_by_instance: Vec<_> =
+        (0..INSTANCE_COUNT).map(|_| (0..TOKENS_PER_INSTANCE).map(|_| next_token()).collect::<Vec<_>>()).collect();
+    let pod = MockPod::start(&large_ring(&tokens_by_instance, 0), &site.address);
     let page = ClusterPage::visit(&site, "?bench=1#/cluster?every=1s", Screen::DESKTOP);
     page.watch(&pod.address);
     page.wait_for_verdict("cant-tell");
     // WASM memory never shrinks, so its current size is also its peak.
-    let memory =
+    let memory_mb =
         || page.eval("return window.__ringside_frames.memory.buffer.byteLength", &[]).as_f64().unwrap() / 1e6;
-    let mut early = 0.0;
-    for second in 1..=SECONDS {
-        pod.set_ring(&large_ring(&tokens, second));
+    let mut early_mb = 0.0;
+    for second in 1..=DURATION_SECS {
+        pod.set_ring(&large_ring(&tokens_by_instance, second));
         std::thread::sleep(Duration::from_secs(1));
-        if second == SECONDS / 5 {
-            early = memory();
+        if second == DURATION_SECS / 5 {
+            early_mb = memory_mb();
         }
     }
-    let (late, pages) = (memory(), pod.take_requests().len());
-    println!("{pages} pages; wasm memory {early:.0} MB after one minute, {late:.0} MB after five");
-    assert!(pages > 100, "only {pages} pages came");
-    assert!(late <= early * 1.25 + 16.0, "{early:.0} MB after one minute, {late:.0} MB after five");
+    let (late_mb, request_count) = (memory_mb(), pod.take_requests().len());
+    println!("{request_count} pages; wasm memory {early_mb:.0} MB after one minute, {late_mb:.0} MB after five");
+    assert!(request_count > 100, "only {request_count} pages came");
+    assert!(late_mb <= early_mb * 1.25 + 16.0, "{early_mb:.0} MB after one minute, {late_mb:.0} MB after five");
     page.assert_console_is_clean();
 }

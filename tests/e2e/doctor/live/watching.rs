@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use super::pod::{MockPod, RingResponse, captured_body};
-use super::ring;
+use super::ring_json;
 use crate::doctor::reader::ClusterPage;
 use crate::page::Screen;
 use crate::server::Site;
 
 #[test]
-fn a_captured_cluster_is_followed_through_a_kill_and_back() {
+fn polling_follows_a_captured_cluster_through_a_kill_and_a_restart() {
     let site = Site::start();
     let pod = MockPod::start(&captured_body("06_healthy/loki-1.ring.json.http"), &site.address);
     let page = ClusterPage::open_empty(&site);
@@ -17,21 +17,21 @@ fn a_captured_cluster_is_followed_through_a_kill_and_back() {
     page.wait_for_verdict("cant-tell");
     page.wait_for_finding("unasked");
     page.wait_for_source_status("fine");
-    assert_eq!(page.states(), ["ACTIVE"; 3]);
+    assert_eq!(page.instance_states(), ["ACTIVE"; 3]);
 
     pod.set_ring(&captured_body("06_killed_before_heartbeat_timeout/loki-1.ring.json.http"));
     pod.take_requests();
     page.wait_until("it is asked again", |_| !pod.take_requests().is_empty());
     pod.set_ring(&captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
     page.wait_for_verdict("no-spare");
-    page.wait_until("one is UNHEALTHY", |page| page.states().contains(&"UNHEALTHY".to_owned()));
-    assert!(page.changes()[0].starts_with("loki-3 ACTIVE → UNHEALTHY"), "{:?}", page.changes());
+    page.wait_until("one is UNHEALTHY", |page| page.instance_states().contains(&"UNHEALTHY".to_owned()));
+    assert!(page.ring_changes()[0].starts_with("loki-3 ACTIVE → UNHEALTHY"), "{:?}", page.ring_changes());
 
     pod.set_ring(&captured_body("06_restarted_same_id/loki-1.ring.json.http"));
     page.wait_for_verdict("cant-tell");
     pod.set_ring(&captured_body("06_after_forget/loki-1.ring.json.http"));
-    page.wait_until("two are left", |page| page.states().len() == 2);
-    assert!(page.changes()[0].starts_with("loki-3 "), "{:?}", page.changes());
+    page.wait_until("two are left", |page| page.instance_states().len() == 2);
+    assert!(page.ring_changes()[0].starts_with("loki-3 "), "{:?}", page.ring_changes());
 
     let requests = pod.take_requests();
     assert!(requests.iter().all(|request| request == "GET /ring"), "{requests:?}");
@@ -42,15 +42,15 @@ fn a_captured_cluster_is_followed_through_a_kill_and_back() {
 fn selection_and_open_sections_survive_updates() {
     let site = Site::start();
     let pod =
-        MockPod::start(&ring(&[("a", "ACTIVE", 1), ("b", "LEAVING", 1), ("c", "ACTIVE", 1)]), &site.address);
+        MockPod::start(&ring_json(&[("a", "ACTIVE", 1), ("b", "LEAVING", 1), ("c", "ACTIVE", 1)]), &site.address);
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_verdict("wait");
     page.eval("document.querySelector('#closer').open = true", &[]);
     page.click("#ring-table tbody tr:nth-child(1) button");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
-    // New heartbeats, and a new instance that shifts the rows.
-    pod.set_ring(&ring(&[("a", "ACTIVE", 0), ("aa", "ACTIVE", 0), ("b", "LEAVING", 0), ("c", "ACTIVE", 0)]));
+    // The update has new heartbeats, and a new instance that shifts the rows.
+    pod.set_ring(&ring_json(&[("a", "ACTIVE", 0), ("aa", "ACTIVE", 0), ("b", "LEAVING", 0), ("c", "ACTIVE", 0)]));
     page.wait_for_text("#ring-table", "aa");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
     assert_eq!(page.eval("return document.querySelector('#closer').open", &[]), true);
@@ -58,7 +58,7 @@ fn selection_and_open_sections_survive_updates() {
 }
 
 #[test]
-fn an_address_with_a_password_is_refused_and_goes_nowhere() {
+fn address_with_a_password_is_rejected_and_removed_from_the_url() {
     let site = Site::start();
     let page = ClusterPage::visit(
         &site,
@@ -76,9 +76,9 @@ fn an_address_with_a_password_is_refused_and_goes_nowhere() {
 }
 
 #[test]
-fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_away() {
+fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view() {
     let site = Site::start();
-    let pod = MockPod::start(&ring(&[("a", "ACTIVE", 1)]), &site.address);
+    let pod = MockPod::start(&ring_json(&[("a", "ACTIVE", 1)]), &site.address);
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_source_status("fine");
@@ -99,7 +99,7 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_away() {
     // Leaving My cluster cancels the request, and returning starts a new one.
     page.eval("location.hash = '#/simulate'", &[]);
     page.wait_until("the simulator", |page| !page.texts(".lab-canvas").is_empty());
-    pod.set_ring(&ring(&[("a", "ACTIVE", 1)]));
+    pod.set_ring(&ring_json(&[("a", "ACTIVE", 1)]));
     std::thread::sleep(Duration::from_millis(1_500));
     assert_eq!(pod.take_requests(), [""; 0], "the page was left");
     page.assert_console_is_clean();
@@ -108,7 +108,7 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_away() {
 #[test]
 fn a_ring_that_stops_updating_is_marked_stale() {
     let site = Site::start();
-    let pod = MockPod::start(&ring(&[("a", "ACTIVE", 1)]), &site.address);
+    let pod = MockPod::start(&ring_json(&[("a", "ACTIVE", 1)]), &site.address);
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_source_status("fine");
@@ -122,11 +122,11 @@ fn a_ring_that_stops_updating_is_marked_stale() {
 #[test]
 fn two_pods_that_disagree_are_compared() {
     let site = Site::start();
-    let full_ring = ring(&[("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 2), ("loki-2", "ACTIVE", 2)]);
+    let full_ring = ring_json(&[("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 2), ("loki-2", "ACTIVE", 2)]);
     let first_pod = MockPod::start(&full_ring, &site.address);
     let second_pod =
-        MockPod::start(&ring(&[("loki-0", "ACTIVE", 40), ("loki-1", "ACTIVE", 2)]), &site.address);
-    first_pod.set_other_pages(
+        MockPod::start(&ring_json(&[("loki-0", "ACTIVE", 40), ("loki-1", "ACTIVE", 2)]), &site.address);
+    first_pod.set_memberlist_and_metrics(
         r#"{"SortedMembers":[{"Name":"loki-0-0259e398","Addr":"10.0.0.0","Port":7946}]}"#,
         "loki_distributor_replication_factor 2\n",
     );
@@ -158,7 +158,7 @@ fn two_pods_that_disagree_are_compared() {
 #[test]
 fn a_link_with_addresses_sends_no_request_by_itself() {
     let site = Site::start();
-    let pod = MockPod::start(&ring(&[("a", "ACTIVE", 1)]), &site.address);
+    let pod = MockPod::start(&ring_json(&[("a", "ACTIVE", 1)]), &site.address);
     let link = format!("#/cluster?url={}&every=2s&rf=1", pod.ring_url().replace('/', "%2F"));
     let page = ClusterPage::visit(&site, &link, Screen::DESKTOP);
     page.wait_for_source_status("paused");

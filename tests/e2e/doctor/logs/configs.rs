@@ -1,11 +1,11 @@
 //! Tests configs and ring pages, alone and together.
 
-use super::{FAST_JOIN, FAULTY_CONFIG};
+use super::{FAST_JOIN_LOG, FAULTY_CONFIG};
 use crate::doctor::reader::{ClusterPage, read_capture};
 use crate::server::Site;
 
-const SINGLE_INGESTER: &str = "05_single_rf3/loki-1.ring.json.http";
-const HEALTHY: &str = "02_healthy/loki-1.ring.json.http";
+const SINGLE_INGESTER_CAPTURE: &str = "05_single_rf3/loki-1.ring.json.http";
+const HEALTHY_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
 
 #[test]
 fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
@@ -14,10 +14,10 @@ fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
     page.paste(FAULTY_CONFIG);
     page.wait_for_verdict("act");
     assert_eq!(page.input_kinds(), ["config"]);
-    let timeout = "[data-finding=HEARTBEAT-TIMEOUT]";
-    page.wait_for_text(timeout, "12");
-    assert_eq!(page.texts(&format!("{timeout} .minus")), ["-    heartbeat_timeout: 1m\n"]);
-    assert_eq!(page.texts(&format!("{timeout} .plus")), ["+    heartbeat_timeout: 4m0s\n"]);
+    let finding_selector = "[data-finding=HEARTBEAT-TIMEOUT]";
+    page.wait_for_text(finding_selector, "12");
+    assert_eq!(page.texts(&format!("{finding_selector} .minus")), ["-    heartbeat_timeout: 1m\n"]);
+    assert_eq!(page.texts(&format!("{finding_selector} .plus")), ["+    heartbeat_timeout: 4m0s\n"]);
 
     page.click("[data-testid=config-part] .related:has([data-testid=values-filter]) > summary");
     let rows = page.texts("[data-testid=value]");
@@ -25,12 +25,12 @@ fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
         rows.iter().any(|row| row.contains("common.replication_factor") && row.contains("line 6")),
         "{rows:?}"
     );
-    page.choose("[data-testid=values-filter]", "all");
+    page.select_option("[data-testid=values-filter]", "all");
     page.wait_until("all values", |page| page.texts("[data-testid=value]").len() > rows.len());
 
     page.wait_for_any_text("[data-testid=config-part] .doctor-told li");
     page.click("[data-testid=run-it]");
-    page.wait_until("the laboratory", |page| page.hash().starts_with("#/simulate"));
+    page.wait_until("the laboratory", |page| page.location_hash().starts_with("#/simulate"));
     page.click("[data-testid=open-log]");
     page.click("[data-testid=show-nodes]");
     page.wait_until("its cluster", |page| page.texts("[data-testid=nodes] tbody th") == ["loki-0"]);
@@ -41,7 +41,7 @@ fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
 fn a_ring_that_contradicts_the_configuration_is_reported() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(&read_capture(SINGLE_INGESTER));
+    page.paste(&read_capture(SINGLE_INGESTER_CAPTURE));
     page.wait_for_verdict("cant-tell");
     page.wait_for_text("#verdict-assumes", "replication factor 3");
     let rf3_config = "common: {replication_factor: 3, ring: {kvstore: {store: memberlist}}}\nmemberlist: {join_members: [a]}\n";
@@ -49,7 +49,7 @@ fn a_ring_that_contradicts_the_configuration_is_reported() {
     page.wait_for_any_text("#part-together [data-finding=RING-FACTOR]");
     assert_eq!(page.input_kinds(), ["config"]);
 
-    // With the cluster's real factor, there is no contradiction and the ring is healthy.
+    // With the cluster's real replication factor, there is no contradiction and the ring is healthy.
     page.click("[data-testid=input] [data-testid=input-remove]");
     page.drop_bytes(&[("loki.yaml", rf3_config.replace("factor: 3", "factor: 1").as_bytes())]);
     page.wait_for_text("#verdict-assumes", "replication factor 1");
@@ -58,11 +58,11 @@ fn a_ring_that_contradicts_the_configuration_is_reported() {
 }
 
 #[test]
-fn the_ring_shows_that_an_error_in_the_log_is_over() {
+fn log_error_that_the_ring_shows_as_resolved_is_reported_once() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    let log = FAST_JOIN.replace("loki-0", "loki-1");
-    page.drop_bytes(&[("ring.json", read_capture(HEALTHY).as_bytes()), ("loki-1.log", log.as_bytes())]);
+    let log = FAST_JOIN_LOG.replace("loki-0", "loki-1");
+    page.drop_bytes(&[("ring.json", read_capture(HEALTHY_CAPTURE).as_bytes()), ("loki-1.log", log.as_bytes())]);
     page.wait_for_verdict("cant-tell");
     page.wait_for_finding("unasked");
     page.wait_for_any_text("#story [data-finding=log]");
@@ -77,12 +77,12 @@ fn the_type_of_an_input_can_be_corrected() {
     page.paste("just words\n");
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.input_kinds(), ["log"]);
-    let kind = "[data-testid=input-kind]";
-    page.choose(kind, "page");
+    let kind_selector = "[data-testid=input-kind]";
+    page.select_option(kind_selector, "page");
     page.wait_for_any_text("[data-kind=page] [data-testid=input-problem]");
-    page.choose(kind, "config");
+    page.select_option(kind_selector, "config");
     page.wait_for_any_text("[data-kind=config] [data-testid=input-problem]");
-    page.choose(kind, "log");
+    page.select_option(kind_selector, "log");
     page.wait_for_verdict("cant-tell");
     page.assert_console_is_clean();
 }

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::FAST_JOIN;
+use super::FAST_JOIN_LOG;
 use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::{Page, Screen};
-use crate::server::{Site, static_host};
+use crate::server::{Site, serve_as_static_host};
 
-/// A script that drops a log of the given size in megabytes. It builds the log in the page, because sending
-/// it there would take longer than decoding it.
-const DROP_LARGE_LOG: &str = "
+/// A script that drops a log of the given size in megabytes, and starts counting animation frames. It builds
+/// the log in the browser, because sending the log there would take longer than decoding it.
+const DROP_LARGE_LOG_SCRIPT: &str = "
     const [lines, megabytes] = arguments;
     const block = lines.repeat(Math.ceil(1e6 / lines.length));
     const dataTransfer = new DataTransfer();
@@ -29,17 +29,17 @@ fn large_log_shows_progress_can_be_cancelled_and_keeps_the_page_responsive() {
     let page = ClusterPage::open_empty(&site);
     page.wait_until("the field", |page| page.texts("#take").len() == 1);
     let lines = format!(
-        "{FAST_JOIN}{}",
+        "{FAST_JOIN_LOG}{}",
         "level=info ts=2026-01-01T00:01:00Z caller=metrics.go:1 msg=\"nothing of interest\"\n".repeat(80)
     );
-    page.eval(DROP_LARGE_LOG, &[json!(lines), json!(60)]);
+    page.eval(DROP_LARGE_LOG_SCRIPT, &[json!(lines), json!(60)]);
     page.wait_for_text("#doctor-progress", "of 60");
     page.wait_until("it gets on", |page| {
-        let share = page.eval("return document.querySelector('#doctor-progress progress')?.value ?? 0", &[]);
-        share.as_f64().unwrap() > 0.05
+        let progress = page.eval("return document.querySelector('#doctor-progress progress')?.value ?? 0", &[]);
+        progress.as_f64().unwrap() > 0.05
     });
-    let before = frame_count(&page);
-    page.wait_until("frames pass", |page| frame_count(page) > before + 5);
+    let frames_before = frame_count(&page);
+    page.wait_until("frames pass", |page| frame_count(page) > frames_before + 5);
     page.click("#doctor-cancel");
     page.wait_for_any_text("#doctor-cancelled");
     assert_eq!(page.texts("#doctor-totals"), [""; 0]);
@@ -54,15 +54,15 @@ fn large_log_shows_progress_can_be_cancelled_and_keeps_the_page_responsive() {
 #[test]
 fn the_worker_starts_below_any_path_of_a_plain_static_host() {
     let page =
-        ClusterPage::from(Page::open(&format!("{}#/cluster", static_host("/tools/ring")), Screen::DESKTOP));
-    page.paste(FAST_JOIN);
+        ClusterPage::from(Page::open(&format!("{}#/cluster", serve_as_static_host("/tools/ring")), Screen::DESKTOP));
+    page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.texts("#doctor-on-page"), [""; 0]);
     page.assert_console_is_clean();
 }
 
 #[test]
-fn without_a_worker_the_page_reads_logs_itself_and_says_so() {
+fn without_a_worker_logs_are_decoded_on_the_main_thread_with_a_notice() {
     let site = Site::start();
     for (script, reason) in [
         ("window.Worker = class { constructor() { throw new Error('not here') } }", "not here"),
@@ -75,7 +75,7 @@ fn without_a_worker_the_page_reads_logs_itself_and_says_so() {
         page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
         page.eval("location.hash = '#/cluster'; location.reload()", &[]);
         page.wait_until("the page is new", |page| !page.texts("#take").is_empty());
-        page.paste(FAST_JOIN);
+        page.paste(FAST_JOIN_LOG);
         page.wait_for_verdict("cant-tell");
         page.wait_for_text("#doctor-on-page", reason);
     }
@@ -89,10 +89,10 @@ fn decoding_without_a_worker_can_be_cancelled() {
     page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
     page.eval("location.hash = '#/cluster'; location.reload()", &[]);
     page.wait_until("the page is new", |page| !page.texts("#take").is_empty());
-    page.eval(DROP_LARGE_LOG, &[json!(FAST_JOIN), json!(60)]);
+    page.eval(DROP_LARGE_LOG_SCRIPT, &[json!(FAST_JOIN_LOG), json!(60)]);
     page.wait_for_text("#doctor-progress", "of 60");
-    let before = frame_count(&page);
-    page.wait_until("frames pass", |page| frame_count(page) > before + 2);
+    let frames_before = frame_count(&page);
+    page.wait_until("frames pass", |page| frame_count(page) > frames_before + 2);
     page.click("#doctor-cancel");
     page.wait_for_any_text("#doctor-cancelled");
 }

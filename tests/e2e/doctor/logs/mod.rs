@@ -5,6 +5,6 @@ mod large;
 mod reports;
 mod screenshots;
 
-const FAST_JOIN: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
-const DEAD_JOIN_LIST: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
+const FAST_JOIN_LOG: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
+const DEAD_JOIN_LIST_LOG: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
 const FAULTY_CONFIG: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");

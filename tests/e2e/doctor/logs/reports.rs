@@ -1,11 +1,11 @@
-//! Tests the way from a log to a verdict, and what the user can do with the report.
+//! Tests how a pasted or dropped log leads to a verdict, and what the user can do with the report.
 
 use std::fs;
 use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::{DEAD_JOIN_LIST, FAST_JOIN};
+use super::{DEAD_JOIN_LIST_LOG, FAST_JOIN_LOG};
 use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::Screen;
 use crate::server::Site;
@@ -20,7 +20,7 @@ fn fast_join_log_is_diagnosed_within_three_actions() {
     // The three actions: open the site, open My cluster, and paste.
     let page = ClusterPage::visit(&site, "", Screen::DESKTOP);
     page.click("#open-cluster");
-    page.paste(FAST_JOIN);
+    page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     page.wait_for_finding("log");
     page.wait_for_any_text("#verdict-why");
@@ -34,10 +34,10 @@ fn fast_join_log_is_diagnosed_within_three_actions() {
 fn a_dropped_gzip_of_another_pod_is_read_together_with_the_first() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(FAST_JOIN);
+    page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
-    let dead = captured_log("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz");
-    page.drop_bytes(&[("loki-1.log.gz", &dead)]);
+    let gzipped_log = captured_log("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz");
+    page.drop_bytes(&[("loki-1.log.gz", &gzipped_log)]);
     page.wait_for_verdict("act");
     assert_eq!(page.input_kinds(), ["log", "log"]);
     page.wait_for_text("#doctor-totals", "from 2 pods");
@@ -92,13 +92,13 @@ fn a_long_error_is_quoted_below_a_headline_that_stays_short() {
 }
 
 #[test]
-fn an_example_is_labelled_and_replaced_by_the_readers_own_log() {
+fn an_example_is_labelled_and_replaced_by_the_users_own_log() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
     page.click("#example-dead-join-list");
     page.wait_for_verdict("act");
     assert_eq!(page.count("#source, [data-testid=input] .tag"), 2);
-    page.paste(FAST_JOIN);
+    page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.count("#source"), 0);
     assert_eq!(page.input_kinds(), ["log"]);
@@ -106,13 +106,13 @@ fn an_example_is_labelled_and_replaced_by_the_readers_own_log() {
 }
 
 #[test]
-fn show_me_opens_that_scenario_and_back_returns_to_the_report() {
+fn show_me_opens_the_linked_scenario_and_back_returns_to_the_report() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(DEAD_JOIN_LIST);
+    page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     page.click("[data-testid=show-me]");
-    page.wait_until("the laboratory", |page| page.hash().contains("simulate?scenario=wrong-join-list"));
+    page.wait_until("the laboratory", |page| page.location_hash().contains("simulate?scenario=wrong-join-list"));
     page.wait_until("its canvas", |page| !page.texts(".lab-canvas").is_empty());
     page.eval("history.back()", &[]);
     page.wait_for_verdict("act");
@@ -124,7 +124,7 @@ fn show_me_opens_that_scenario_and_back_returns_to_the_report() {
 fn the_report_can_be_copied_for_a_ticket() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(DEAD_JOIN_LIST);
+    page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     // A headless browser's clipboard can't be read, so intercept what is written to it.
     page.eval(
@@ -143,33 +143,33 @@ fn the_report_can_be_copied_for_a_ticket() {
 fn everything_can_be_done_with_the_keyboard() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    let focused = |page: &ClusterPage| -> String {
+    let focused_label = |page: &ClusterPage| -> String {
         from_json(
             page.eval("return document.activeElement.id || document.activeElement.textContent.trim()", &[]),
         )
     };
-    page.wait_until("the field has the keyboard", |page| focused(page) == "given");
+    page.wait_until("the field has the keyboard", |page| focused_label(page) == "given");
     page.type_into("#given", "level=error msg=\"joining memberlist cluster failed\" err=x");
     page.press("Tab");
-    assert_eq!(focused(&page), "take");
+    assert_eq!(focused_label(&page), "take");
     page.press("Enter");
     page.wait_for_verdict("act");
-    let go_to = |key: &str, target: &str| {
-        let mut stops = Vec::new();
-        while !focused(&page).starts_with(target) {
-            assert!(stops.len() < 40, "{key} never came to {target}: {stops:?}");
+    let press_until_focused = |key: &str, target: &str| {
+        let mut visited = Vec::new();
+        while !focused_label(&page).starts_with(target) {
+            assert!(visited.len() < 40, "{key} never came to {target}: {visited:?}");
             page.press(key);
-            stops.push(focused(&page));
+            visited.push(focused_label(&page));
         }
     };
-    go_to("Tab", &page.texts("#part-log > summary")[0]);
+    press_until_focused("Tab", &page.texts("#part-log > summary")[0]);
     page.press("Enter");
     for target in ["Show me", "copy-report", "save-report"] {
-        go_to("Tab", target);
+        press_until_focused("Tab", target);
     }
-    go_to("Shift+Tab", "Show me");
+    press_until_focused("Shift+Tab", "Show me");
     page.press("Enter");
-    page.wait_until("the laboratory", |page| page.hash().contains("simulate?scenario="));
+    page.wait_until("the laboratory", |page| page.location_hash().contains("simulate?scenario="));
     page.assert_console_is_clean();
 }
 
@@ -177,16 +177,16 @@ fn everything_can_be_done_with_the_keyboard() {
 fn log_text_is_escaped_and_does_not_break_the_layout() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    let long = "x".repeat(10_000);
+    let long_text = "x".repeat(10_000);
     let lines = [
         "level=error msg=\"<script>window.hacked = 1</script>\" err=\"<img src=x onerror='window.hacked=1'>\"",
         "level=warn msg=\"joining memberlist cluster failed\" err=\"<img src=x onerror='window.hacked=1'> \u{202e}gnp.exe\"",
-        &format!("level=error msg=\"{long}\" err=\"joining {long}\""),
-        &format!("level=info ts=2026-11-22T10:00:00Z msg=\"Starting Loki\" version=\"{long}\""),
+        &format!("level=error msg=\"{long_text}\" err=\"joining {long_text}\""),
+        &format!("level=info ts=2026-11-22T10:00:00Z msg=\"Starting Loki\" version=\"{long_text}\""),
     ];
     page.drop_bytes(&[
         ("<b>bold</b>\u{202e}.log", lines.join("\n").as_bytes()),
-        (&long[..180], b"level=error msg=\"\""),
+        (&long_text[..180], b"level=error msg=\"\""),
     ]);
     page.wait_until("a verdict", |page| page.texts("#verdict-word").len() == 1);
     page.wait_until("the lines", |page| page.texts("[data-testid=unknown]").len() >= 2);
@@ -207,7 +207,7 @@ fn only_the_pages_own_files_are_requested() {
     let page = ClusterPage::open_empty(&site);
     page.click("#example-mistakes");
     page.wait_for_verdict("act");
-    page.paste(DEAD_JOIN_LIST);
+    page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_until("the log is read", |page| page.texts("#doctor-totals").len() == 1);
     let requests: Vec<String> =
         from_json(page.eval("return performance.getEntriesByType('resource').map(entry => entry.name)", &[]));
@@ -223,7 +223,7 @@ fn only_the_pages_own_files_are_requested() {
 fn external_links_of_incidents_send_no_referrer() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(DEAD_JOIN_LIST);
+    page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     page.wait_until("links", |page| !page.texts(".doctor-links a").is_empty());
     let script = "return [...document.querySelectorAll('.doctor-links a')]

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{DEAD_JOIN_LIST, FAST_JOIN, FAULTY_CONFIG};
+use super::{DEAD_JOIN_LIST_LOG, FAST_JOIN_LOG, FAULTY_CONFIG};
 use crate::doctor::reader::{ClusterPage, read_capture};
 use crate::page::Screen;
 use crate::server::Site;
@@ -32,7 +32,7 @@ fn axe_finds_no_violation_in_a_report_of_all_parts() {
         page.navigate("#/cluster");
         let ring = read_capture("06_killed_after_heartbeat_timeout/loki-1.ring.json.http");
         page.drop_bytes(&[
-            ("loki-0.log", DEAD_JOIN_LIST.as_bytes()),
+            ("loki-0.log", DEAD_JOIN_LIST_LOG.as_bytes()),
             ("loki.yaml", FAULTY_CONFIG.as_bytes()),
             ("ring.json", ring.as_bytes()),
             ("other.log", b"level=error msg=\"nobody knows this\""),
@@ -49,11 +49,11 @@ fn axe_finds_no_violation_in_a_report_of_all_parts() {
 fn every_sort_of_report_fits_every_screen() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.paste(FAST_JOIN);
+    page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     check_layout(&page, "look");
     page.click("#start-over");
-    page.paste(DEAD_JOIN_LIST);
+    page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     check_layout(&page, "act");
     page.click("#start-over");
@@ -68,13 +68,13 @@ fn every_sort_of_report_fits_every_screen() {
     page.eval("scrollTo(0, 0)", &[]);
     check_layout(&page, "together");
     page.click("#start-over");
-    // 500 000 lines.
+    // Drop a log of 500,000 lines.
     let script = "const [log, lines] = arguments;
         const filler = 'level=info ts=2026-01-01T00:00:30Z caller=metrics.go:1 msg=\"nothing of interest\"\\n'.repeat(1000);
         const dataTransfer = new DataTransfer();
         dataTransfer.items.add(new File([log, ...Array(lines / 1000).fill(filler), log], 'loki-0.log'));
         document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))";
-    page.eval(script, &[json!(DEAD_JOIN_LIST), json!(500_000)]);
+    page.eval(script, &[json!(DEAD_JOIN_LIST_LOG), json!(500_000)]);
     page.wait_for_verdict("act");
     page.wait_for_text("#doctor-totals", "500\u{202f}066 lines");
     check_layout(&page, "500000-lines");

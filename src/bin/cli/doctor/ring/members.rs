@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 
 use crate::terminal::format_table;
 
-/// The memberlist pages of all processes, each with the name of its process.
-pub(super) fn collect_pages(sources: &[ProcessEvidence]) -> Vec<(&str, &MemberlistPage)> {
+/// The `/memberlist` responses of all processes, each with the name of its process.
+pub(super) fn memberlist_pages(sources: &[ProcessEvidence]) -> Vec<(&str, &MemberlistPage)> {
     let pages = sources
         .iter()
         .filter_map(|source| Some((source.name.as_str(), source.answer.as_ref().ok()?.memberlist.as_ref()?)));
@@ -18,33 +18,33 @@ pub(super) fn collect_pages(sources: &[ProcessEvidence]) -> Vec<(&str, &Memberli
 }
 
 pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
-    let member =
+    let member_json =
         |member: &Member| json!({ "name": member.name, "address": member.addr, "port": member.port });
-    let key =
+    let key_json =
         |key: &String| json!({ "key": key, "version": page.keys.get(key), "bytes": page.sizes.get(key) });
     json!({
         "by": source_name,
         "now": page.now.map(|now| now.to_rfc3339()),
-        "members": page.members.iter().map(member).collect::<Vec<_>>(),
-        "keys": all_keys(page).into_iter().map(key).collect::<Vec<_>>(),
+        "members": page.members.iter().map(member_json).collect::<Vec<_>>(),
+        "keys": all_keys(page).into_iter().map(key_json).collect::<Vec<_>>(),
     })
 }
 
 /// Formats the members and the keys that a process knows as two tables.
 pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> String {
-    let member = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
-    let members = std::iter::once(["MEMBER", "ADDRESS"].map(str::to_owned));
-    let members: Vec<_> = members.chain(page.members.iter().map(member)).collect();
+    let member_row = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
+    let member_header = std::iter::once(["MEMBER", "ADDRESS"].map(str::to_owned));
+    let member_rows: Vec<_> = member_header.chain(page.members.iter().map(member_row)).collect();
     let format_optional = |value: Option<&u64>, formatter: fn(u64) -> String| {
         value.map_or("?".to_owned(), |value| formatter(*value))
     };
-    let key = |key: &String| {
+    let key_row = |key: &String| {
         let version = format_optional(page.keys.get(key), |version| version.to_string());
         [key.clone(), version, format_optional(page.sizes.get(key), |size| format_bytes(size as usize))]
     };
-    let header = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
-    let keys: Vec<_> = header.chain(all_keys(page).into_iter().map(key)).collect();
-    format!("\nMemberlist of {source_name}\n{}\n{}", format_table(&members), format_table(&keys))
+    let key_header = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
+    let key_rows: Vec<_> = key_header.chain(all_keys(page).into_iter().map(key_row)).collect();
+    format!("\nMemberlist of {source_name}\n{}\n{}", format_table(&member_rows), format_table(&key_rows))
 }
 
 fn all_keys(page: &MemberlistPage) -> BTreeSet<&String> {

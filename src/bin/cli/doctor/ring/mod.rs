@@ -1,4 +1,4 @@
-//! The `ring` command: diagnoses saved ring pages, and prints their instances as tables, JSON or SVG.
+//! The `ring` command: diagnoses saved ring responses, and prints their instances as tables, JSON or SVG.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -51,8 +51,10 @@ pub(crate) struct RingCommand {
 /// One process's copy of a ring.
 struct RingCopy<'w> {
     source_name: &'w str,
+    /// `None` if it is unknown which of Loki's rings this is.
     kind: Option<RingKind>,
     ring: Ring,
+    /// The time at which the ring is evaluated.
     now: WallTime,
     stats: RingStats,
 }
@@ -93,22 +95,22 @@ impl RingCommand {
         for pages in sources.iter_mut().filter_map(|source| source.answer.as_mut().ok()) {
             self.settings.set_evaluation_time(pages);
         }
-        let assumptions = self.settings.with_overrides(RingAssumptions::from_evidence([].iter(), &sources));
+        let assumptions = self.settings.override_assumptions(RingAssumptions::from_evidence([].iter(), &sources));
         let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
-        let (partitions, members) =
-            (PartitionsCopy::collect(&sources, &copies), members::collect_pages(&sources));
+        let (partitions, memberlists) =
+            (PartitionsCopy::from_sources(&sources, &copies), members::memberlist_pages(&sources));
         let diagnosis = diagnose(&sources, &assumptions);
         let text = if self.json {
             let mut output = check::diagnosis_json(&diagnosis);
             output["pages"] = copies.iter().map(RingCopy::to_json).collect();
             output["partitions"] = partitions.iter().map(PartitionsCopy::to_json).collect();
-            output["memberlists"] = members.iter().map(members::to_json).collect();
+            output["memberlists"] = memberlists.iter().map(members::to_json).collect();
             format!("{output}\n")
         } else if self.svg {
             render_diagram(&copies, &partitions)
         } else {
-            let members = members.iter().filter(|_| copies.is_empty()).map(members::format_tables);
-            let extra_tables = partitions::format_tables(&partitions) + &members.collect::<String>();
+            let memberlist_tables = memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
+            let extra_tables = partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
             format!("{}{}{extra_tables}", check::format_diagnosis(&diagnosis), format_tables(&copies))
         };
         Ok((text, check::to_outcome(&diagnosis)))
@@ -136,7 +138,7 @@ fn render_diagram(copies: &[RingCopy<'_>], partitions: &[PartitionsCopy<'_>]) ->
     svg::render_svg(&scene, SIZE, &title, SvgColours::Table(&palette::theme_colours(false))) + "\n"
 }
 
-/// Returns a copy of each ring that one process reports.
+/// Builds a `RingCopy` for each ring that one process reports.
 fn ring_copies<'w>(source: &'w ProcessEvidence, assumptions: &RingAssumptions) -> Vec<RingCopy<'w>> {
     let Ok(pages) = &source.answer else { return Vec::new() };
     let to_copy = |kind: Option<RingKind>, page: &RingPage| {
@@ -201,7 +203,7 @@ impl RingCopy<'_> {
         })
     }
 
-    /// The state of an instance and the age of its heartbeat: `ACTIVE, 3s`.
+    /// Formats the state of an instance and the age of its heartbeat: `ACTIVE, 3s`.
     fn format_state(&self, id: &str) -> String {
         let instance_stats =
             self.ring.index_of(id).and_then(|index| self.stats.instances.get(index as usize));
@@ -214,7 +216,7 @@ impl RingCopy<'_> {
     }
 }
 
-/// Formats a time for JSON; `None` if it is not set.
+/// Formats a time as RFC 3339; `None` for 0, which means that the time is not set.
 fn format_optional_time(unix_secs: i64) -> Option<String> {
     (unix_secs > 0).then(|| WallTime::from_unix_secs(unix_secs).to_rfc3339())
 }
@@ -227,28 +229,28 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
     for (position, name) in
         ring_names.iter().enumerate().filter(|(position, name)| !ring_names[..*position].contains(name))
     {
-        let group: Vec<_> = copies.iter().filter(|copy| copy.ring_name() == *name).collect();
+        let copies_of_ring: Vec<_> = copies.iter().filter(|copy| copy.ring_name() == *name).collect();
         if position > 0 || *name != RingKind::Ingester.name() {
             let _ = write!(text, "\nRing: {name}");
         }
         text.push('\n');
-        let mut ids: Vec<_> = group.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
+        let mut ids: Vec<_> = copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
         ids.sort();
         ids.dedup();
         let state_columns =
-            group.iter().map(|copy| if group.len() == 1 { "STATE" } else { copy.source_name });
+            copies_of_ring.iter().map(|copy| if copies_of_ring.len() == 1 { "STATE" } else { copy.source_name });
         let has_read_only =
-            group.iter().flat_map(|copy| copy.ring.instances()).any(|(_, instance)| instance.read_only);
+            copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).any(|(_, instance)| instance.read_only);
         let header =
             std::iter::once("INSTANCE").chain(state_columns).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
         let header = header.chain(has_read_only.then_some("READ-ONLY"));
         let mut rows = vec![header.map(str::to_owned).collect::<Vec<_>>()];
         let build_row = |id: &&std::sync::Arc<str>| {
-            let (copy, index) = group.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
+            let (copy, index) = copies_of_ring.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
             let (instance, instance_stats) =
                 (copy.ring.instance(index), &copy.stats.instances[index as usize]);
             let mut row = vec![id.to_string()];
-            row.extend(group.iter().map(|copy| copy.format_state(id)));
+            row.extend(copies_of_ring.iter().map(|copy| copy.format_state(id)));
             row.extend([
                 instance.zone.to_string(),
                 instance.addr.to_string(),

@@ -17,51 +17,52 @@ use crate::terminal::format_table;
 pub(super) struct PartitionsCopy<'w> {
     source_name: &'w str,
     partitions: &'w [Partition],
-    ingesters: Option<IngesterRingAt<'w>>,
+    ingester_ring: Option<IngesterRingAt<'w>>,
 }
 
 impl<'w> PartitionsCopy<'w> {
-    pub(super) fn collect(sources: &'w [ProcessEvidence], copies: &'w [RingCopy<'_>]) -> Vec<Self> {
+    /// Builds a `PartitionsCopy` for each process that reports partitions.
+    pub(super) fn from_sources(sources: &'w [ProcessEvidence], copies: &'w [RingCopy<'_>]) -> Vec<Self> {
         let rings = copies.iter().filter(|copy| copy.kind == Some(RingKind::Ingester));
-        let ingesters = rings.max_by_key(|copy| copy.now).map(|copy| (&copy.ring, copy.now));
+        let ingester_ring = rings.max_by_key(|copy| copy.now).map(|copy| (&copy.ring, copy.now));
         let partition_copies = sources.iter().filter_map(|source| {
             let partitions = source.answer.as_ref().ok()?.partitions.as_deref()?;
-            Some(Self { source_name: &source.name, partitions, ingesters })
+            Some(Self { source_name: &source.name, partitions, ingester_ring })
         });
         partition_copies.collect()
     }
 
     pub(super) fn view(&self) -> PartitionsView {
-        PartitionsView::new(self.partitions, self.ingesters)
+        PartitionsView::new(self.partitions, self.ingester_ring)
     }
 
-    /// How many keys each partition owns.
-    fn owned_keys(&self) -> BTreeMap<i32, u64> {
+    /// The number of hash keys that each partition owns, by partition ID.
+    fn owned_key_counts(&self) -> BTreeMap<i32, u64> {
         let ring = PartitionRing::new(self.partitions.iter().cloned());
-        ring.partitions().iter().map(|partition| partition.id).zip(ring.owned_keys()).collect()
+        ring.partitions().iter().map(|partition| partition.id).zip(ring.owned_key_counts()).collect()
     }
 
     pub(super) fn to_json(&self) -> Value {
-        let owned_by_partition = self.owned_keys();
-        let partition = |partition: &Partition| {
-            let owned = owned_by_partition.get(&partition.id).copied().unwrap_or(0);
+        let owned_by_partition = self.owned_key_counts();
+        let partition_json = |partition: &Partition| {
+            let owned_count = owned_by_partition.get(&partition.id).copied().unwrap_or(0);
             json!({
                 "id": partition.id,
                 "state": partition.state.name(),
                 "since": format_optional_time(partition.state_timestamp),
                 "locked": partition.state_change_locked,
-                "owners": partition_readers(partition, self.ingesters).iter().map(reader_json).collect::<Vec<_>>(),
+                "owners": partition_readers(partition, self.ingester_ring).iter().map(reader_json).collect::<Vec<_>>(),
                 "tokens": partition.tokens.len(),
-                "owned": owned,
-                "percent": ownership_percent(owned),
+                "owned": owned_count,
+                "percent": ownership_percent(owned_count),
             })
         };
         let unreadable_ids =
-            self.ingesters.map(|ingesters| unreadable_partitions(self.partitions, ingesters));
+            self.ingester_ring.map(|ingesters| unreadable_partitions(self.partitions, ingesters));
         let is_writable = self.partitions.iter().any(Partition::is_active);
         json!({
             "by": self.source_name,
-            "partitions": self.partitions.iter().map(partition).collect::<Vec<_>>(),
+            "partitions": self.partitions.iter().map(partition_json).collect::<Vec<_>>(),
             "reads": unreadable_ids.map(|unreadable_ids| json!({
                 "ok": unreadable_ids.is_empty(),
                 "unread": unreadable_ids,
@@ -75,19 +76,19 @@ impl<'w> PartitionsCopy<'w> {
     }
 
     fn format_table(&self) -> String {
-        let owned_by_partition = self.owned_keys();
+        let owned_by_partition = self.owned_key_counts();
         let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"].map(str::to_owned);
         let build_row = |partition: &Partition| {
-            let locked = if partition.state_change_locked { ", locked" } else { "" };
+            let locked_suffix = if partition.state_change_locked { ", locked" } else { "" };
             let owners: Vec<_> =
-                partition_readers(partition, self.ingesters).iter().map(PartitionReader::to_string).collect();
-            let owned = owned_by_partition.get(&partition.id).copied().unwrap_or(0);
+                partition_readers(partition, self.ingester_ring).iter().map(PartitionReader::to_string).collect();
+            let owned_count = owned_by_partition.get(&partition.id).copied().unwrap_or(0);
             [
                 partition.id.to_string(),
-                format!("{}{locked}", partition.state),
+                format!("{}{locked_suffix}", partition.state),
                 if owners.is_empty() { "none".to_owned() } else { owners.join(", ") },
                 partition.tokens.len().to_string(),
-                format!("{}%", format_3g(ownership_percent(owned))),
+                format!("{}%", format_3g(ownership_percent(owned_count))),
             ]
         };
         format_table(
@@ -112,8 +113,8 @@ pub(super) fn format_tables(copies: &[PartitionsCopy<'_>]) -> String {
     (0..copies.len()).filter(is_first_occurrence).map(format_copy).collect()
 }
 
-/// Converts a partition owner to JSON. `ok` says whether queriers use the owner, and is null without an
-/// ingester ring.
+/// Converts a partition's reader (an ingester that owns it) to JSON. `ok` says whether queriers use the
+/// reader, and is null if there is no ingester ring to check.
 pub(crate) fn reader_json(reader: &PartitionReader) -> Value {
     json!({
         "id": reader.id,

@@ -12,6 +12,8 @@ use crate::base::time::WallTime;
 use crate::doctor::config;
 use crate::doctor::config::ConfigValue as Setting;
 
+/// How a process reacts to an HTTP request: it responds, refuses the connection, or lets the request time
+/// out.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Liveness {
     Responding,
@@ -19,19 +21,20 @@ pub(crate) enum Liveness {
     Hung,
 }
 
-/// A ring entry. Its times are by the clock of the process whose response shows it.
+/// A ring entry. Its timestamps are Unix seconds on the clock of the process whose response contains the
+/// entry.
 pub(crate) struct RecordedEntry {
     pub(crate) id: String,
     pub(crate) state: String,
-    pub(crate) heartbeat: i64,
-    pub(crate) registered: i64,
+    pub(crate) heartbeat_at: i64,
+    pub(crate) registered_at: i64,
     pub(crate) token_count: u32,
     pub(crate) addr: String,
     pub(crate) zone: String,
 }
 
-/// A process's ring and memberlist at one point of the recording.
-pub(crate) struct RecordedPage {
+/// The ring and the memberlist members that one process reported at one point of the recording.
+pub(crate) struct RecordedPoll {
     /// Seconds since the start of the recording.
     pub(crate) at: f64,
     /// The time on the process's own clock, in Unix seconds.
@@ -47,7 +50,7 @@ pub(crate) struct Probe {
     /// The pod that received the requests.
     pub(crate) via: String,
     /// The number of pushes that succeeded, and the number sent.
-    pub(crate) pushes: (u32, u32),
+    pub(crate) push_counts: (u32, u32),
     pub(crate) is_query_ok: bool,
     pub(crate) query_secs: f64,
 }
@@ -58,10 +61,13 @@ pub(crate) struct RecordedPod {
     /// Seconds between heartbeats, or 0 if the pod writes none.
     pub(crate) heartbeat_period_secs: f64,
     pub(crate) replication_factor: u32,
-    pub(crate) zone_awareness: bool,
+    pub(crate) is_zone_aware: bool,
+    /// Each change as (seconds since the start of the recording, new liveness), in time order.
     pub(crate) liveness_changes: Vec<(f64, Liveness)>,
+    /// Each change as (seconds since the start of the recording, `/ready` status from `classify_ready`), in
+    /// time order.
     pub(crate) readiness_changes: Vec<(f64, String)>,
-    pub(crate) pages: Vec<RecordedPage>,
+    pub(crate) polls: Vec<RecordedPoll>,
 }
 
 impl RecordedPod {
@@ -75,8 +81,8 @@ impl RecordedPod {
     }
 
     /// When the pod stopped writing heartbeats, or `at` if it was still writing them then.
-    pub(crate) fn wrote_until(&self, at: f64) -> f64 {
-        /// A process that comes back needs this long for its first heartbeat.
+    pub(crate) fn heartbeats_stopped_at(&self, at: f64) -> f64 {
+        /// A process that responds again needs this long to write its first heartbeat.
         const WAKE_UP_SECS: f64 = 2.0;
 
         let is_writing =
@@ -88,6 +94,7 @@ impl RecordedPod {
     }
 }
 
+/// A parsed recording: the history of each pod, by name, and the test requests that were sent to the cluster.
 #[derive(Default)]
 pub(crate) struct Replay {
     pub(crate) pods: BTreeMap<String, RecordedPod>,
@@ -108,7 +115,7 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
                 pod.ip = next_field().to_owned();
                 (pod.heartbeat_period_secs, pod.replication_factor) =
                     (next_field().parse().unwrap(), next_field().parse().unwrap());
-                pod.zone_awareness = next_field() == "zones";
+                pod.is_zone_aware = next_field() == "zones";
                 pod.liveness_changes.push((at, Liveness::Refusing));
             }
             "refuses" => pod.liveness_changes.push((at, Liveness::Refusing)),
@@ -119,14 +126,14 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
             }
             "shows" => {
                 let now = next_field().parse().unwrap();
-                let page = RecordedPage { at, now, entries: Vec::new(), members: Vec::new() };
-                pod.pages.push(fields.fold(page, add_entry));
+                let poll = RecordedPoll { at, now, entries: Vec::new(), members: Vec::new() };
+                pod.polls.push(fields.fold(poll, add_entry_or_member));
             }
             "takes" => {
                 let (succeeded, total) = next_field().split_once('/').unwrap();
                 let pushes = (succeeded.parse().unwrap(), total.parse().unwrap());
                 let (is_query_ok, query_secs) = (next_field() == "ok", next_field().parse().unwrap());
-                replay.probes.push(Probe { at, via: name, pushes, is_query_ok, query_secs });
+                replay.probes.push(Probe { at, via: name, push_counts: pushes, is_query_ok, query_secs });
             }
             _ => panic!("{line}"),
         }
@@ -134,22 +141,23 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
     replay
 }
 
-fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
-    let fields: Vec<_> = entry.split(',').collect();
-    let &[id, state, heartbeat, registered, tokens, addr, zone] = &fields[..] else {
-        page.members.push(fields[1].to_owned());
-        return page;
+/// Adds one field of an extract's `shows` line to the poll. The field is a ring entry or a memberlist member.
+fn add_entry_or_member(mut poll: RecordedPoll, text: &str) -> RecordedPoll {
+    let fields: Vec<_> = text.split(',').collect();
+    let &[id, state, heartbeat_offset, registered_offset, token_count, addr, zone] = &fields[..] else {
+        poll.members.push(fields[1].to_owned());
+        return poll;
     };
-    page.entries.push(RecordedEntry {
+    poll.entries.push(RecordedEntry {
         id: id.into(),
         state: state.into(),
-        heartbeat: page.now + heartbeat.parse::<i64>().unwrap(),
-        registered: page.now + registered.parse::<i64>().unwrap(),
-        token_count: tokens.parse().unwrap(),
+        heartbeat_at: poll.now + heartbeat_offset.parse::<i64>().unwrap(),
+        registered_at: poll.now + registered_offset.parse::<i64>().unwrap(),
+        token_count: token_count.parse().unwrap(),
         addr: addr.into(),
         zone: zone.into(),
     });
-    page
+    poll
 }
 
 /// Converts the folder of a raw capture into the lines of an extract.
@@ -160,13 +168,13 @@ pub(crate) fn capture_to_extract(folder: &Path) -> String {
     };
     let timeline = serde_json::from_str::<Value>(&read_file("timeline.json")).unwrap();
     let mut lines = Vec::<(f64, String)>::new();
-    let mut add = |at: &Value, name: &Value, text: String| {
+    let mut add_line = |at: &Value, name: &Value, text: String| {
         let at = at.as_f64().unwrap();
         lines.push((at, format!("{at:.1} {} {text}\n", name.as_str().unwrap())));
     };
     for event in timeline["events"].as_array().unwrap() {
         let name = &event["instance"];
-        let field = |name: &str| event[name].as_str().unwrap_or_default();
+        let field = |key: &str| event[key].as_str().unwrap_or_default();
         let description = match (field("event"), field("signal")) {
             ("start", _) => {
                 let settings =
@@ -179,21 +187,21 @@ pub(crate) fn capture_to_extract(folder: &Path) -> String {
             ("ready-text", _) => classify_ready(field("status"), field("body")).into(),
             _ => continue,
         };
-        add(&event["t"], name, description);
+        add_line(&event["t"], name, description);
     }
     for poll in read_jsonl("polls.jsonl") {
-        add(&poll["t"], &poll["via"], format_poll(&poll));
+        add_line(&poll["t"], &poll["via"], format_poll(&poll));
     }
     for probe in read_jsonl("probes.jsonl") {
-        let is_ok = probe["query"].as_str().is_some_and(|status| status.contains(" 200 "));
+        let is_query_ok = probe["query"].as_str().is_some_and(|status| status.contains(" 200 "));
         let query_secs = probe["query_s"].as_f64().unwrap_or_default();
-        let query = if is_ok { "ok" } else { "fails" };
+        let query_result = if is_query_ok { "ok" } else { "fails" };
         // A probe is logged when it ends, so subtract its duration.
         let at = (probe["t"].as_f64().unwrap() - query_secs).into();
-        add(
+        add_line(
             &at,
             &probe["via"],
-            format!("takes {}/{} {query} {query_secs:.1}", probe["push_ok"], probe["push"]),
+            format!("takes {}/{} {query_result} {query_secs:.1}", probe["push_ok"], probe["push"]),
         );
     }
     lines.sort_by(|(a, _), (b, _)| a.total_cmp(b));
@@ -204,20 +212,20 @@ pub(crate) fn capture_to_extract(folder: &Path) -> String {
 fn format_settings(config: &str) -> String {
     let config = config::examine(config).unwrap();
     let value = |key: &str| config.get(key).map(|setting| &setting.value);
-    let period = match value("ingester.lifecycler.heartbeat_period") {
+    let heartbeat_period_secs = match value("ingester.lifecycler.heartbeat_period") {
         Some(Setting::Span(period)) => period.as_secs_f64(),
         _ => 15.0,
     };
-    let factor = match value("ingester.lifecycler.ring.replication_factor") {
+    let replication_factor = match value("ingester.lifecycler.ring.replication_factor") {
         Some(Setting::Int(factor)) => *factor,
         _ => 3,
     };
     let is_zone_aware =
         value("ingester.lifecycler.ring.zone_awareness_enabled") == Some(&Setting::Bool(true));
-    format!("{period} {factor} {}", if is_zone_aware { "zones" } else { "flat" })
+    format!("{heartbeat_period_secs} {replication_factor} {}", if is_zone_aware { "zones" } else { "flat" })
 }
 
-/// Classifies the response to a request for `/ready`.
+/// Maps a `/ready` response, or the failure to get one, to the name of an event in an extract.
 fn classify_ready(status: &str, body: &str) -> &'static str {
     match (status, body) {
         (_, "ready") => "ready",
@@ -231,15 +239,15 @@ fn classify_ready(status: &str, body: &str) -> &'static str {
 
 /// Formats a pod's ring and memberlist as a line of an extract.
 fn format_poll(poll: &Value) -> String {
-    let time = |value: &Value| {
+    let unix_secs = |value: &Value| {
         WallTime::parse_rfc3339(value.as_str().unwrap_or_default()).map_or(0, WallTime::unix_secs)
     };
-    let now = time(&poll["now"]);
+    let now = unix_secs(&poll["now"]);
     let mut line = format!("shows {now}");
     for (id, entry) in poll["ring"].as_object().into_iter().flatten() {
-        let [heartbeat, registered] = ["heartbeat", "registered"].map(|key| time(&entry[key]) - now);
+        let [heartbeat_offset, registered_offset] = ["heartbeat", "registered"].map(|key| unix_secs(&entry[key]) - now);
         let [state, addr, zone] = ["state", "addr", "zone"].map(|key| entry[key].as_str().unwrap());
-        let _ = write!(line, " {id},{state},{heartbeat},{registered},{},{addr},{zone}", entry["tokens"]);
+        let _ = write!(line, " {id},{state},{heartbeat_offset},{registered_offset},{},{addr},{zone}", entry["tokens"]);
     }
     for name in poll["memberlist"].as_object().into_iter().flat_map(|members| members.keys()) {
         let _ = write!(line, " member,{name}");

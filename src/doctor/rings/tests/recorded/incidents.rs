@@ -1,5 +1,6 @@
-//! Tests the inputs that an on-call engineer has during an incident: a few log lines, and the rings of the
-//! processes that still respond. The README in `tests/fixtures/nights` says what happened in each case.
+//! Tests the diagnosis on the inputs that an on-call engineer has during an incident: a few log lines, and
+//! the rings of the processes that still respond. The README in `tests/fixtures/nights` says what happened in
+//! each case.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -16,18 +17,19 @@ struct ExpectedDiagnosis {
     /// The name of the folder in `tests/fixtures/nights`.
     fixture: &'static str,
     verdict: Verdict,
-    /// The finding that gives the headline, and the instances that it names.
-    finding: (&'static str, &'static [&'static str]),
-    /// A substring of the first suggested command.
-    command_part: &'static str,
+    /// The key of the finding that supplies the headline, and the IDs of the instances that the finding
+    /// names.
+    top_finding: (&'static str, &'static [&'static str]),
+    /// Text that the first suggested command must contain.
+    command_substring: &'static str,
 }
 
-const LOST: &[&str] = &["loki-ingester-1", "loki-ingester-2"];
+const LOST_INGESTERS: &[&str] = &["loki-ingester-1", "loki-ingester-2"];
 
-const EXPECTED: [ExpectedDiagnosis; 13] = [
-    expected("01-two-killed", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
-    expected("02-mild-lines", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
-    expected("03-live-replicas", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
+const EXPECTED_DIAGNOSES: [ExpectedDiagnosis; 13] = [
+    expected("01-two-killed", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
+    expected("02-mild-lines", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
+    expected("03-live-replicas", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
     expected(
         "04-compactor-first",
         Verdict::Act,
@@ -35,15 +37,15 @@ const EXPECTED: [ExpectedDiagnosis; 13] = [
         "describe pod loki-write-1",
     ),
     expected("05-only-the-compactors-ring", Verdict::Act, ("log", &[]), ""),
-    expected("06-errors-lost", Verdict::Act, ("service", LOST), "loki-ingester-1"),
-    expected("07-pods-listed", Verdict::Act, ("service", LOST), "loki-ingester-1"),
+    expected("06-errors-lost", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-1"),
+    expected("07-pods-listed", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-1"),
     expected(
         "08-pod-described",
         Verdict::Act,
-        ("service", LOST),
+        ("service", LOST_INGESTERS),
         "describe pod loki-ingester-1 | grep -A 2 Limits",
     ),
-    expected("09-grpc-port-blocked", Verdict::Act, ("unreached", LOST), "nc -vz 10.42.1.12 9095"),
+    expected("09-grpc-port-blocked", Verdict::Act, ("unreached", LOST_INGESTERS), "nc -vz 10.42.1.12 9095"),
     expected(
         "10-gossip-port-blocked",
         Verdict::Act,
@@ -63,10 +65,10 @@ const EXPECTED: [ExpectedDiagnosis; 13] = [
 const fn expected(
     fixture: &'static str,
     verdict: Verdict,
-    finding: (&'static str, &'static [&'static str]),
-    command_part: &'static str,
+    top_finding: (&'static str, &'static [&'static str]),
+    command_substring: &'static str,
 ) -> ExpectedDiagnosis {
-    ExpectedDiagnosis { fixture, verdict, finding, command_part }
+    ExpectedDiagnosis { fixture, verdict, top_finding, command_substring }
 }
 
 /// Diagnoses all files in a folder, with the current time set to long after the incident.
@@ -89,7 +91,7 @@ pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
     diagnosis.follow_up().iter().for_each(|(label, fix)| text.extend([label, ": ", fix, "\n"]));
     for (index, finding) in diagnosis.findings.iter().enumerate() {
         let heading = if index == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(text, "- {heading}\n  {}", finding.reason_without(None));
+        let _ = writeln!(text, "- {heading}\n  {}", finding.explanation_without_warning(None));
         let steps = finding.steps().filter(|_| index > 0);
         steps.for_each(|(label, step)| text.extend(["  ", label, ": ", step, "\n"]));
     }
@@ -99,18 +101,18 @@ pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
 
 #[test]
 fn diagnoses_of_incidents_match_their_snapshots() {
-    let nights = sorted_entries(&fixtures_path().join("nights")).into_iter().filter(|path| path.is_dir());
+    let folders = sorted_entries(&fixtures_path().join("nights")).into_iter().filter(|path| path.is_dir());
     let cases =
-        nights.map(|folder| (file_name(&folder).to_owned(), render_diagnosis(&diagnose_folder(&folder))));
+        folders.map(|folder| (file_name(&folder).to_owned(), render_diagnosis(&diagnose_folder(&folder))));
     assert_snapshots("doctor/nights", cases);
 }
 
 #[test]
 fn incidents_get_the_expected_verdict_and_first_step() {
-    for ExpectedDiagnosis { fixture, verdict, finding, command_part } in EXPECTED {
+    for ExpectedDiagnosis { fixture, verdict, top_finding, command_substring } in EXPECTED_DIAGNOSES {
         let diagnosis = diagnose_folder(&fixtures_path().join("nights").join(fixture));
-        assert_top_finding(&diagnosis, verdict, finding, &[]);
+        assert_top_finding(&diagnosis, verdict, top_finding, &[]);
         let command = diagnosis.first.command.as_deref().unwrap_or_default();
-        assert!(command.contains(command_part), "{fixture}: no {command_part:?} in {command:?}");
+        assert!(command.contains(command_substring), "{fixture}: no {command_substring:?} in {command:?}");
     }
 }

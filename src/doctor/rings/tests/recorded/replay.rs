@@ -1,7 +1,7 @@
 //! Tests the diagnosis against recordings of real clusters: what their endpoints returned, second by second,
 //! and whether pushes and queries really succeeded.
 //!
-//! `tests/fixtures/replays/README.md` describes the files and how to try others.
+//! `tests/fixtures/replays/README.md` describes the files and how to run the test on other recordings.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::capture::{
-    Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, capture_to_extract, read_replay,
+    Liveness, RecordedEntry, RecordedPoll, RecordedPod, Replay, capture_to_extract, read_replay,
 };
 use crate::base::time::WallTime;
 use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
@@ -18,15 +18,16 @@ use crate::doctor::rings::facts::{gather, process_outcome};
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::loki::service::Availability;
 
-/// Known wrong predictions that the recorded responses can't avoid, as (recording, second, reason).
-const KNOWN_MISSES: [(&str, &str, &str); 2] = [
+/// Predictions that are known to be wrong because the recorded responses lack the necessary information, as
+/// (recording, second, reason).
+const KNOWN_MISPREDICTIONS: [(&str, &str, &str); 2] = [
     ("24_heartbeat", "222.2", "a second ingester joined while the query waited"),
     ("27_duplicate_id", "55.6", "the second process had started a second before, and no page showed it yet"),
 ];
 
 /// For each recording: the minimum number of correct predictions, the maximum number of undecided ones, and
 /// the key of a finding that names the cause.
-const EXPECTED: [(&str, u32, u32, &str); 8] = [
+const EXPECTED_SCORES: [(&str, u32, u32, &str); 8] = [
     ("21_sigstop_90s", 64, 11, "hanging"),
     ("22_clock_offset", 149, 3, "clock"),
     ("23_cluster_label", 26, 0, "split"),
@@ -42,43 +43,43 @@ const EXPECTED: [(&str, u32, u32, &str); 8] = [
 fn estimate_heartbeat(
     replay: &Replay,
     pod: &RecordedPod,
-    page: &RecordedPage,
+    poll: &RecordedPoll,
     entry: &RecordedEntry,
     at: f64,
 ) -> i64 {
     let writer = replay.pods.values().find(|pod| entry.addr.starts_with(&format!("{}:", pod.ip)));
-    let Some(writer) = writer else { return entry.heartbeat };
+    let Some(writer) = writer else { return entry.heartbeat_at };
     // The offset of the writer's clock from the clock of the recording.
-    let offset = |page: &RecordedPage| page.now as f64 - page.at;
-    let writer_page =
-        writer.pages.iter().rev().find(|writer_page| writer_page.at <= at).or(writer.pages.first());
-    let offset = writer_page.map_or(offset(page), offset);
-    let written_at = entry.heartbeat as f64 - offset;
-    let until = writer.wrote_until(at).min(at) - 0.5;
+    let clock_offset_of = |poll: &RecordedPoll| poll.now as f64 - poll.at;
+    let writer_poll =
+        writer.polls.iter().rev().find(|writer_poll| writer_poll.at <= at).or(writer.polls.first());
+    let clock_offset = writer_poll.map_or(clock_offset_of(poll), clock_offset_of);
+    let written_at = entry.heartbeat_at as f64 - clock_offset;
+    let until = writer.heartbeats_stopped_at(at).min(at) - 0.5;
     let heartbeat_count = if writer.heartbeat_period_secs > 0.0 {
         ((until - written_at) / writer.heartbeat_period_secs).floor().max(0.0)
     } else {
         0.0
     };
-    let newest_heartbeat = entry.heartbeat + (heartbeat_count * writer.heartbeat_period_secs) as i64;
+    let newest_heartbeat = entry.heartbeat_at + (heartbeat_count * writer.heartbeat_period_secs) as i64;
     // The next recorded response has this heartbeat or a later one, which is an upper bound.
-    let next = pod.pages.iter().find(|next| next.at > page.at);
-    let next =
-        next.and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
-    match next {
+    let next_poll = pod.polls.iter().find(|next| next.at > poll.at);
+    let next_entry =
+        next_poll.and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
+    match next_entry {
         // The heartbeat that made the entry healthy again hasn't arrived yet.
-        Some(next) if entry.state == "UNHEALTHY" && next.state != entry.state => entry.heartbeat,
-        Some(next) if next.heartbeat >= entry.heartbeat => newest_heartbeat.min(next.heartbeat),
+        Some(next_entry) if entry.state == "UNHEALTHY" && next_entry.state != entry.state => entry.heartbeat_at,
+        Some(next_entry) if next_entry.heartbeat_at >= entry.heartbeat_at => newest_heartbeat.min(next_entry.heartbeat_at),
         _ => newest_heartbeat,
     }
 }
 
-/// The responses of all processes that existed at `at`.
-pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
+/// Reconstructs from the recording the responses of all processes that existed at `at`.
+pub(crate) fn responses_at(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
     let mut processes = Vec::new();
     for (name, pod) in &replay.pods {
         let host = format!("{}:3100", pod.ip);
-        let mut add = |path: &str, status: &str, body: &str| {
+        let mut add_response = |path: &str, status: &str, body: &str| {
             let text = format!(
                 "### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
             );
@@ -88,32 +89,32 @@ pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
             None => continue,
             Some(Liveness::Responding) => {}
             Some(Liveness::Refusing) => {
-                add("/ring", "502 connection refused", "");
+                add_response("/ring", "502 connection refused", "");
                 continue;
             }
             Some(Liveness::Hung) => {
-                add("/ring", "504 timed out", "");
+                add_response("/ring", "504 timed out", "");
                 continue;
             }
         }
-        let Some(page) = pod.pages.iter().rev().find(|page| page.at <= at) else { continue };
-        let now = page.now as f64 + (at - page.at);
-        let time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
-        let shards = page.entries.iter().map(|entry| {
+        let Some(poll) = pod.polls.iter().rev().find(|page| page.at <= at) else { continue };
+        let now = poll.now as f64 + (at - poll.at);
+        let format_time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
+        let shards = poll.entries.iter().map(|entry| {
             let tokens = (0..entry.token_count).map(|token| {
                 let seed = entry.id.bytes().chain(token.to_le_bytes());
                 seed.fold(2_166_136_261_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(16_777_619))
             });
-            let heartbeat = estimate_heartbeat(replay, pod, page, entry, at);
+            let heartbeat = estimate_heartbeat(replay, pod, poll, entry, at);
             json!({
                 "id": entry.id, "state": entry.state, "address": entry.addr, "zone": entry.zone,
-                "timestamp": time(heartbeat), "registered_timestamp": time(entry.registered),
+                "timestamp": format_time(heartbeat), "registered_timestamp": format_time(entry.registered_at),
                 "tokens": tokens.into_iter().collect::<Vec<_>>(),
             })
         });
-        let ring = json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": time(now as i64) });
-        add("/ring", "200 OK", &ring.to_string());
-        let members: Vec<_> = page
+        let ring = json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": format_time(now as i64) });
+        add_response("/ring", "200 OK", &ring.to_string());
+        let members: Vec<_> = poll
             .members
             .iter()
             .map(|name| {
@@ -125,22 +126,22 @@ pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
                 json!({ "Name": name, "Addr": pod.map_or("", |(_, pod)| &pod.ip), "Port": 7946 })
             })
             .collect();
-        add("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
-        add("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.replication_factor));
+        add_response("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
+        add_response("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.replication_factor));
         match pod.readiness_at(at) {
-            Some("ready") => add("/ready", "200 OK", "ready"),
-            Some("stopping") => add("/ready", "503 x", "Application is stopping"),
+            Some("ready") => add_response("/ready", "200 OK", "ready"),
+            Some("stopping") => add_response("/ready", "503 x", "Application is stopping"),
             Some("starting") => {
-                add("/ready", "503 x", "Some services are not Running:\nStarting: 1\nRunning: 19")
+                add_response("/ready", "503 x", "Some services are not Running:\nStarting: 1\nRunning: 19")
             }
-            Some("waiting") => add("/ready", "503 x", "Ingester not ready: x"),
+            Some("waiting") => add_response("/ready", "503 x", "Ingester not ready: x"),
             _ => {}
         }
     }
     processes
 }
 
-/// The outcome of requests through one process, as far as the evidence supports it.
+/// The predicted outcome of requests through one process.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Prediction {
     Works,
@@ -150,11 +151,11 @@ enum Prediction {
 }
 
 impl Prediction {
-    fn from_fails(fails: bool) -> Self {
-        if fails { Self::Fails } else { Self::Works }
+    fn from_is_failing(is_failing: bool) -> Self {
+        if is_failing { Self::Fails } else { Self::Works }
     }
 
-    /// The prediction on which all agree, or else `Undecided`.
+    /// Returns the common value if all predictions are equal, and `Undecided` otherwise.
     fn consensus(predictions: impl Iterator<Item = Self>) -> Self {
         predictions.reduce(|a, b| if a == b { a } else { Self::Undecided }).unwrap_or(Self::Undecided)
     }
@@ -181,10 +182,10 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
         },
     );
     let push = Prediction::consensus(
-        outcomes.iter().map(|outcome| Prediction::from_fails(outcome.failing_share > 0.0)),
+        outcomes.iter().map(|outcome| Prediction::from_is_failing(outcome.failing_share > 0.0)),
     );
     let query = Prediction::consensus(
-        outcomes.iter().map(|outcome| Prediction::from_fails(outcome.query == Availability::Fails)),
+        outcomes.iter().map(|outcome| Prediction::from_is_failing(outcome.query == Availability::Fails)),
     );
     // A hung process never finishes the queries that it has accepted.
     let is_any_hung = evidence.instances.iter().any(|instance| {
@@ -202,7 +203,7 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
 
 /// Whether the diagnosis only advises forgetting entries whose processes are dead.
 fn only_forgets_dead_pods(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis) -> bool {
-    let mut advice = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
+    let mut forget_findings = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
     let is_alive = |name: &String| {
         replay
             .pods
@@ -210,27 +211,28 @@ fn only_forgets_dead_pods(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis
             .and_then(|pod| pod.liveness_at(at))
             .is_some_and(|liveness| liveness != Liveness::Refusing)
     };
-    advice.all(|finding| !finding.about.iter().any(is_alive))
+    forget_findings.all(|finding| !finding.about.iter().any(is_alive))
 }
 
 #[derive(Default)]
 struct ReplayScore {
     probe_count: u32,
-    correct: u32,
-    undecided: u32,
+    correct_count: u32,
+    undecided_count: u32,
     /// How often each finding was reported.
     finding_counts: BTreeMap<&'static str, u32>,
-    /// Each wrong prediction: the second, and a line with the prediction and the real outcome.
-    wrong: Vec<(String, String)>,
+    /// Each wrong prediction: its formatted time in the recording, and a line that describes the prediction
+    /// and the real outcome.
+    mispredictions: Vec<(String, String)>,
 }
 
 fn score_replay(path: &Path) -> ReplayScore {
     let replay = read_replay(path);
     let mut score = ReplayScore::default();
     for probe in &replay.probes {
-        let processes = query_all(&replay, probe.at);
+        let processes = responses_at(&replay, probe.at);
         let mut assumptions = RingAssumptions::from_evidence([].iter(), &processes);
-        assumptions.ring.zone_awareness_enabled = replay.pods.values().any(|pod| pod.zone_awareness);
+        assumptions.ring.zone_awareness_enabled = replay.pods.values().any(|pod| pod.is_zone_aware);
         assumptions.is_awareness_known = true;
         let diagnosis = diagnose(&processes, &assumptions);
         let Some(predicted) = predict(&ClusterEvidence::new(&processes, &assumptions, None), &probe.via)
@@ -241,8 +243,8 @@ fn score_replay(path: &Path) -> ReplayScore {
         if replay.pods[&probe.via].readiness_at(probe.at) != Some("ready") {
             continue;
         }
-        let (pushed, total) = probe.pushes;
-        let actual = (Prediction::from_fails(pushed < total), Prediction::from_fails(!probe.is_query_ok));
+        let (pushed, total) = probe.push_counts;
+        let actual = (Prediction::from_is_failing(pushed < total), Prediction::from_is_failing(!probe.is_query_ok));
         let is_consistent = |prediction: Prediction, outcome: Prediction| {
             prediction == Prediction::Undecided || prediction == outcome
         };
@@ -269,9 +271,9 @@ fn score_replay(path: &Path) -> ReplayScore {
             *score.finding_counts.entry(key).or_default() += 1;
         }
         match (is_correct, predicted.0 == Prediction::Undecided || predicted.1 == Prediction::Undecided) {
-            (false, _) => score.wrong.push((format!("{:.1}", probe.at), line)),
-            (true, true) => score.undecided += 1,
-            (true, false) => score.correct += 1,
+            (false, _) => score.mispredictions.push((format!("{:.1}", probe.at), line)),
+            (true, true) => score.undecided_count += 1,
+            (true, false) => score.correct_count += 1,
         }
     }
     score
@@ -300,23 +302,23 @@ fn predictions_match_the_recorded_request_outcomes() {
             std::fs::write(fixtures_dir.join(&name).with_extension("txt"), capture_to_extract(&path))
                 .unwrap();
         }
-        let ReplayScore { probe_count, correct, undecided, finding_counts, wrong } = score_replay(&path);
-        let first_wrong = wrong.first().map_or("", |(second, _)| second);
+        let ReplayScore { probe_count, correct_count, undecided_count, finding_counts, mispredictions } = score_replay(&path);
+        let first_wrong_second = mispredictions.first().map_or("", |(second, _)| second);
         println!(
-            "{name:<20} {probe_count:8} {correct:6} {:6} {undecided:11}  {first_wrong:>11}  {finding_counts:?}",
-            wrong.len()
+            "{name:<20} {probe_count:8} {correct_count:6} {:6} {undecided_count:11}  {first_wrong_second:>11}  {finding_counts:?}",
+            mispredictions.len()
         );
         let is_explained =
-            |second: &str| KNOWN_MISSES.iter().any(|(file, at, _)| *file == name && *at == second);
-        let unexplained = wrong.into_iter().filter(|(second, _)| !is_explained(second));
+            |second: &str| KNOWN_MISPREDICTIONS.iter().any(|(recording, at, _)| *recording == name && *at == second);
+        let unexplained = mispredictions.into_iter().filter(|(second, _)| !is_explained(second));
         failures.extend(unexplained.map(|(_, line)| format!("{name} {line}")));
-        let Some((_, min_correct, max_undecided, cause)) = EXPECTED.iter().find(|(file, ..)| *file == name)
+        let Some((_, min_correct, max_undecided, cause_key)) = EXPECTED_SCORES.iter().find(|(recording, ..)| *recording == name)
         else {
             continue;
         };
-        if correct < *min_correct || undecided > *max_undecided || !finding_counts.contains_key(cause) {
+        if correct_count < *min_correct || undecided_count > *max_undecided || !finding_counts.contains_key(cause_key) {
             failures.push(format!(
-                "{name}: {correct} of {min_correct} right, {undecided} of {max_undecided} open, {cause} in {finding_counts:?}"
+                "{name}: {correct_count} of {min_correct} right, {undecided_count} of {max_undecided} open, {cause_key} in {finding_counts:?}"
             ));
         }
     }

@@ -28,24 +28,24 @@ fn build_scenario(options: &Value, steps: &Value) -> Scenario {
     Scenario::from_value(&value).unwrap()
 }
 
-/// The time in seconds, the verdict at that time, the key of the first finding, and the instances that it
-/// names.
-type Expectation<'t> = (u64, Verdict, &'t str, &'t [&'t str]);
+/// An expected diagnosis, as (time in seconds, verdict, key of the first finding, IDs of the instances that
+/// the finding names).
+type ExpectedDiagnosisAt<'t> = (u64, Verdict, &'t str, &'t [&'t str]);
 
 /// Runs the scenario and checks the diagnosis at each expected time.
-fn check_scenario(options: &Value, steps: &Value, expected: &[Expectation<'_>]) {
+fn check_scenario(options: &Value, steps: &Value, expected: &[ExpectedDiagnosisAt<'_>]) {
     let scenario = build_scenario(options, steps);
     let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-    for (second, verdict, key, instance_ids) in expected {
+    for (second, verdict, finding_key, instance_ids) in expected {
         simulation.run_until(Instant::START + Duration::from_secs(*second));
         let diagnosis = diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario));
         println!("{second:4} {}: {}", diagnosis.verdict.key(), diagnosis.headline);
-        assert_top_finding(&diagnosis, *verdict, (key, instance_ids), &[]);
+        assert_top_finding(&diagnosis, *verdict, (finding_key, instance_ids), &[]);
     }
 }
 
 #[test]
-fn killed_ingesters_give_act_and_restarted_ones_give_wait() {
+fn verdict_is_act_for_killed_ingesters_and_wait_for_restarted_ones() {
     let steps = json!([
         ["60s", {"kill": {"pod": "loki-2"}}], ["60s", {"kill": {"pod": "loki-3"}}],
         ["170s", {"start": {"pod": "loki-2"}}], ["170s", {"start": {"pod": "loki-3"}}],
@@ -76,8 +76,8 @@ fn ingesters_that_are_stopping_answer_queries_until_they_have_stopped() {
         simulation.run_until(Instant::START + Duration::from_secs(second));
         diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).headline
     };
-    let stopping = "2 of 3 ingesters are stopping: loki-2 and loki-3. Pushes fail; queries work, but one more loss breaks them.";
-    assert_eq!(headline_at(65), stopping);
+    let stopping_headline = "2 of 3 ingesters are stopping: loki-2 and loki-3. Pushes fail; queries work, but one more loss breaks them.";
+    assert_eq!(headline_at(65), stopping_headline);
     assert_eq!(
         headline_at(95),
         "There is only 1 ingester for replication factor 3. Pushes and queries fail."
@@ -113,8 +113,8 @@ fn clock_skew_and_store_outage_are_reported_before_the_timeout() {
 
 #[test]
 fn renamed_pod_is_not_reported_as_a_duplicate() {
-    let renamed = json!([
+    let rename_steps = json!([
         ["60s", {"kill": {"pod": "loki-3"}}], ["62s", {"start": {"pod": "loki-3", "rename": "loki-4"}}],
     ]);
-    check_scenario(&json!({}), &renamed, &[(70, Verdict::Wait, "shared-address", &["loki-3", "loki-4"])]);
+    check_scenario(&json!({}), &rename_steps, &[(70, Verdict::Wait, "shared-address", &["loki-3", "loki-4"])]);
 }

@@ -22,10 +22,10 @@ const GOSSIP_SECS: u64 = 5;
 /// Every process does a full state exchange with another one within this time.
 const FULL_SYNC_SECS: u64 = 60;
 
-/// A random cluster in which processes come and go. A ring can't see network faults, so with
+/// A random scenario in which processes start, stop and hang. Network faults don't show in a ring, so with
 /// `has_network_faults` only part of the diagnosis can be checked.
 pub(crate) fn random_scenario(seed: u64, has_network_faults: bool) -> Scenario {
-    let mut scenario = swarm::scenario(seed);
+    let mut scenario = swarm::generate_scenario(seed);
     scenario.options.groups.retain(|group| !group.foreign);
     scenario.options.workload.pushes_per_second = 10;
     scenario.options.workload.streams_per_push = 10;
@@ -57,27 +57,29 @@ fn overstates_failures(
     was_queried: impl Fn(&str) -> bool,
 ) -> bool {
     let sentences = diagnosis.findings.iter().flat_map(|finding| finding.what.split(". "));
-    // "Its pushes" concerns one process, which may get none, and a failure that lasts "until" something may
-    // end at once.
+    // Skip qualified claims. A claim about "its pushes" concerns one process, which may receive no pushes,
+    // and a failure that lasts "until" some event may end at once.
     let is_unconditional = |sentence: &&str| {
         !["If ", "Until ", "its pushes"].iter().any(|qualifier| sentence.contains(qualifier))
     };
-    // The clients may not push any of the streams that fail.
+    // A claim about some "of the streams" can't be checked, because the clients may not push to any of those
+    // streams.
     let claims_total_failure = |clause: &&str| clause.contains(" fail") && !clause.contains("of the streams");
     let clauses = sentences
         .filter(is_unconditional)
         .flat_map(|sentence| sentence.split([',', ';']))
         .filter(claims_total_failure);
     clauses.into_iter().any(|clause| {
-        let tokens: Vec<_> = clause.split(' ').collect();
-        let is_covered =
-            |via: &str| was_queried(via) && (!clause.contains(" through ") || tokens.contains(&via));
-        clause.contains("ushes") && results.pushes_work(is_covered)
+        let clause_words: Vec<_> = clause.split(' ').collect();
+        let is_claim_about =
+            |via: &str| was_queried(via) && (!clause.contains(" through ") || clause_words.contains(&via));
+        clause.contains("ushes") && results.pushes_work(is_claim_about)
             || clause.contains("ueries") && results.queries_work(&was_queried)
     })
 }
 
-/// Whether an instance joins, leaves or recovers between two snapshots, which the first one can't show.
+/// Whether an instance joins, leaves or recovers between two snapshots. A diagnosis of the first snapshot
+/// can't foresee such a change.
 fn has_membership_changed(before: &[ProcessEvidence], after: &[ProcessEvidence]) -> bool {
     let mut unresponsive = before.iter().filter(|process| process.answer.is_err());
     let responds = |name: &str| after.iter().any(|process| process.name == name && process.answer.is_ok());
@@ -92,7 +94,7 @@ fn has_membership_changed(before: &[ProcessEvidence], after: &[ProcessEvidence])
         states.into_iter().collect::<BTreeSet<_>>()
     };
     let (before, after) = (ring_states(before), ring_states(after));
-    // An ingester may forget the others automatically.
+    // With autoforget, an ingester may remove the entries of other ingesters.
     let is_forgotten = |id: &String| after.iter().all(|(other_id, _)| other_id != id);
     // A PENDING ingester is about to be assigned streams, and accepts them a moment later.
     before.iter().any(|(id, state)| *state == DisplayedState::PENDING || is_forgotten(id))
@@ -109,31 +111,31 @@ fn check_forget_advice(
     simulation: &Simulation,
     was_queried: impl Fn(&str) -> bool,
 ) -> Result<(), String> {
-    let advice = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
-    let ids: Vec<_> = advice.flat_map(|finding| &finding.about).collect();
-    let named = simulation.pods.iter().filter(|pod| ids.iter().any(|id| **id == *pod.name));
-    let named: Vec<_> = named.into_iter().collect();
+    let forget_findings = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
+    let ids: Vec<_> = forget_findings.flat_map(|finding| &finding.about).collect();
+    let pods_to_forget = simulation.pods.iter().filter(|pod| ids.iter().any(|id| **id == *pod.name));
+    let pods_to_forget: Vec<_> = pods_to_forget.into_iter().collect();
     let is_alive =
         |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || process.serves_http());
-    if let Some(pod) = named.iter().find(is_alive) {
+    if let Some(pod) = pods_to_forget.iter().find(is_alive) {
         return Err(format!("{} lives", pod.name));
     }
-    let Some(via) = simulation.pods.iter().find(|pod| pod.ready).filter(|_| !named.is_empty()) else {
+    let Some(via) = simulation.pods.iter().find(|pod| pod.ready).filter(|_| !pods_to_forget.is_empty()) else {
         return Ok(());
     };
-    let ids = pod_names(&named);
+    let ids = pod_names(&pods_to_forget);
     let mut forked = simulation.clone();
     for id in ids.clone() {
         let command = Command::Forget { via: via.name.to_string(), ring: "ingester".into(), id };
         forked.apply(command).map_err(|error| error.to_string())?;
     }
-    let is_back = |pod: &Pod| pod.process.is_some() && ids.iter().any(|id| **id == *pod.name);
+    let has_restarted = |pod: &Pod| pod.process.is_some() && ids.iter().any(|id| **id == *pod.name);
     let mut error = None;
-    // Gossip may be slow. Whatever it misses arrives with the next full state exchange.
+    // Gossip may be slow. An update that it fails to deliver arrives with the next full state exchange.
     for _ in 0..FULL_SYNC_SECS / (GOSSIP_SECS + OBSERVATION_SECS) {
         forked.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
         error = observe_requests(&mut forked).persistent_error(&was_queried).map(str::to_owned);
-        if error.is_none() || forked.pods.iter().any(is_back) {
+        if error.is_none() || forked.pods.iter().any(has_restarted) {
             return Ok(());
         }
     }
@@ -141,7 +143,7 @@ fn check_forget_advice(
 }
 
 /// Kills one random pod, and checks that requests through the queried processes keep working.
-fn check_survives_a_loss(
+fn check_survives_pod_loss(
     simulation: &Simulation,
     prng: &mut Prng,
     was_queried: impl Fn(&str) -> bool,
@@ -168,13 +170,13 @@ fn check_recovers(
     // A process that was restarted meanwhile is starting again, and one snapshot can't show that it is in a
     // crash loop.
     let epochs = |simulation: &Simulation| simulation.pods.iter().map(|pod| pod.epoch).collect::<Vec<_>>();
-    let is_over = after.verdict != Verdict::Wait
+    let has_changed = after.verdict != Verdict::Wait
         || after.headline != diagnosis.headline
         || epochs(&forked) != epochs(simulation);
-    if is_over { Ok(()) } else { Err(format!("{MAX_WAIT_SECS} s later it is the same")) }
+    if has_changed { Ok(()) } else { Err(format!("{MAX_WAIT_SECS} s later it is the same")) }
 }
 
-const READ_ONLY_COMMANDS: [&str; 7] = [
+const READ_ONLY_PREFIXES: [&str; 7] = [
     "curl -s ",
     "kubectl get --raw ",
     "kubectl -n loki describe ",
@@ -187,7 +189,7 @@ const READ_ONLY_COMMANDS: [&str; 7] = [
 /// A suggested command that isn't known to be read-only.
 fn find_mutating_command(diagnosis: &ClusterDiagnosis) -> Option<&str> {
     let commands = diagnosis.findings.iter().filter_map(|finding| finding.first.command.as_deref());
-    let is_read_only = |command: &&str| READ_ONLY_COMMANDS.iter().any(|prefix| command.starts_with(prefix));
+    let is_read_only = |command: &&str| READ_ONLY_PREFIXES.iter().any(|prefix| command.starts_with(prefix));
     commands.into_iter().find(|command| !is_read_only(command))
 }
 
@@ -201,19 +203,19 @@ fn check_safe_restart(simulation: &Simulation, evidence: &ClusterEvidence<'_>) -
     }
     let mut forked = simulation.clone();
     let is_on_smaller_side = |pod: &&Pod| smaller_side.iter().any(|view| *view.name == *pod.name);
-    let (smaller, others) = forked.pods.iter().partition::<Vec<_>, _>(is_on_smaller_side);
-    let (smaller, others) = (pod_names(&smaller), pod_names(&others));
-    let works =
-        |results: &RequestResults| results.any_push_succeeded(|via| others.iter().any(|pod| pod == via));
+    let (smaller_side_pods, other_pods) = forked.pods.iter().partition::<Vec<_>, _>(is_on_smaller_side);
+    let (smaller_side_pods, other_pods) = (pod_names(&smaller_side_pods), pod_names(&other_pods));
+    let others_accept_pushes =
+        |results: &RequestResults| results.any_push_succeeded(|via| other_pods.iter().any(|pod| pod == via));
     let mut baseline = forked.clone();
     baseline.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
-    let worked_before = works(&observe_requests(&mut baseline));
-    for pod in smaller.clone() {
+    let worked_before = others_accept_pushes(&observe_requests(&mut baseline));
+    for pod in smaller_side_pods.clone() {
         forked.apply(Command::Terminate { pod }).map_err(|error| error.to_string())?;
     }
     forked.run_until(forked.now() + Duration::from_secs(GOSSIP_SECS));
-    if worked_before && !works(&observe_requests(&mut forked)) {
-        Err(format!("with {smaller:?} restarting, no process takes pushes"))
+    if worked_before && !others_accept_pushes(&observe_requests(&mut forked)) {
+        Err(format!("with {smaller_side_pods:?} restarting, no process takes pushes"))
     } else {
         Ok(())
     }
@@ -223,30 +225,33 @@ fn pod_names(pods: &[&Pod]) -> Vec<String> {
     pods.iter().map(|pod| pod.name.to_string()).collect()
 }
 
-/// The diagnosis can't foresee which pod a rollout stops next. Requests to a pod that was away still time out after it is back.
-fn is_settled(simulation: &Simulation, scenario: &Scenario, at: u64, processes: &[ProcessEvidence]) -> bool {
-    let is_back = scenario.steps.iter().any(|step| {
+/// Whether no rollout is in progress, no pod is still starting, and none was started or resumed just before
+/// second `at`. The diagnosis can't foresee which pod a rollout stops next, and requests to a pod that was
+/// down still time out shortly after it is back.
+fn is_in_steady_state(simulation: &Simulation, scenario: &Scenario, at: u64, processes: &[ProcessEvidence]) -> bool {
+    let has_recent_start = scenario.steps.iter().any(|step| {
         let is_start = matches!(step.command, Command::Start { .. } | Command::Resume { .. });
         is_start && (at.saturating_sub(OBSERVATION_SECS)..=at).contains(&step.at.0.as_secs())
     });
-    let has_started = processes.iter().any(|process| process.readiness == Some(Readiness::NotYet));
-    !is_back && !has_started && !simulation.is_rolling()
+    let is_any_starting = processes.iter().any(|process| process.readiness == Some(Readiness::NotYet));
+    !has_recent_start && !is_any_starting && !simulation.is_rollout_in_progress()
 }
 
 fn is_split(diagnosis: &ClusterDiagnosis) -> bool {
     diagnosis.findings.iter().any(|finding| finding.key == "split" && finding.verdict == Verdict::Act)
 }
 
-fn claims_requests_work(diagnosis: &ClusterDiagnosis, has_asked_all: bool) -> bool {
+fn claims_requests_work(diagnosis: &ClusterDiagnosis, were_all_queried: bool) -> bool {
     match diagnosis.verdict {
         Verdict::Healthy | Verdict::Harmless => true,
-        Verdict::NoSpare => has_asked_all,
+        Verdict::NoSpare => were_all_queried,
         _ => false,
     }
 }
 
-/// Diagnoses the cluster at second `at`, from all processes and from some. Returns the first diagnosis, and what was wrong with either.
-fn check_instant(
+/// Diagnoses the cluster at second `at` twice: from all processes, and from a random subset. Returns the
+/// diagnosis from all processes, and a message for each check that either diagnosis failed.
+fn check_diagnoses_at(
     simulation: &mut Simulation,
     scenario: &Scenario,
     at: u64,
@@ -254,24 +259,25 @@ fn check_instant(
     prng: &mut Prng,
 ) -> (ClusterDiagnosis, Vec<String>) {
     let processes = query_pods(simulation, |_| true);
-    let is_steady = !has_network_faults && is_settled(simulation, scenario, at, &processes);
+    let is_steady = !has_network_faults && is_in_steady_state(simulation, scenario, at, &processes);
     let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
     let full_diagnosis = diagnose(&processes, &assumptions_for(scenario));
-    let some_processes = query_pods(simulation, |pod| is_queried[pod as usize]);
-    let partial_diagnosis = diagnose(&some_processes, &assumptions_for(scenario));
+    let sampled_processes = query_pods(simulation, |pod| is_queried[pod as usize]);
+    let partial_diagnosis = diagnose(&sampled_processes, &assumptions_for(scenario));
     let is_healthy = |diagnosis: &ClusterDiagnosis| diagnosis.verdict == Verdict::Healthy && is_steady;
-    let queried = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
-    let queried: Vec<_> = queried.map(|(pod, _)| pod.name.to_string()).collect();
+    let queried_pods = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
+    let queried_pods: Vec<_> = queried_pods.map(|(pod, _)| pod.name.to_string()).collect();
     // A process that wasn't queried may have a ring of its own.
-    let was_queried = |via: &str| queried.iter().any(|pod| pod == via);
+    let was_queried = |via: &str| queried_pods.iter().any(|pod| pod == via);
     let loss_check = if is_healthy(&full_diagnosis) || is_healthy(&partial_diagnosis) {
-        check_survives_a_loss(simulation, prng, |via| is_healthy(&full_diagnosis) || was_queried(via))
+        check_survives_pod_loss(simulation, prng, |via| is_healthy(&full_diagnosis) || was_queried(via))
     } else {
         Ok(())
     };
-    // A lossy network keeps losing messages after the entries are forgotten.
-    let forget_checks = [(&full_diagnosis, true), (&partial_diagnosis, false)].map(|(diagnosis, is_all)| {
-        check_forget_advice(diagnosis, simulation, |via| !has_network_faults && (is_all || was_queried(via)))
+    // With network faults, requests may keep failing after the entries are forgotten, so their results are
+    // ignored.
+    let forget_checks = [(&full_diagnosis, true), (&partial_diagnosis, false)].map(|(diagnosis, were_all_queried)| {
+        check_forget_advice(diagnosis, simulation, |via| !has_network_faults && (were_all_queried || was_queried(via)))
     });
     let has_no_upcoming_steps =
         !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
@@ -292,7 +298,7 @@ fn check_instant(
     let after = query_pods(simulation, |_| true);
     for (diagnosis, before, forget_check, scope) in [
         (&full_diagnosis, &processes, &forget_checks[0], "all"),
-        (&partial_diagnosis, &some_processes, &forget_checks[1], "some"),
+        (&partial_diagnosis, &sampled_processes, &forget_checks[1], "some"),
     ] {
         let has_changed = has_membership_changed(before, &after);
         let is_steady = is_steady && !has_changed;
@@ -323,22 +329,23 @@ fn check_instant(
 #[test]
 fn diagnoses_and_advice_hold_in_random_scenarios() {
     /// Set `RINGSIDE_SEEDS=5000` for more seeds, or `95..96` for a range.
-    const SEEDS: u64 = 24;
-    /// Of instants without network faults, where all of the diagnosis is checked.
-    const MIN_INSTANTS: u32 = 100;
+    const DEFAULT_SEED_COUNT: u64 = 24;
+    /// The minimum number of points in time to check in scenarios without network faults, where the whole
+    /// diagnosis can be checked.
+    const MIN_CHECKED_INSTANTS: u32 = 100;
 
-    let seeds = std::env::var("RINGSIDE_SEEDS").unwrap_or(SEEDS.to_string());
-    let (from, to) = seeds.split_once("..").unwrap_or(("0", &seeds));
+    let seeds_setting = std::env::var("RINGSIDE_SEEDS").unwrap_or(DEFAULT_SEED_COUNT.to_string());
+    let (from, to) = seeds_setting.split_once("..").unwrap_or(("0", &seeds_setting));
     let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
     let mut verdict_counts = BTreeMap::<(Verdict, &str), u32>::new();
-    let (mut failures, mut skipped) = (Vec::new(), Vec::new());
+    let (mut failures, mut skipped_seeds) = (Vec::new(), Vec::new());
     for seed in seeds.clone() {
         let has_network_faults = seed % 4 == 3;
         let scenario = random_scenario(seed, has_network_faults);
         let mut simulation = match Simulation::from_scenario(&scenario) {
             Ok(simulation) => simulation,
             Err(error) => {
-                skipped.push(format!("seed {seed}: {error}"));
+                skipped_seeds.push(format!("seed {seed}: {error}"));
                 continue;
             }
         };
@@ -350,26 +357,26 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
             if scenario.steps.iter().any(|step| next_seconds.contains(&step.at.0.as_secs())) {
                 continue;
             }
-            let (full, wrong) =
-                check_instant(&mut simulation, &scenario, second, has_network_faults, &mut prng);
-            failures.extend(wrong.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
+            let (full_diagnosis, new_failures) =
+                check_diagnoses_at(&mut simulation, &scenario, second, has_network_faults, &mut prng);
+            failures.extend(new_failures.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
             if !has_network_faults {
                 *verdict_counts
-                    .entry((full.verdict, full.findings.first().map_or("", |worst| worst.key)))
+                    .entry((full_diagnosis.verdict, full_diagnosis.findings.first().map_or("", |top_finding| top_finding.key)))
                     .or_default() += 1;
             }
         }
     }
     let total = verdict_counts.values().sum::<u32>();
-    let undecided = verdict_counts.iter().filter(|((verdict, _), _)| *verdict == Verdict::CantTell);
-    let undecided = undecided.map(|(_, count)| count).sum::<u32>();
-    println!("{total} instants with all asked: {verdict_counts:?}; skipped: {skipped:#?}");
+    let undecided_entries = verdict_counts.iter().filter(|((verdict, _), _)| *verdict == Verdict::CantTell);
+    let undecided_count = undecided_entries.map(|(_, count)| count).sum::<u32>();
+    println!("{total} instants with all asked: {verdict_counts:?}; skipped: {skipped_seeds:#?}");
     assert!(failures.is_empty(), "{verdict_counts:?}, {} wrong\n{}", failures.len(), failures.join("\n"));
-    assert!(undecided * 20 <= total, "{undecided} of {total} can't be told: {verdict_counts:?}");
-    // A short range is for reproducing a failure.
+    assert!(undecided_count * 20 <= total, "{undecided_count} of {total} can't be told: {verdict_counts:?}");
+    // A short range of seeds is used to reproduce a failure, so it is exempt from the coverage checks.
     let seed_count = seeds.end - seeds.start;
-    if seed_count >= SEEDS {
-        assert!(total >= MIN_INSTANTS, "only {total} instants were checked");
-        assert!(skipped.len() as u64 * 6 <= seed_count, "too many clusters can’t be built: {skipped:#?}");
+    if seed_count >= DEFAULT_SEED_COUNT {
+        assert!(total >= MIN_CHECKED_INSTANTS, "only {total} instants were checked");
+        assert!(skipped_seeds.len() as u64 * 6 <= seed_count, "too many clusters can’t be built: {skipped_seeds:#?}");
     }
 }

@@ -1,5 +1,5 @@
-//! Tests simulated clusters for which the user has the last lines of a log and the rings of the processes
-//! that still respond.
+//! Tests the diagnosis of simulated clusters when the user has only the last lines of a log and the rings of
+//! the processes that still respond.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -17,14 +17,14 @@ const MAX_LINES: usize = 10;
 const MAX_LINE_AGE: Duration = Duration::from_secs(60);
 
 /// The last warnings and errors of a pod.
-fn last_lines(simulation: &Simulation, pod: u32) -> String {
+fn recent_problem_lines(simulation: &Simulation, pod_index: u32) -> String {
     let recent = simulation
         .world
         .journal
         .entries()
         .rev()
         .take_while(|entry| simulation.now().since(entry.at) <= MAX_LINE_AGE);
-    let lines = recent.filter(|entry| entry.pod == Some(pod)).filter_map(|entry| match &entry.what {
+    let lines = recent.filter(|entry| entry.pod == Some(pod_index)).filter_map(|entry| match &entry.what {
         JournalEvent::Log { line, clock } => Some(line.to_logfmt(*clock)),
         _ => None,
     });
@@ -37,9 +37,9 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
     })
 }
 
-/// Converts lines about refused pushes into the lines that the client would log.
+/// Converts Loki's log lines about failed pushes into the lines that the client would log.
 fn to_client_log(lines: &str) -> String {
-    let line = |line: &str| {
+    let convert_line = |line: &str| {
         let timestamp = line.split_once("ts=")?.1.split(' ').next()?;
         let error = line.split_once("Response: ")?.1.trim_end_matches("\\n\"");
         Some(format!(
@@ -47,7 +47,7 @@ fn to_client_log(lines: &str) -> String {
              tenant= error=\"server returned HTTP status 500 Internal Server Error (500): {error}\"\n"
         ))
     };
-    lines.lines().filter_map(line).collect()
+    lines.lines().filter_map(convert_line).collect()
 }
 
 fn analyze_log(name: &str, lines: &str) -> LogReport {
@@ -71,13 +71,14 @@ fn find_reassurance(diagnosis: &ClusterDiagnosis) -> Option<&str> {
 
 #[test]
 fn never_claims_that_pushes_work_while_the_log_shows_failures() {
-    const SEEDS: u64 = 40;
+    const SEED_COUNT: u64 = 40;
     /// All pods are up after this time.
     const STARTUP_SECS: u64 = 100;
+    /// The time between killing a pod and the moment when the user copies the log lines.
     const COPY_DELAY_SECS: u64 = 8;
 
     let (mut failures, mut verdict_counts) = (Vec::new(), BTreeMap::<&str, u32>::new());
-    for seed in 0..SEEDS {
+    for seed in 0..SEED_COUNT {
         let mut scenario = harmless_advice::random_scenario(seed, false);
         scenario.steps.clear();
         let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
@@ -87,11 +88,11 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
         let mut pods: Vec<_> = (0..simulation.pods.len() as u32).collect();
         let logging_pod = pods.swap_remove(prng.index(pods.len()));
         while pods.len() > 1 {
-            let dead = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
-            simulation.apply(Command::Kill { pod: dead, dark: false }).unwrap();
+            let pod_to_kill = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
+            simulation.apply(Command::Kill { pod: pod_to_kill, dark: false }).unwrap();
             let mut forked = simulation.clone();
             forked.run_until(forked.now() + Duration::from_secs(COPY_DELAY_SECS));
-            let lines = last_lines(&forked, logging_pod);
+            let lines = recent_problem_lines(&forked, logging_pod);
             let survivors = query_pods(&mut forked, |pod| pod == logging_pod || pods.contains(&pod));
             let name = forked.pods[logging_pod as usize].name.to_string();
             let shows_failure = lines.lines().last().is_some_and(|line| line.contains("/push (500)"));

@@ -42,7 +42,7 @@ pub(super) fn query_pods(
     processes
 }
 
-/// The real settings of a scenario's processes.
+/// Ring assumptions that match the actual settings of a scenario's processes.
 pub(super) fn assumptions_for(scenario: &Scenario) -> RingAssumptions {
     let options = &scenario.options;
     RingAssumptions {
@@ -66,17 +66,17 @@ pub(super) struct RequestResults {
 
 #[derive(Debug, Default)]
 struct SecondResults {
-    pushes: RequestCounts,
-    queries: RequestCounts,
+    pushes: CountsByProcess,
+    queries: CountsByProcess,
     /// One error for each process through which requests failed.
     errors: BTreeMap<String, String>,
 }
 
 /// The numbers of successful and of failed requests, by the process that they went through.
-type RequestCounts = BTreeMap<String, (u32, u32)>;
+type CountsByProcess = BTreeMap<String, (u32, u32)>;
 
 impl RequestResults {
-    /// An error, if requests through the included processes failed in every second.
+    /// Returns one of the errors if requests through the included processes failed in every observed second.
     pub(super) fn persistent_error(&self, is_included: impl Fn(&str) -> bool) -> Option<&str> {
         let errors = self.seconds.iter().map(|second| second.errors.iter().find(|(via, _)| is_included(via)));
         errors.collect::<Option<Vec<_>>>()?.pop().map(|(_, error)| &**error)
@@ -94,24 +94,26 @@ impl RequestResults {
 
     /// Whether any push through the included processes succeeded.
     pub(super) fn any_push_succeeded(&self, is_included: impl Fn(&str) -> bool) -> bool {
-        self.seconds.iter().any(|second| sum(&second.pushes, &is_included).0 > 0)
+        self.seconds.iter().any(|second| sum_counts(&second.pushes, &is_included).0 > 0)
     }
 
     fn all_succeed(
         &self,
-        counts: impl Fn(&SecondResults) -> &RequestCounts,
+        select_counts: impl Fn(&SecondResults) -> &CountsByProcess,
         is_included: impl Fn(&str) -> bool,
     ) -> bool {
-        let seconds: Vec<_> = self.seconds.iter().map(|second| sum(counts(second), &is_included)).collect();
+        let seconds: Vec<_> = self.seconds.iter().map(|second| sum_counts(select_counts(second), &is_included)).collect();
         seconds[0].0 > 0 && seconds.iter().all(|(_, failed)| *failed == 0)
     }
 }
 
-fn sum(counts: &RequestCounts, is_included: impl Fn(&str) -> bool) -> (u32, u32) {
+/// Adds up the (successful, failed) request counts of the included processes.
+fn sum_counts(counts: &CountsByProcess, is_included: impl Fn(&str) -> bool) -> (u32, u32) {
     let included = counts.iter().filter(|(via, _)| is_included(via));
     included.fold((0, 0), |total, (_, count)| (total.0 + count.0, total.1 + count.1))
 }
 
+/// Advances the simulation by `OBSERVATION_SECS` and returns the results of the requests in that time.
 pub(super) fn observe_requests(simulation: &mut Simulation) -> RequestResults {
     RequestResults { seconds: (0..OBSERVATION_SECS).map(|_| observe_second(simulation)).collect() }
 }

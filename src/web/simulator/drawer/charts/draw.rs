@@ -14,13 +14,14 @@ use crate::draw::timeline::TimeWindow;
 use crate::simulator::view::chart::{ChartLine, Marker, TimeChart};
 use crate::web::canvas2d::FONT_FAMILY;
 
-/// The data needed to paint a chart once.
+/// Everything that one repaint of a chart needs.
 pub(super) struct ChartFrame {
     pub(super) chart: TimeChart,
+    /// The current playback time, drawn as a vertical line.
     pub(super) cursor: Instant,
-    pub(super) faults: Vec<Instant>,
-    /// The names of the run and of the compared run.
-    pub(super) names: [String; 2],
+    pub(super) fault_times: Vec<Instant>,
+    /// The names of the current run and of the compared run. The second is empty without a comparison.
+    pub(super) run_names: [String; 2],
 }
 
 /// Paints charts in the colours of a theme.
@@ -30,15 +31,15 @@ pub(super) struct ChartPainter {
     pixel_ratio: f64,
 }
 
-type Area = DrawingArea<CanvasBackend, Shift>;
+type CanvasArea = DrawingArea<CanvasBackend, Shift>;
 
 /// Margins around the plot area, in CSS pixels.
 const MARGIN_LEFT: f64 = 56.0;
 const MARGIN_RIGHT: f64 = 14.0;
 const MARGIN_TOP: f64 = 8.0;
 const MARGIN_BOTTOM: f64 = 24.0;
-/// Space for title and legend in an exported chart.
-const TITLE_HEIGHT: f64 = 64.0;
+/// The height reserved for the title and the legend in an exported chart.
+const HEADER_HEIGHT: f64 = 64.0;
 /// Distance between markers on a line.
 const MARKER_SPACING: f64 = 72.0;
 const FONT_SIZE: f64 = 11.0;
@@ -83,18 +84,19 @@ impl ChartPainter {
         Self { colours: colours.collect(), pixel_ratio: 1.0 }
     }
 
-    /// The instant at `x`, in CSS pixels, in a chart that ends at `until`.
+    /// The instant at `x` in a chart that is `width` wide and has data up to `until`. Lengths are in CSS
+    /// pixels.
     pub(super) fn instant_at(x: f64, width: f64, until: Instant) -> Instant {
-        let window = TimeChart::window(until);
-        let share = ((x - MARGIN_LEFT) / (width - MARGIN_LEFT - MARGIN_RIGHT).max(1.0)).clamp(0.0, 1.0);
-        Instant::from_nanos((window.to.nanos() as f64 * share) as u64).min(until)
+        let window = TimeChart::window_until(until);
+        let fraction = ((x - MARGIN_LEFT) / (width - MARGIN_LEFT - MARGIN_RIGHT).max(1.0)).clamp(0.0, 1.0);
+        Instant::from_nanos((window.to.nanos() as f64 * fraction) as u64).min(until)
     }
 
     /// The x position of an instant in CSS pixels; `None` if it is outside the chart.
     pub(super) fn x_of(at: Instant, width: f64, until: Instant) -> Option<f64> {
-        let window: TimeWindow = TimeChart::window(until);
-        let share = at.nanos() as f64 / window.to.nanos().max(1) as f64;
-        window.contains(at).then_some(MARGIN_LEFT + share * (width - MARGIN_LEFT - MARGIN_RIGHT))
+        let window: TimeWindow = TimeChart::window_until(until);
+        let fraction = at.nanos() as f64 / window.to.nanos().max(1) as f64;
+        window.contains(at).then_some(MARGIN_LEFT + fraction * (width - MARGIN_LEFT - MARGIN_RIGHT))
     }
 
     /// Paints the chart. An exported chart also gets a title and a legend.
@@ -108,12 +110,12 @@ impl ChartPainter {
         self.pixel_ratio = pixel_ratio;
         let context = canvas.get_context("2d").ok().flatten();
         let Some(context) = context.and_then(|context| context.dyn_into::<Context>().ok()) else { return };
-        // A mitred corner would reach far below the axis.
+        // Round the joins, because a sharp, mitred corner would reach far below the axis.
         context.set_line_join("round");
         let Some(backend) = CanvasBackend::with_canvas_object(canvas) else { return };
         let root = backend.into_drawing_area();
         if self.draw_chart(&root, frame, width, is_export).is_ok() && is_export {
-            let _ = self.draw_title(&root, &context, frame);
+            let _ = self.draw_header(&root, &context, frame);
         }
     }
 
@@ -121,17 +123,17 @@ impl ChartPainter {
         self.colours.get(role.index()).copied().unwrap_or(RGBColor(128, 128, 128))
     }
 
-    fn draw_chart(&self, root: &Area, frame: &ChartFrame, width: f64, is_export: bool) -> PaintResult {
-        let ChartFrame { chart, cursor, faults, .. } = frame;
+    fn draw_chart(&self, root: &CanvasArea, frame: &ChartFrame, width: f64, is_export: bool) -> PaintResult {
+        let ChartFrame { chart, cursor, fault_times, .. } = frame;
         let colour = |role| self.colour(role);
         root.fill(&colour(Role::Surface))?;
         let text_style = |role: Role| (FONT_FAMILY, self.px(FONT_SIZE)).into_font().color(&colour(role));
-        let (until, top) = (chart.window.to.nanos() as f64 / 1e9, chart.axis_max());
+        let (end_secs, max_value) = (chart.window.to.nanos() as f64 / 1e9, chart.axis_max());
         let time_axis =
-            TickAxis { max: until, ticks: chart.time_ticks((width - MARGIN_LEFT - MARGIN_RIGHT) / 76.0) };
+            TickAxis { max: end_secs, ticks: chart.time_ticks((width - MARGIN_LEFT - MARGIN_RIGHT) / 76.0) };
         let labelled_tick = |value: &f64| (*value, chart.subject.format_tick(*value));
-        let value_axis = TickAxis { max: top, ticks: chart.scale.iter().map(labelled_tick).collect() };
-        let top_margin = if is_export { MARGIN_TOP + TITLE_HEIGHT } else { MARGIN_TOP };
+        let value_axis = TickAxis { max: max_value, ticks: chart.scale.iter().map(labelled_tick).collect() };
+        let top_margin = if is_export { MARGIN_TOP + HEADER_HEIGHT } else { MARGIN_TOP };
         let mut plot = ChartBuilder::on(root)
             .margin_top(self.px(top_margin))
             .margin_right(self.px(MARGIN_RIGHT))
@@ -166,11 +168,11 @@ impl ChartPainter {
             }
         }
         let axis_point = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, 0.0));
-        let top_point = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, top));
+        let top_point = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, max_value));
         let mut last_x = i32::MIN;
-        for &at in faults.iter().filter(|at| chart.window.contains(**at)) {
+        for &at in fault_times.iter().filter(|at| chart.window.contains(**at)) {
             let (x, y) = axis_point(at);
-            // Faults less than a pixel apart share a mark.
+            // Draw only one mark for faults that fall on the same pixel.
             if x != last_x {
                 self.draw_fault(root, (x, y), top_point(at))?;
             }
@@ -183,7 +185,7 @@ impl ChartPainter {
         Ok(())
     }
 
-    /// CSS pixels to screen pixels.
+    /// Converts a length from CSS pixels to screen pixels. The result is at least 1.
     fn px(&self, length: f64) -> i32 {
         (length * self.pixel_ratio).round().max(1.0) as i32
     }
@@ -215,13 +217,13 @@ impl ChartPainter {
         positions
     }
 
-    fn draw_marker(&self, root: &Area, line: &ChartLine, (x, y): (i32, i32)) -> PaintResult {
+    fn draw_marker(&self, root: &CanvasArea, line: &ChartLine, (x, y): (i32, i32)) -> PaintResult {
         let colour = self.colour(line.trace.role);
         let radius = self.px(3.5);
         let vertex = |dx: i32, dy: i32| (x + dx * radius / 2, y + dy * radius / 2);
         let stroke = colour.stroke_width(self.stroke_px(1.5));
         let background = self.colour(Role::Surface).filled();
-        let path = |points: [(i32, i32); 2]| root.draw(&PathElement::new(points, stroke));
+        let draw_segment = |points: [(i32, i32); 2]| root.draw(&PathElement::new(points, stroke));
         match line.trace.sign {
             Marker::Disc => root.draw(&Circle::new((x, y), radius, colour.filled())),
             Marker::Ring => {
@@ -235,15 +237,15 @@ impl ChartPainter {
                 root.draw(&Polygon::new([vertex(0, -3), vertex(3, 0), vertex(0, 3), vertex(-3, 0)], colour))
             }
             Marker::Plus => {
-                path([vertex(-3, 0), vertex(3, 0)]).and_then(|()| path([vertex(0, -3), vertex(0, 3)]))
+                draw_segment([vertex(-3, 0), vertex(3, 0)]).and_then(|()| draw_segment([vertex(0, -3), vertex(0, 3)]))
             }
             Marker::Cross => {
-                path([vertex(-2, -2), vertex(2, 2)]).and_then(|()| path([vertex(-2, 2), vertex(2, -2)]))
+                draw_segment([vertex(-2, -2), vertex(2, 2)]).and_then(|()| draw_segment([vertex(-2, 2), vertex(2, -2)]))
             }
             Marker::Bars => {
                 root.draw(&Rectangle::new([vertex(-3, -2), vertex(3, 2)], background))?;
-                path([vertex(-3, -1), vertex(3, -1)])?;
-                path([vertex(-3, 1), vertex(3, 1)])
+                draw_segment([vertex(-3, -1), vertex(3, -1)])?;
+                draw_segment([vertex(-3, 1), vertex(3, 1)])
             }
             Marker::Square => {
                 root.draw(&Rectangle::new([vertex(-2, -2), vertex(2, 2)], background))?;
@@ -252,8 +254,8 @@ impl ChartPainter {
         }
     }
 
-    /// A red triangle on the axis with a faint line above it.
-    fn draw_fault(&self, root: &Area, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
+    /// Marks a fault with a red triangle on the time axis and a faint vertical line above it.
+    fn draw_fault(&self, root: &CanvasArea, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
         let colour = self.colour(Role::Bad);
         let line_style =
             ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
@@ -263,12 +265,12 @@ impl ChartPainter {
     }
 
     /// Draws the title, and a legend with each line's marker and name.
-    fn draw_title(&self, root: &Area, context: &Context, frame: &ChartFrame) -> PaintResult {
-        let ink = self.colour(Role::Ink);
+    fn draw_header(&self, root: &CanvasArea, context: &Context, frame: &ChartFrame) -> PaintResult {
+        let text_colour = self.colour(Role::Ink);
         let left = self.px(MARGIN_LEFT);
-        let title_font = (FONT_FAMILY, self.px(16.0)).into_font().color(&ink);
+        let title_font = (FONT_FAMILY, self.px(16.0)).into_font().color(&text_colour);
         root.draw_text(frame.chart.subject.title(), &title_font, (left, self.px(12.0)))?;
-        let legend_font = (FONT_FAMILY, self.px(12.0)).into_font().color(&ink);
+        let legend_font = (FONT_FAMILY, self.px(12.0)).into_font().color(&text_colour);
         let legend_style = legend_font.pos(Pos::new(HPos::Left, VPos::Center));
         let (mut x, y) = (left + self.px(6.0), self.px(50.0));
         for line in frame.chart.lines.iter().filter(|line| !line.is_other) {
@@ -279,7 +281,7 @@ impl ChartPainter {
             let text_width = context.measure_text(line.trace.name).map_or(0.0, |metrics| metrics.width());
             x += text_width as i32 + self.px(32.0);
         }
-        let [current, compared] = &frame.names;
+        let [current, compared] = &frame.run_names;
         if !compared.is_empty() {
             root.draw_text(&format!("solid: {current}; dashed: {compared}"), &legend_style, (x, y))?;
         }

@@ -1,4 +1,4 @@
-//! Six charts of a run with a shared cursor. Off-screen charts aren't painted.
+//! The charts tab: six time series charts of a run, with a shared cursor. Off-screen charts aren't painted.
 
 mod draw;
 
@@ -18,7 +18,7 @@ use crate::web::{browser, surface};
 /// The width and height of an exported chart in CSS pixels, and its pixel ratio.
 const EXPORT_SIZE: (f64, f64, f64) = (960.0, 480.0, 2.0);
 
-/// All charts of the current run, and of another one for comparison.
+/// All charts of the current run, overlaid with the compared run if there is one.
 #[component]
 pub(crate) fn Charts() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -28,12 +28,12 @@ pub(crate) fn Charts() -> impl IntoView {
         session.edit_count.track();
         session.with(|state| state.simulator.compared().map(|branch| branch.name.to_string())).flatten()
     });
-    let export = move |extension: &'static str| {
+    let export_series = move |extension: &'static str| {
         let file = session.with(|state| {
             let branch = state.simulator.current();
             let series = &branch.record().series;
             let text = if extension == "csv" { series.to_csv() } else { series.to_json() };
-            (file_name(branch, "series", extension), text)
+            (export_file_name(branch, "series", extension), text)
         });
         if let Some((name, text)) = file {
             let mime_type = if extension == "csv" { "text/csv" } else { "application/json" };
@@ -41,9 +41,9 @@ pub(crate) fn Charts() -> impl IntoView {
             session.announce(format!("Saved {name}"));
         }
     };
-    let interval = move || {
+    let sample_interval = move || {
         session
-            .read(|state| {
+            .with_tracked(|state| {
                 crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
             })
             .unwrap_or_default()
@@ -52,12 +52,12 @@ pub(crate) fn Charts() -> impl IntoView {
         <section class="lab-charts" aria-label="Charts" data-testid="charts">
             <div class="row lab-charts-head">
                 <p class="note">
-                    "One sample every " {interval} " of virtual time. Click or drag in a chart to go there; \
+                    "One sample every " {sample_interval} " of virtual time. Click or drag in a chart to go there; \
                                                    ← and → move by one sample."
                     {move || compared_name.get().map(|name| format!(" Dashed: {name}."))}
                 </p>
-                <button type="button" data-testid="charts-csv" on:click=move |_| export("csv")>"Save CSV"</button>
-                <button type="button" data-testid="charts-json" on:click=move |_| export("json")>"Save JSON"</button>
+                <button type="button" data-testid="charts-csv" on:click=move |_| export_series("csv")>"Save CSV"</button>
+                <button type="button" data-testid="charts-json" on:click=move |_| export_series("json")>"Save JSON"</button>
             </div>
             <div class="lab-charts-grid">
                 {ChartSubject::ALL.into_iter().map(|subject| view! {
@@ -75,23 +75,23 @@ fn ChartView(
     compared_name: Memo<Option<String>>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let node = NodeRef::<Canvas>::new();
+    let canvas_ref = NodeRef::<Canvas>::new();
     let is_visible = RwSignal::new(false);
-    paint_while_visible(session, subject, node, is_visible, compared_name);
-    let end_time = move || session.with(|state| explored_until(state)).unwrap_or(Instant::START);
+    paint_while_visible(session, subject, canvas_ref, is_visible, compared_name);
+    let end_time = move || session.with(|state| simulated_until(state)).unwrap_or(Instant::START);
     let instant_at = move |event: &PointerEvent| {
-        let width = node.get_untracked().map_or(0.0, |canvas| f64::from(canvas.client_width()));
+        let width = canvas_ref.get_untracked().map_or(0.0, |canvas| f64::from(canvas.client_width()));
         ChartPainter::instant_at(f64::from(event.offset_x()), width, end_time())
     };
     let on_pointer_down = move |event: PointerEvent| {
         if event.button() == 0 {
-            session.go_to(instant_at(&event));
+            session.seek_and_pause(instant_at(&event));
         }
     };
     let on_pointer_move = move |event: PointerEvent| {
         let at = instant_at(&event);
         if event.buttons() & 1 == 1 {
-            session.go_to(at);
+            session.seek_and_pause(at);
         }
         if event.pointer_type() != "touch" {
             hovered_at.set(Some(at));
@@ -105,31 +105,31 @@ fn ChartView(
         };
         event.prevent_default();
         event.stop_propagation();
-        let target = session.with(|state| {
+        let target_time = session.with(|state| {
             let interval = state.simulator.current().record().series.interval();
             if direction < 0.0 { state.now().saturating_sub(interval) } else { state.now() + interval }
         });
-        if let Some(to) = target {
-            session.go_to(to);
+        if let Some(to) = target_time {
+            session.seek_and_pause(to);
         }
     };
     let save_png = move |_| save_chart_image(session, subject);
     let crosshair = move || {
-        let canvas = node.get()?;
+        let canvas = canvas_ref.get()?;
         let at = hovered_at.get().filter(|_| is_visible.get())?;
         let x = ChartPainter::x_of(at, f64::from(canvas.client_width()), end_time())?;
         Some(view! { <span class="lab-chart-hair" style:left=format!("{x:.0}px")></span> })
     };
     view! {
-        <figure class="lab-chart" data-testid=format!("chart-{}", subject.key())>
+        <figure class="lab-chart" data-testid=format!("chart-{}", subject.id())>
             <figcaption class="row spread">
                 <h2 title=subject.description()>{subject.title()}</h2>
-                <button type="button" class="quiet" data-testid=format!("chart-png-{}", subject.key()) on:click=save_png>
+                <button type="button" class="quiet" data-testid=format!("chart-png-{}", subject.id()) on:click=save_png>
                     "PNG"<span class="unseen">{format!(" of {}", subject.title())}</span>
                 </button>
             </figcaption>
             <div class="lab-chart-box">
-                <canvas node_ref=node tabindex="0" role="img" class="lab-chart-canvas"
+                <canvas node_ref=canvas_ref tabindex="0" role="img" class="lab-chart-canvas"
                     aria-label=format!(
                         "{}. {} The table below has the values at the cursor.",
                         subject.title(),
@@ -148,13 +148,13 @@ fn ChartView(
 fn paint_while_visible(
     session: SimulatorSession,
     subject: ChartSubject,
-    node: NodeRef<Canvas>,
+    canvas_ref: NodeRef<Canvas>,
     is_visible: RwSignal<bool>,
     compared_name: Memo<Option<String>>,
 ) {
     let resize_count = RwSignal::new(0_u32);
     let painter = StoredValue::new_local(None::<ChartPainter>);
-    node.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
+    canvas_ref.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
     Effect::new(move || {
         session.is_dark.track();
         painter.set_value(None);
@@ -166,14 +166,14 @@ fn paint_while_visible(
         if !is_visible.get() {
             return;
         }
-        let Some(canvas) = node.get() else { return };
-        session.read(|state| {
+        let Some(canvas) = canvas_ref.get() else { return };
+        session.with_tracked(|state| {
             painter.update_value(|painter| {
                 let painter = painter.get_or_insert_with(|| ChartPainter::new(&surface::theme_colours()));
-                let ratio = browser::pixel_ratio();
-                if let Some(width) = resize_canvas(&canvas, ratio) {
+                let pixel_ratio = browser::pixel_ratio();
+                if let Some(width) = resize_canvas(&canvas, pixel_ratio) {
                     let frame = chart_frame(state, subject, width);
-                    painter.paint(canvas.clone(), &frame, (width, ratio), false);
+                    painter.paint(canvas.clone(), &frame, (width, pixel_ratio), false);
                 }
             });
         });
@@ -189,17 +189,17 @@ fn ReadoutTable(
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // The values under the pointer, or else at the playback cursor.
-    let values = Memo::new(move |_| {
+    let readout = Memo::new(move |_| {
         is_visible
             .get()
-            .then(|| session.read(|state| build_readout(state, subject, hovered_at.get())))
+            .then(|| session.with_tracked(|state| build_readout(state, subject, hovered_at.get())))
             .flatten()
             .unwrap_or_default()
     });
-    let cell = move |is_compared: bool, line: usize| {
-        move || values.with(|values| values.lines[usize::from(is_compared)].get(line).cloned())
+    let cell = move |is_compared: bool, line_index: usize| {
+        move || readout.with(|readout| readout.values[usize::from(is_compared)].get(line_index).cloned())
     };
-    let rows = subject.line_styles().into_iter().enumerate().map(|(line, LineStyle { name, role, sign: marker })| {
+    let rows = subject.line_styles().into_iter().enumerate().map(|(line_index, LineStyle { name, role, sign: marker })| {
         view! {
             <tr>
                 <th scope="row">
@@ -208,18 +208,18 @@ fn ReadoutTable(
                     </span>
                     {name}
                 </th>
-                <td>{cell(false, line)}</td>
-                {move || compared_name.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line)}</td> })}
+                <td>{cell(false, line_index)}</td>
+                {move || compared_name.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line_index)}</td> })}
             </tr>
         }
     });
     view! {
         <table>
-            <caption>{move || values.with(|values| values.caption.clone())}</caption>
+            <caption>{move || readout.with(|readout| readout.caption.clone())}</caption>
             {move || compared_name.get().map(|name| view! {
                 <thead>
                     <tr>
-                        <td></td><th scope="col">{move || values.with(|values| values.run_name.clone())}</th>
+                        <td></td><th scope="col">{move || readout.with(|readout| readout.run_name.clone())}</th>
                         <th scope="col">{name}</th>
                     </tr>
                 </thead>
@@ -229,13 +229,13 @@ fn ReadoutTable(
     }
 }
 
-/// The values at an instant as text, for both runs.
+/// A chart's values at one instant, formatted for the table below the chart.
 #[derive(Debug, Clone, PartialEq, Default)]
 struct ChartReadout {
     caption: String,
     run_name: String,
     /// The formatted value of each line, for the current and for the compared run.
-    lines: [Vec<String>; 2],
+    values: [Vec<String>; 2],
 }
 
 fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Option<Instant>) -> ChartReadout {
@@ -248,7 +248,7 @@ fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Opti
     ChartReadout {
         caption: format!("at {}", at.format_stopwatch(3)),
         run_name: current.name.to_string(),
-        lines: [
+        values: [
             format_values(&current.record().series),
             state
                 .simulator
@@ -269,21 +269,21 @@ fn chart_frame(state: &SimulatorState, subject: ChartSubject, width: f64) -> Cha
             subject,
             &current.record().series,
             compared_series,
-            explored_until(state),
+            simulated_until(state),
             columns,
         ),
         cursor: state.now(),
-        faults: faults.map(|milestone| milestone.at).collect(),
-        names: [Some(current), compared]
+        fault_times: faults.map(|milestone| milestone.at).collect(),
+        run_names: [Some(current), compared]
             .map(|branch| branch.map_or(String::new(), |branch| branch.name.to_string())),
     }
 }
 
-/// The latest time explored in either run.
-fn explored_until(state: &SimulatorState) -> Instant {
-    let explored = |branch: &Branch| branch.record().history.explored;
-    let current = explored(state.simulator.current());
-    state.simulator.compared().map_or(current, |compared| current.max(explored(compared)))
+/// The latest time that has been simulated in the current or the compared run.
+fn simulated_until(state: &SimulatorState) -> Instant {
+    let end_of = |branch: &Branch| branch.record().history.explored;
+    let current_end = end_of(state.simulator.current());
+    state.simulator.compared().map_or(current_end, |compared| current_end.max(end_of(compared)))
 }
 
 /// Matches the canvas to the screen's resolution. Returns its CSS width, or `None` if it is too small to
@@ -293,10 +293,10 @@ fn resize_canvas(canvas: &HtmlCanvasElement, pixel_ratio: f64) -> Option<f64> {
     if width < 80.0 || height < 60.0 {
         return None;
     }
-    let pixels = [width, height].map(|side| (side * pixel_ratio).round() as u32);
-    if [canvas.width(), canvas.height()] != pixels {
-        canvas.set_width(pixels[0]);
-        canvas.set_height(pixels[1]);
+    let pixel_size = [width, height].map(|side| (side * pixel_ratio).round() as u32);
+    if [canvas.width(), canvas.height()] != pixel_size {
+        canvas.set_width(pixel_size[0]);
+        canvas.set_height(pixel_size[1]);
     }
     Some(width)
 }
@@ -305,8 +305,8 @@ fn resize_canvas(canvas: &HtmlCanvasElement, pixel_ratio: f64) -> Option<f64> {
 fn observe_canvas(canvas: &HtmlCanvasElement, is_visible: RwSignal<bool>, resize_count: RwSignal<u32>) {
     surface::watch_size(canvas, move || resize_count.update(|count| *count += 1));
     let callback = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
-        let last = entries.pop().dyn_into::<IntersectionObserverEntry>();
-        if let Ok(entry) = last {
+        let latest_entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
+        if let Ok(entry) = latest_entry {
             is_visible.set(entry.is_intersecting());
         }
     });
@@ -325,19 +325,19 @@ fn observe_canvas(canvas: &HtmlCanvasElement, is_visible: RwSignal<bool>, resize
 
 /// Saves a chart as an image with title and legend.
 fn save_chart_image(session: SimulatorSession, subject: ChartSubject) {
-    let (width, height, ratio) = EXPORT_SIZE;
-    let Some(canvas) = browser::new_canvas(width, height, ratio) else { return };
+    let (width, height, pixel_ratio) = EXPORT_SIZE;
+    let Some(canvas) = browser::new_canvas(width, height, pixel_ratio) else { return };
     let name = session.with(|state| {
         let frame = chart_frame(state, subject, width);
-        ChartPainter::new(&surface::theme_colours()).paint(canvas.clone(), &frame, (width, ratio), true);
-        file_name(state.simulator.current(), subject.key(), "png")
+        ChartPainter::new(&surface::theme_colours()).paint(canvas.clone(), &frame, (width, pixel_ratio), true);
+        export_file_name(state.simulator.current(), subject.id(), "png")
     });
     let Some(name) = name else { return };
     browser::save_canvas(&canvas, name, move |name| session.announce(format!("Saved {name}")));
 }
 
-/// For example, `ringside-run-1-messages.png`.
-fn file_name(branch: &Branch, subject: &str, extension: &str) -> String {
+/// The file name for an export, such as `ringside-run-1-messages.png`.
+fn export_file_name(branch: &Branch, subject: &str, extension: &str) -> String {
     format!(
         "ringside-{}-{subject}.{extension}",
         branch.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-")

@@ -9,17 +9,17 @@ use crate::web::simulator::session::SimulatorSession;
 #[component]
 pub(super) fn LogLineDetails(
     selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
-    names: Memo<Vec<String>>,
+    node_names: Memo<Vec<String>>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
         <div aria-live="polite">
             {move || selected_line.get().map(|(_, line)| {
-                let name = names.with_untracked(|names| names.get(line.pod as usize).cloned()).unwrap_or_default();
+                let name = node_names.with_untracked(|node_names| node_names.get(line.pod as usize).cloned()).unwrap_or_default();
                 let pod = line.pod;
                 let text = line.text();
-                let select = move |_| session.select(MenuTarget::Node(pod));
-                let copy = move |_| session.copy(text.clone(), "Select the text and copy it.");
+                let select_node = move |_| session.select(MenuTarget::Node(pod));
+                let copy = move |_| session.copy_to_clipboard(text.clone(), "Select the text and copy it.");
                 let field_row = |label: String, value: String| view! {
                     <div><dt>{label}</dt><dd class="mono">{value}</dd></div>
                 };
@@ -37,7 +37,7 @@ pub(super) fn LogLineDetails(
                         </div>
                         <dl class="lab-log-fields">
                             {field_row("node".into(), name.clone())}
-                            {field_row("part".into(), line.component().to_owned())}
+                            {field_row("part".into(), line.component_label().to_owned())}
                             {field_row("written at".into(), format!("{} of the run", line.at.format_stopwatch(3)))}
                             {field_row("its own clock".into(), line.clock.to_rfc3339())}
                             {field_row("level".into(), line.level().name().to_owned())}
@@ -45,7 +45,7 @@ pub(super) fn LogLineDetails(
                             {fields}
                         </dl>
                         <div class="row">
-                            <button type="button" on:click=select data-testid="log-select">{format!("Select {name}")}</button>
+                            <button type="button" on:click=select_node data-testid="log-select">{format!("Select {name}")}</button>
                             <button type="button" on:click=copy>"Copy the line"</button>
                         </div>
                     </section>

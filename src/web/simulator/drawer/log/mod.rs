@@ -10,7 +10,7 @@ use details::LogLineDetails;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use row::{LogRow, LogRowData};
-use scroller::{Scroller, TOUCH_LINE_HEIGHT};
+use scroller::{LogScroller, TOUCH_LINE_HEIGHT};
 
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
@@ -32,12 +32,12 @@ enum PodFilter {
     Pod(u32),
 }
 
-/// The filters and the selection, which survive closing the panel.
+/// The log panel's filters and selected line. They are kept when the panel is closed.
 #[derive(Clone, Copy)]
 pub(crate) struct LogPanelState {
-    level: RwSignal<Option<Level>>,
+    min_level: RwSignal<Option<Level>>,
     pod_filter: RwSignal<PodFilter>,
-    text: RwSignal<String>,
+    search_text: RwSignal<String>,
     /// Whether the list scrolls to keep the line at the simulation's current time in the middle.
     auto_scroll: RwSignal<bool>,
     /// The selected line, with its sequence number.
@@ -47,16 +47,16 @@ pub(crate) struct LogPanelState {
 impl LogPanelState {
     pub(crate) fn new() -> Self {
         Self {
-            level: RwSignal::new(None),
+            min_level: RwSignal::new(None),
             pod_filter: RwSignal::new(PodFilter::All),
-            text: RwSignal::default(),
+            search_text: RwSignal::default(),
             auto_scroll: RwSignal::new(true),
             selected_line: RwSignal::new(None),
         }
     }
 
     /// Filters the log to the selected node's lines.
-    pub(crate) fn show_selected(self) {
+    pub(crate) fn show_selected_node(self) {
         self.pod_filter.set(PodFilter::Selected);
         self.auto_scroll.set(true);
     }
@@ -65,12 +65,13 @@ impl LogPanelState {
 /// The line counts, and where the simulation's current time falls among the lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 struct LogExtent {
-    matching: usize,
-    total: usize,
-    dropped: u64,
-    /// The first row after the current time.
+    matching_count: usize,
+    total_count: usize,
+    /// The number of old lines that were discarded because the log was full.
+    dropped_count: u64,
+    /// The index of the first matching row after the current time.
     next_row: usize,
-    /// The sequence number of the line in the row before `next_row`.
+    /// The sequence number of the last matching line at or before the current time.
     current_line: Option<u64>,
     now: Instant,
 }
@@ -80,14 +81,14 @@ fn filtered_log<'a>(state: &'a mut SimulatorState, filter: &LogFilter) -> LogVie
 }
 
 fn log_extent(session: SimulatorSession, filter: &LogFilter) -> LogExtent {
-    let extent = session.read(|state| {
+    let extent = session.with_tracked(|state| {
         let now = state.now();
         let log = &state.simulator.current().record().log;
-        let (total, dropped) = (log.len(), log.dropped_count());
+        let (total_count, dropped_count) = (log.len(), log.evicted_count());
         let view = filtered_log(state, filter);
-        let next_row = view.index_at(now);
+        let next_row = view.first_row_after(now);
         let current_line = next_row.checked_sub(1).and_then(|row| view.sequence_number(row));
-        LogExtent { matching: view.len(), total, dropped, next_row, current_line, now }
+        LogExtent { matching_count: view.len(), total_count, dropped_count, next_row, current_line, now }
     });
     extent.unwrap_or_default()
 }
@@ -95,37 +96,37 @@ fn log_extent(session: SimulatorSession, filter: &LogFilter) -> LogExtent {
 #[component]
 pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let LogPanelState { level, pod_filter, text, auto_scroll, selected_line } = state;
+    let LogPanelState { min_level, pod_filter, search_text, auto_scroll, selected_line } = state;
     let filter = Memo::new(move |_| {
         let pod = match pod_filter.get() {
             PodFilter::All => None,
             PodFilter::Selected => session.selection.get().pod_index(),
             PodFilter::Pod(pod) => Some(pod),
         };
-        LogFilter { level: level.get(), pod, text: text.get() }
+        LogFilter { level: min_level.get(), pod, text: search_text.get() }
     });
     let extent = Memo::new(move |_| log_extent(session, &filter.get()));
-    let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching));
-    let scroller = Scroller::new();
-    let Scroller { list_ref, viewport, line_height, .. } = scroller;
-    let window = Memo::new(move |_| {
+    let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching_count));
+    let scroller = LogScroller::new();
+    let LogScroller { list_ref, viewport, line_height, .. } = scroller;
+    let row_window = Memo::new(move |_| {
         let (top, viewport_height) = viewport.get();
         RowWindow::for_scroll(matching_count.get(), top, viewport_height, line_height)
     });
     let rows = Memo::new(move |_| {
-        let (window, filter) = (window.get(), filter.get());
-        let rows = session.read(|state| {
+        let (row_window, filter) = (row_window.get(), filter.get());
+        let rows = session.with_tracked(|state| {
             let view = filtered_log(state, &filter);
-            (window.first..window.end)
+            (row_window.first..row_window.end)
                 .filter_map(|row| {
-                    let (number, line) = (view.sequence_number(row)?, view.line(row)?);
-                    Some(LogRowData { number, search_text: filter.text.clone(), line: line.clone() })
+                    let (sequence_number, line) = (view.sequence_number(row)?, view.line(row)?);
+                    Some(LogRowData { sequence_number, search_text: filter.text.clone(), line: line.clone() })
                 })
                 .collect::<Vec<_>>()
         });
         rows.unwrap_or_default()
     });
-    let names = session.node_names();
+    let node_names = session.node_names();
     Effect::new(move || {
         let extent = extent.get();
         if list_ref.get().is_some() && auto_scroll.get() {
@@ -135,13 +136,13 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     let on_scroll = move |_| scroller.on_scroll(extent, auto_scroll);
     let list = LogList { session, state, filter, extent, scroller };
     let now = Memo::new(move |_| extent.with(|extent| extent.now));
-    let present = Memo::new(move |_| extent.with(|extent| extent.current_line));
+    let current_line = Memo::new(move |_| extent.with(|extent| extent.current_line));
     let selected_id =
-        move || selected_line.with(|line| line.as_ref().map(|(number, _)| format!("lab-line-{number}")));
-    let is_single = Memo::new(move |_| filter.with(|filter| filter.pod.is_some()));
+        move || selected_line.with(|line| line.as_ref().map(|(sequence_number, _)| format!("lab-line-{sequence_number}")));
+    let is_single_pod = Memo::new(move |_| filter.with(|filter| filter.pod.is_some()));
     view! {
         <div class="lab-log" data-testid="log">
-            <LogToolbar state names filter extent />
+            <LogToolbar state node_names filter extent />
             <div class="lab-log-body">
                 <div class="lab-log-lines mono" class:fingers=line_height == TOUCH_LINE_HEIGHT node_ref=list_ref tabindex="0"
                     role="listbox" aria-label="Log lines; press Enter to go to the time of the selected one"
@@ -150,22 +151,22 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
                     <div class="lab-log-space" role="presentation"
                         style:height=move || format!("{}px", matching_count.get() as f64 * line_height + viewport.get().1 / 2.0)>
                         <div role="presentation"
-                            style:transform=move || format!("translateY({}px)", window.get().first as f64 * line_height)>
+                            style:transform=move || format!("translateY({}px)", row_window.get().first as f64 * line_height)>
                             <For each=move || rows.get() key=LogRowData::key children=move |row| view! {
-                                <LogRow row names now present is_single selected_line
-                                    on_click=Callback::new(move |(number, line)| list.go_to_line(number, line)) />
+                                <LogRow row node_names now current_line is_single_pod selected_line
+                                    on_click=Callback::new(move |(sequence_number, line)| list.go_to_line(sequence_number, line)) />
                             } />
                         </div>
                     </div>
                 </div>
                 <Show when=move || matching_count.get() == 0>
-                    <p class="note">{move || if extent.with(|extent| extent.total) == 0 {
+                    <p class="note">{move || if extent.with(|extent| extent.total_count) == 0 {
                         "No log lines yet."
                     } else {
                         "No line matches these filters."
                     }}</p>
                 </Show>
-                <LogLineDetails selected_line names />
+                <LogLineDetails selected_line node_names />
             </div>
         </div>
     }
@@ -178,34 +179,35 @@ struct LogList {
     state: LogPanelState,
     filter: Memo<LogFilter>,
     extent: Memo<LogExtent>,
-    scroller: Scroller,
+    scroller: LogScroller,
 }
 
 impl LogList {
-    fn select(self, number: u64, line: StoredLogLine) {
+    fn select(self, sequence_number: u64, line: StoredLogLine) {
         self.state.auto_scroll.set(false);
-        self.state.selected_line.set(Some((number, line)));
+        self.state.selected_line.set(Some((sequence_number, line)));
     }
 
-    fn go_to_line(self, number: u64, line: StoredLogLine) {
+    /// Selects a line, and seeks the simulation to the time at which the line was written.
+    fn go_to_line(self, sequence_number: u64, line: StoredLogLine) {
         let at = line.at;
-        self.select(number, line);
-        self.session.go_to(at);
+        self.select(sequence_number, line);
+        self.session.seek_and_pause(at);
     }
 
     fn move_selection(self, offset: i64) {
-        let selected_number =
-            self.state.selected_line.with_untracked(|line| line.as_ref().map(|(number, _)| *number));
-        let found = self.session.with(|state| {
+        let selected_sequence_number =
+            self.state.selected_line.with_untracked(|line| line.as_ref().map(|(sequence_number, _)| *sequence_number));
+        let target = self.session.with(|state| {
             let view = filtered_log(state, &self.filter.get_untracked());
             let moved_row =
-                selected_number.and_then(|number| view.row_of(number)).map(|row| row as i64 + offset);
+                selected_sequence_number.and_then(|sequence_number| view.row_of(sequence_number)).map(|row| row as i64 + offset);
             let current_row = self.extent.with_untracked(|extent| extent.next_row) as i64 - 1;
             let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
             Some((row, view.sequence_number(row)?, view.line(row)?.clone()))
         });
-        let Some(Some((row, number, line))) = found else { return };
-        self.select(number, line);
+        let Some(Some((row, sequence_number, line))) = target else { return };
+        self.select(sequence_number, line);
         self.scroller.reveal_row(row as f64);
     }
 
@@ -214,8 +216,8 @@ impl LogList {
             "ArrowDown" => self.move_selection(1),
             "ArrowUp" => self.move_selection(-1),
             "Enter" => {
-                if let Some((number, line)) = self.state.selected_line.get_untracked() {
-                    self.go_to_line(number, line);
+                if let Some((sequence_number, line)) = self.state.selected_line.get_untracked() {
+                    self.go_to_line(sequence_number, line);
                 }
             }
             "End" => self.state.auto_scroll.set(true),
@@ -239,14 +241,14 @@ impl LogList {
 #[component]
 fn LogToolbar(
     state: LogPanelState,
-    names: Memo<Vec<String>>,
+    node_names: Memo<Vec<String>>,
     filter: Memo<LogFilter>,
     extent: Memo<LogExtent>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let LogPanelState { level, pod_filter, text, auto_scroll, .. } = state;
-    let choose_level = move |event: leptos::ev::Event| {
-        level.set(match &*event_target_value(&event) {
+    let LogPanelState { min_level, pod_filter, search_text, auto_scroll, .. } = state;
+    let on_level_change = move |event: leptos::ev::Event| {
+        min_level.set(match &*event_target_value(&event) {
             "debug" => Some(Level::Debug),
             "info" => Some(Level::Info),
             "warn" => Some(Level::Warn),
@@ -255,49 +257,49 @@ fn LogToolbar(
         });
         auto_scroll.set(true);
     };
-    let choose_node = move |event: leptos::ev::Event| {
+    let on_node_change = move |event: leptos::ev::Event| {
         pod_filter.set(match &*event_target_value(&event) {
             "selected" => PodFilter::Selected,
             index => index.parse().map_or(PodFilter::All, PodFilter::Pod),
         });
         auto_scroll.set(true);
     };
-    let mut search = debounce(SEARCH_DEBOUNCE, move |query: String| text.set(query));
+    let mut search = debounce(SEARCH_DEBOUNCE, move |query: String| search_text.set(query));
     let export_text = move |max_lines: usize| {
-        log_as_text(session, &filter.get_untracked(), &names.get_untracked(), max_lines)
+        log_as_text(session, &filter.get_untracked(), &node_names.get_untracked(), max_lines)
     };
-    let counts = move || {
-        let LogExtent { matching, total, dropped, .. } = extent.get();
+    let count_text = move || {
+        let LogExtent { matching_count, total_count, dropped_count, .. } = extent.get();
         let dropped_note =
-            if dropped > 0 { format!("; {dropped} older ones dropped") } else { String::new() };
+            if dropped_count > 0 { format!("; {dropped_count} older ones dropped") } else { String::new() };
         if filter.with(|filter| *filter == LogFilter::default()) {
-            format!("{total} lines{dropped_note}")
+            format!("{total_count} lines{dropped_note}")
         } else {
-            format!("{matching} of {total} lines{dropped_note}")
+            format!("{matching_count} of {total_count} lines{dropped_note}")
         }
     };
     let copy =
-        move |_| session.copy(export_text(MAX_COPIED_LINES), "Use Download to save the lines as a file.");
+        move |_| session.copy_to_clipboard(export_text(MAX_COPIED_LINES), "Use Download to save the lines as a file.");
     let download = move |_| browser::download("ringside.log", &export_text(usize::MAX), "text/plain");
     view! {
         <div class="lab-bar">
             <input type="search" data-testid="log-search" aria-label="Text in a line" placeholder="Search"
-                prop:value=move || text.get() on:input=move |event| search(event_target_value(&event)) />
-            <select data-testid="log-level" aria-label="Level" on:change=choose_level
-                prop:value=move || level.get().map_or("", Level::name)>
+                prop:value=move || search_text.get() on:input=move |event| search(event_target_value(&event)) />
+            <select data-testid="log-level" aria-label="Level" on:change=on_level_change
+                prop:value=move || min_level.get().map_or("", Level::name)>
                 <option value="">"All levels"</option>
                 <option value="info">"Info and above"</option>
                 <option value="warn">"Warnings and errors"</option>
                 <option value="error">"Errors"</option>
             </select>
-            <select data-testid="log-node" aria-label="Node" on:change=choose_node prop:value=move || match pod_filter.get() {
+            <select data-testid="log-node" aria-label="Node" on:change=on_node_change prop:value=move || match pod_filter.get() {
                 PodFilter::All => String::new(),
                 PodFilter::Selected => "selected".into(),
                 PodFilter::Pod(pod) => pod.to_string(),
             }>
                 <option value="">"All nodes"</option>
                 <option value="selected">"The selected node"</option>
-                {move || names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
+                {move || node_names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
                     <option value=index.to_string() selected=move || pod_filter.get() == PodFilter::Pod(index)>{name}</option>
                 }).collect_view()}
             </select>
@@ -306,19 +308,20 @@ fn LogToolbar(
                 on:click=move |_| auto_scroll.update(|auto_scroll| *auto_scroll = !*auto_scroll)>"Follow"</button>
             <button type="button" data-testid="log-copy" on:click=copy>"Copy"</button>
             <button type="button" data-testid="log-download" on:click=download>"Download"</button>
-            <p class="note" role="status" data-testid="log-count">{counts}</p>
+            <p class="note" role="status" data-testid="log-count">{count_text}</p>
         </div>
     }
 }
 
-/// The last `max_lines` matching lines. Unless the filter selects one pod, each starts with its pod’s name.
-fn log_as_text(session: SimulatorSession, filter: &LogFilter, names: &[String], max_lines: usize) -> String {
+/// The last `max_lines` matching lines as text. Unless the filter selects one pod, each line starts with its
+/// pod’s name.
+fn log_as_text(session: SimulatorSession, filter: &LogFilter, node_names: &[String], max_lines: usize) -> String {
     let lines = session.with(|state| {
         let view = filtered_log(state, filter);
         let mut lines = String::new();
         for row in view.len().saturating_sub(max_lines)..view.len() {
             let Some(line) = view.line(row) else { continue };
-            if let (None, Some(name)) = (filter.pod, names.get(line.pod as usize)) {
+            if let (None, Some(name)) = (filter.pod, node_names.get(line.pod as usize)) {
                 lines.push_str(name);
                 lines.push(' ');
             }
